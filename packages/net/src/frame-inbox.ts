@@ -4,7 +4,6 @@
  * The buffer has no limit of its own. The channel stops receiving when `unreadBytes` is too high, and
  * `onTaken` reports room.
  */
-import { letOthersRun } from "./let-others-run.ts";
 import { LatticeError } from "@lattice/model";
 
 /** Whether the frames are being read: not yet, now, or no longer. */
@@ -73,8 +72,7 @@ export class FrameInbox implements AsyncIterable<Uint8Array> {
     };
   }
 
-  async #next(): Promise<IteratorResult<Uint8Array>> {
-    await letOthersRun();
+  #next(): Promise<IteratorResult<Uint8Array>> {
     const frame = this.#frames[this.#first];
     if (frame !== undefined) {
       this.#first++;
@@ -84,10 +82,10 @@ export class FrameInbox implements AsyncIterable<Uint8Array> {
       }
       this.#unreadBytes -= frame.length;
       this.#onTaken();
-      return { done: false, value: frame };
+      return Promise.resolve({ done: false, value: frame });
     }
-    if (this.#ended) return { done: true, value: undefined };
-    return await new Promise((resolve) => this.#waiting.push(resolve));
+    if (this.#ended) return Promise.resolve({ done: true, value: undefined });
+    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   #become(reader: Reader): void {

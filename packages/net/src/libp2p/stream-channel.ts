@@ -15,10 +15,10 @@ import { LatticeError, type PubKey } from "@lattice/model";
 import { Cancellation } from "../cancellation.ts";
 import { FrameInbox, type Reader } from "../frame-inbox.ts";
 import { checkFrameLength, encodeFrame, FrameDecoder } from "../frames.ts";
-import { letOthersRun } from "../let-others-run.ts";
 import { FLUSH_TIMEOUT_MS, LINGER_MS, SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "../limits.ts";
 import { Room } from "../room.ts";
 import type { Channel } from "../transport.ts";
+import { letOthersRun, withPauses } from "./let-others-run.ts";
 
 interface StreamChannelOptions {
   readonly stream: Stream;
@@ -58,7 +58,7 @@ export class StreamChannel implements Channel {
   }
 
   get frames(): AsyncIterable<Uint8Array> {
-    return this.#inbox;
+    return withPauses(this.#inbox);
   }
 
   get closed(): boolean {

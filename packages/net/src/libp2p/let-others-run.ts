@@ -13,3 +13,20 @@ export async function letOthersRun(): Promise<void> {
   await setImmediate();
   busySince = performance.now();
 }
+
+/** Lets others run before each item. */
+export function withPauses<T>(items: AsyncIterable<T>): AsyncIterable<T> {
+  return {
+    [Symbol.asyncIterator]() {
+      const iterator = items[Symbol.asyncIterator]();
+      return {
+        next: async () => {
+          const next = await iterator.next();
+          await letOthersRun();
+          return next;
+        },
+        return: () => iterator.return!(),
+      };
+    },
+  };
+}
