@@ -2,12 +2,14 @@
  * Brings the state of one store up to date with its log: one run at a time, with retries in the background.
  * Calls wait here while the state is being rebuilt. Driver.
  */
-import { LatticeError, type Clock } from "@lattice/model";
+import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { CallOptions } from "@lattice/store";
-import { REBUILD_RETRY_MS, REBUILD_WAIT_MS } from "./limits.ts";
+import { OPENING_MS, REBUILD_RETRY_MS, REBUILD_WAIT_MS } from "./limits.ts";
+import { Pacer } from "./pacer.ts";
 import type { Projected } from "./projection.ts";
 import type { Replica } from "./replica.ts";
+import { StepBudget } from "./step-budget.ts";
 
 export interface CatchUpOptions {
   readonly replica: Replica;
@@ -27,6 +29,27 @@ export class CatchUp {
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
+  }
+
+  /**
+   * Resolves when the members are known, so that the store can sync. If the store type's part takes long, as after
+   * a crash of the machine, it continues in the background.
+   */
+  async start(): Promise<void> {
+    const { replica, state, clock, guard } = this.#options;
+    const { projection } = replica;
+    const pacer = new Pacer(clock);
+    const untilMs = steadyNow(clock) + OPENING_MS;
+    // Only a whole step folds the genesis.
+    const isLate = (): boolean => projection.cursor.systemWseq > 0 && steadyNow(clock) >= untilMs;
+    while (projection.isSystemBehind) {
+      guard(() => (isLate() ? projection.advance(0, new StepBudget()) : projection.step()));
+      if (!projection.isSystemBehind) break;
+      await state.flush();
+      await pacer.pause();
+    }
+    if (this.#isRebuilding) this.runInBackground();
+    else await this.run();
   }
 
   /** Joins the current run if there is one; then `options` have no effect. */
@@ -49,8 +72,16 @@ export class CatchUp {
   }
 
   /** Resolves when the state is complete, however long that takes. */
-  async rebuilt(): Promise<void> {
-    while (this.#isRebuilding) await this.run();
+  async rebuilt(signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    const aborted = Promise.withResolvers<never>();
+    const abort = (): void => aborted.reject(LatticeError.from(signal?.reason));
+    signal?.addEventListener("abort", abort, { once: true });
+    try {
+      while (this.#isRebuilding) await Promise.race([this.run(), aborted.promise]);
+    } finally {
+      signal?.removeEventListener("abort", abort);
+    }
   }
 
   /** See `TypeMethodsOptions`. */
@@ -66,6 +97,7 @@ export class CatchUp {
 
   async #run({ signal }: { signal?: AbortSignal }): Promise<void> {
     const { replica, state, clock, guard, onEnd } = this.#options;
+    const pacer = new Pacer(clock);
     let systemChanged = false;
     for (;;) {
       signal?.throwIfAborted();
@@ -74,26 +106,19 @@ export class CatchUp {
       // Listeners read the whole state again. The events of a long log would not fit into memory.
       if (!more) return onEnd({ ...projected, events: [], systemChanged, restarted: true });
       await state.flush();
-      await new Promise<void>((resolve) => clock.after(0, resolve));
+      await pacer.pause();
     }
   }
 
   async #whenRebuilt(call: CallOptions): Promise<void> {
     const { signal } = call;
-    let stop = () => {};
-    const tooLong = new Promise<never>((_, reject) => {
-      const cancel = this.#options.clock.after(REBUILD_WAIT_MS, () => reject(this.#rebuildingError()));
-      const abort = () => reject(LatticeError.from(signal?.reason));
-      signal?.addEventListener("abort", abort, { once: true });
-      stop = () => {
-        cancel();
-        signal?.removeEventListener("abort", abort);
-      };
-    });
+    const tooLong = new AbortController();
+    const cancel = this.#options.clock.after(REBUILD_WAIT_MS, () => tooLong.abort(this.#rebuildingError()));
+    const until = signal === undefined ? tooLong.signal : AbortSignal.any([signal, tooLong.signal]);
     try {
-      while (this.#isRebuilding) await Promise.race([this.run(), tooLong]);
+      while (this.#isRebuilding) await this.rebuilt(until);
     } finally {
-      stop();
+      cancel();
     }
     // The rebuild may have come to a write that needs newer software.
     this.#options.guard(() => this.#refuseOutdated(call));

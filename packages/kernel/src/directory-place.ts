@@ -1,20 +1,26 @@
 /** A store in a directory: `intentions/log.db` and `state/state.db`. */
-import { existsSync, linkSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { LatticeError, systemRandom, type Random } from "@lattice/model";
+import { close, existsSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { LatticeError, systemRandom, toHex, type Random } from "@lattice/model";
 import {
   makeDirectory,
   openLmdbStorage,
   removeLmdbStorage,
   renameDurably,
+  syncInBackground,
   type Storage,
 } from "@lattice/storage";
 import { bootId } from "./boot-id.ts";
-import type { StorePlace } from "./place.ts";
+import type { DraftState, StorePlace } from "./place.ts";
 import { LOG_TABLES } from "./tables.ts";
 
 /** Keys of the state arrive in random order, so larger merges touch fewer pages. */
 const STATE_OVERLAY_BYTES = 4 << 20;
+/** Nobody waits for a draft, so it has smaller merges, which are shorter pauses. */
+const DRAFT_OVERLAY_BYTES = 1 << 20;
+const DRAFT_PREFIX = "draft-";
+/** Smaller files are freed at once. */
+const LARGE_FILE_BYTES = 16 << 20;
 
 export interface StorePaths {
   readonly log: string;
@@ -52,22 +58,69 @@ export function directoryPlace(
     exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
     openLog: () => openLog(paths.log),
     openState: (tables) => openState(paths.state, tables),
-    removeState: () => removeLmdbStorage(paths.state),
+    removeState: () => remove(paths.state),
     bootId: () => bootId(random),
     openNewLog: () => {
-      removeLmdbStorage(fresh);
+      remove(fresh);
       return openLog(fresh, { isMovedAfterClose: true });
     },
-    removeNewLog: () => removeLmdbStorage(fresh),
+    removeNewLog: () => remove(fresh),
     replaceLog: ({ keepOld }) => {
       if (keepOld) setAside(paths.log);
       // Closing the new log merged its journal, so it is a single file, and a log exists at every moment. The
       // old journal does not match the new file and is ignored.
-      renameDurably(fresh, paths.log);
+      freeInBackground(paths.log, () => renameDurably(fresh, paths.log));
       removeLmdbStorage(fresh);
     },
     bytes: () => directoryBytes(directory),
+    openDraftState: (tables) => openDraftState(paths.state, tables),
+    removeLeftovers: () => {
+      remove(fresh);
+      const folder = dirname(paths.state);
+      for (const name of readdirSync(folder).filter((each) => each.startsWith(DRAFT_PREFIX))) {
+        const path = join(folder, name);
+        freeInBackground(path, () => rmSync(path, { force: true }));
+      }
+    },
   };
+}
+
+function openDraftState(state: string, tables: readonly string[]): DraftState {
+  const path = join(dirname(state), `${DRAFT_PREFIX}${toHex(systemRandom.bytes(6))}.db`);
+  const storage = openLmdbStorage({
+    path,
+    tables,
+    durability: "lazy",
+    overlayBytesMax: DRAFT_OVERLAY_BYTES,
+    syncsOnClose: false,
+  });
+  return {
+    storage,
+    sync: () => syncInBackground(path),
+    replaceState: () => {
+      renameDurably(path, state);
+      remove(path);
+    },
+    discard: async () => {
+      await storage.close().catch(() => undefined);
+      remove(path);
+    },
+  };
+}
+
+function remove(path: string): void {
+  freeInBackground(path, () => removeLmdbStorage(path));
+}
+
+/** Freeing a large file takes long. It happens when the last descriptor is closed, which another thread does. */
+function freeInBackground(path: string, unlink: () => void): void {
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) < LARGE_FILE_BYTES) return unlink();
+  const fd = openSync(path, "r");
+  try {
+    unlink();
+  } finally {
+    close(fd, () => undefined);
+  }
 }
 
 function openState(path: string, tables: readonly string[]): Storage {

@@ -73,8 +73,9 @@ export class FloatingBuffer {
     for (const floating of this.all()) this.#tally(floating.intention, 1);
   }
 
-  *all(): Iterable<Floating> {
-    for (const [key, row] of this.#storage.table("floating").range()) yield toFloating(key, row);
+  *all(after?: IntentionId): Iterable<Floating> {
+    for (const [key, row] of this.#storage.table("floating").range(after && { gt: after }))
+      yield toFloating(key, row);
   }
 
   has(table: Tables, id: IntentionId): boolean {

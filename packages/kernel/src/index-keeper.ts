@@ -10,7 +10,8 @@ import type { Table, TableReader } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { AppTx } from "./app-tx.ts";
 import type { PendingSums } from "./pending-sums.ts";
-import { clearTable, indexTables, META_TABLE } from "./tables.ts";
+import { RowRemover } from "./row-remover.ts";
+import { indexTables, META_TABLE } from "./tables.ts";
 
 const INDEXED_KEY = utf8("indexed");
 
@@ -21,12 +22,14 @@ interface Filling {
 
 export class IndexKeeper {
   readonly #type: StoreType;
+  readonly #oldRows: RowRemover;
   /** Undefined while the indexes are up to date. */
   #filling: Filling | undefined;
 
   /** `cursor` is the stored row; undefined for an empty state. */
   constructor(type: StoreType, meta: TableReader, cursor: Uint8Array | undefined) {
     this.#type = type;
+    this.#oldRows = new RowRemover(indexTables(type));
     if (type.indexes === undefined || cursor === undefined) return;
     const indexed = meta.get(INDEXED_KEY);
     if (indexed === undefined || !equalBytes(indexed, cursor)) this.#filling = { after: undefined };
@@ -40,10 +43,8 @@ export class IndexKeeper {
   fill(table: (name: string) => Table, sums: PendingSums, cursor: Uint8Array): Filling | undefined {
     const after = this.#filling?.after;
     if (after === undefined) {
-      for (const name of indexTables(this.#type)) {
-        clearTable(table(name));
-        sums.reset(name);
-      }
+      for (const name of indexTables(this.#type)) sums.reset(name);
+      if (this.#oldRows.step(table)) return { after };
     }
     const next = this.#type.indexes?.fill(new AppTx(table, sums, this.#type), after);
     if (next !== undefined) return { after: next };

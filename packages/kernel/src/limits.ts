@@ -16,6 +16,15 @@ export const CHANGES_PENDING_MAX = 1024;
 export const PROJECT_COUNT_MAX = 2048;
 /** Rows that are removed in one transaction before a state is rebuilt. */
 export const REMOVE_COUNT_MAX = 4096;
+/** The data that one step of long work handles. Each row and each signature counts as some more bytes. */
+export const STEP_BYTES = 48 << 10;
+export const STEP_ROW_BYTES = 128;
+export const STEP_SIGNATURE_BYTES = 2 << 10;
+/** Long work lets other work run after this time, or after this many steps if the clock is simulated. */
+export const TURN_MS = 8;
+export const TURN_STEP_COUNT = 32;
+/** How long the opening of a store projects its log before it leaves the rest to the background. */
+export const OPENING_MS = 1_000;
 /** How long a call waits for a rebuild of the state before it fails. */
 export const REBUILD_WAIT_MS = 5_000;
 /** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */

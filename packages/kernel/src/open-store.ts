@@ -36,6 +36,7 @@ import { WitnessLog } from "./log.ts";
 import { hasUnoffered, putUnoffered } from "./offered-log.ts";
 import { noteOpening, readOpening } from "./opening-note.ts";
 import type { StorePlace } from "./place.ts";
+import { Projection } from "./projection.ts";
 import { corrupt } from "./records.ts";
 import { Store } from "./store.ts";
 import { stateTables } from "./tables.ts";
@@ -149,6 +150,7 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
     checkFormat(log);
     checkGenesis(log, options);
     const instance = readInstance(log);
+    place.removeLeftovers?.();
     const boot = place.bootId();
     const before = readOpening(log.table("meta"));
     if (before.boot !== "" && before.boot !== boot) place.removeState();
@@ -163,6 +165,12 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
       await log.flush();
     }
     state = place.openState(stateTables(type));
+    if (!new Projection({ storage: state, log: new WitnessLog(log), type }).belongsToLog()) {
+      // Removing the file is much faster than removing its rows.
+      await state.close().catch(() => undefined);
+      place.removeState();
+      state = place.openState(stateTables(type));
+    }
     const onStateClosed = () => log.transaction((table) => noteOpening(table("meta"), { boot: "" }));
     const store = new Store({
       log,
@@ -173,11 +181,11 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
       hlc,
       othersNow: options.othersNow,
       instance,
+      place,
       roles: options.roles,
       onStateClosed,
     });
-    if (options.rebuildsInBackground === true && store.isRebuilding) store.rebuildInBackground();
-    else await store.catchUp();
+    await store.catchUp({ inBackground: options.rebuildsInBackground === true });
     return store;
   } catch (error) {
     await state?.close().catch(() => undefined);

@@ -25,4 +25,19 @@ export interface StorePlace {
   replaceLog(options: { keepOld: boolean }): void;
   /** The disk space that the store uses. */
   bytes(): number;
+  /** Creates an empty state beside the real one. A place without this method verifies in memory. */
+  openDraftState?(tables: readonly string[]): DraftState;
+  /** Removes the new log and the drafts that a dead process left. Requires that the log is open. */
+  removeLeftovers?(): void;
+}
+
+/** A second state, which a verification or a rebuild projects. */
+export interface DraftState {
+  readonly storage: Storage;
+  /** Resolves when everything that the storage has written to its file is on disk. */
+  sync(): Promise<void>;
+  /** Makes it the state of the store. It must be closed and synced, and the old state removed. */
+  replaceState(): void;
+  /** Closes and removes it. */
+  discard(): Promise<void>;
 }

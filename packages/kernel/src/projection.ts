@@ -34,16 +34,20 @@ import {
   type RoleSource,
   type SystemOpAt,
 } from "@lattice/systemstore";
+import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
 import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts";
 import { decodeOps } from "./decode-ops.ts";
 import { parseGenesis } from "./genesis.ts";
 import { IndexKeeper } from "./index-keeper.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
-import { PROJECT_COUNT_MAX, REMOVE_COUNT_MAX } from "./limits.ts";
+import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
 import { PendingSums } from "./pending-sums.ts";
 import { genesisAt, ProjectionStep } from "./projection-step.ts";
+import type { Witnessed } from "./records.ts";
 import type { Replaced } from "./replace-in-log.ts";
+import { RowRemover } from "./row-remover.ts";
+import { StepBudget } from "./step-budget.ts";
 import { systemTx } from "./system-tx.ts";
 import {
   appTable,
@@ -52,7 +56,6 @@ import {
   indexTables,
   META_TABLE,
   POISON_TABLE,
-  removeRows,
   stateTables,
 } from "./tables.ts";
 
@@ -84,10 +87,14 @@ export interface ProjectionOptions {
   readonly type: StoreType;
   /** The members of the root, for a child store. A root store uses its own. */
   readonly roles?: RoleSource | undefined;
+  /** Later records of the log are ignored. */
+  readonly lastWseq?: number;
 }
 
 export class Projection {
-  readonly #storage: Storage;
+  readonly #storage: AuditedStorage;
+  readonly #lastWseq: number;
+  readonly #oldRows: RowRemover;
   readonly #log: WitnessLog;
   readonly #type: StoreType;
   readonly #declared: ReadonlySet<string>;
@@ -97,9 +104,14 @@ export class Projection {
   #cursor: Cursor;
   #indexes: IndexKeeper;
   #paused = "";
+  #refoldCount = 0;
+  /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
+  #sharedWseq = Infinity;
 
   constructor(options: ProjectionOptions) {
-    this.#storage = options.storage;
+    this.#storage = new AuditedStorage(options.storage);
+    this.#lastWseq = options.lastWseq ?? Infinity;
+    this.#oldRows = new RowRemover([POISON_TABLE, ...allTables(options.type).map(appTable)]);
     this.#log = options.log;
     this.#type = options.type;
     this.#declared = new Set(allTables(options.type));
@@ -119,6 +131,15 @@ export class Projection {
     return this.#paused;
   }
 
+  /** How often the members of the root have changed. That can change the state without a write. */
+  get refoldCount(): number {
+    return this.#refoldCount;
+  }
+
+  get #endWseq(): number {
+    return Math.min(this.#log.head.wseq, this.#lastWseq);
+  }
+
   /** The store type's own tables. */
   readonly app: StateReader = {
     table: (name) => {
@@ -130,11 +151,11 @@ export class Projection {
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
     if (this.#indexes.isBehind) return true;
-    return this.#paused === "" ? this.#cursor.wseq < this.#log.head.wseq : this.isSystemBehind;
+    return this.#paused === "" ? this.#cursor.wseq < this.#endWseq : this.isSystemBehind;
   }
 
   get isSystemBehind(): boolean {
-    return this.#cursor.systemWseq < this.#log.head.wseq;
+    return this.#cursor.systemWseq < this.#endWseq;
   }
 
   /** Whether the store type's part is behind the system's part, or lacks indexes. It should not be read then. */
@@ -148,7 +169,7 @@ export class Projection {
    * type's rows, starts to rebuild them; the system's part remains usable.
    */
   adopt(): void {
-    if (!this.#belongsToLog()) return this.clear();
+    if (!this.belongsToLog()) return this.clear();
     const { schema, typeLayout, systemLayout } = this.#cursor.code;
     const code = codeOf(this.#type);
     if (schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout)
@@ -168,21 +189,51 @@ export class Projection {
     foldAgain(tx, genesisAt(intention, parseGenesis(intention)), this.#roles);
   }
 
-  #belongsToLog(): boolean {
+  /**
+   * Must be called after a rollback, before `adopt`. If the state has writes that a long log has lost, takes them
+   * out of the system's part, and leaves the store type's part to a rebuild in the background.
+   */
+  rewind(): void {
+    if (this.belongsToLog()) return;
+    const systemWseq = Math.min(this.#sharedWseq, this.#endWseq, this.#cursor.systemWseq);
+    this.#sharedWseq = systemWseq;
+    // A short log is projected again at once, so that it stays readable on a full disk.
+    if (systemWseq <= PROJECT_COUNT_MAX) return;
+    const sums = new PendingSums(this.#sums);
+    this.#indexes.startOver();
+    const cursor = this.#storage.transaction((table) => {
+      const tx = systemTx(table, sums);
+      const ops = tx.table("system-ops");
+      for (const id of Array.from(ops.range(), ([key]) => key as IntentionId))
+        if ((this.#log.wseqOf(id) ?? Infinity) > systemWseq) ops.delete(id);
+      this.#foldSystemAgain(tx);
+      forgetApp(sums, this.#type);
+      return this.#write(table, sums, { ...this.#cursor, wseq: 0, systemWseq });
+    });
+    this.#keep(cursor, sums);
+  }
+
+  /** Whether the state is the fold of a part of this log. */
+  belongsToLog(): boolean {
     const { wseq, systemWseq, chainHash } = this.#cursor;
     if (systemWseq === 0) return this.#sums.values().every((sum) => sum.count === 0);
     if (wseq > systemWseq || systemWseq > this.#log.head.wseq) return false;
     return equalBytes(this.#log.chainHashAt(systemWseq), chainHash);
   }
 
+  /** Like `advance`, but short enough for work in the background. */
+  step(): Projected {
+    return this.advance(STEP_BYTES / STEP_ROW_BYTES, new StepBudget());
+  }
+
   /**
    * Projects at most `limit` intentions after the cursor. System ops are folded further while the store
    * type's part waits, because permissions must not depend on the version of this program.
    */
-  advance(limit = PROJECT_COUNT_MAX): Projected {
+  advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
     if (!this.isBehind) return this.#outcome(NOTHING);
     if (limit > 0 && (this.#removeOldRows() || this.#fillIndexes())) return this.#outcome(NOTHING);
-    const head = this.#log.head.wseq;
+    const head = this.#endWseq;
     const sums = new PendingSums(this.#sums);
     const done = this.#storage.transaction((table) => {
       const step = new ProjectionStep({
@@ -196,12 +247,18 @@ export class Projection {
       step.paused = this.#paused;
       let { wseq } = this.#cursor;
       step.until = Math.min(head, wseq + limit);
-      while (wseq < step.until && step.goesOn && step.project(this.#log.at(wseq + 1))) wseq += 1;
+      while (
+        wseq < step.until &&
+        step.goesOn &&
+        !budget.isSpent &&
+        step.project(this.#read(wseq + 1, budget))
+      )
+        wseq += 1;
       const isApart = limit === 0 || step.paused !== "" || wseq < step.systemWseq;
       step.systemWseq = Math.max(wseq, step.systemWseq);
       step.until = isApart ? Math.min(head, step.systemWseq + PROJECT_COUNT_MAX) : step.systemWseq;
-      while (step.systemWseq < step.until && !step.restart)
-        step.projectSystem(this.#log.at(step.systemWseq + 1));
+      while (step.systemWseq < step.until && !step.restart && !budget.isSpent)
+        step.projectSystem(this.#read(step.systemWseq + 1, budget));
       if (step.restart) forgetApp(sums, this.#type);
       const { systemWseq, latestOp } = step;
       const cursor = { ...this.#cursor, wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
@@ -213,17 +270,21 @@ export class Projection {
     return this.#outcome({ events, systemChanged, restarted: restart });
   }
 
+  #read(wseq: number, budget: StepBudget): Witnessed {
+    const record = this.#log.at(wseq);
+    budget.spendOnRow(record.intention.body.length);
+    return record;
+  }
+
   /** Removes some of the store type's rows before a rebuild. Returns false if there are none left. */
   #removeOldRows(): boolean {
     if (this.#cursor.wseq > 0 || this.#cursor.systemWseq === 0) return false;
-    return this.#storage.transaction((table) => {
-      const names = [POISON_TABLE, ...allTables(this.#type).map(appTable)];
-      return names.some((name) => removeRows(table(name), REMOVE_COUNT_MAX) > 0);
-    });
+    return this.#storage.transaction((table) => this.#oldRows.step(table));
   }
 
   /** Empties the state. `advance` then projects the whole log. */
   clear(): void {
+    this.#sharedWseq = 0;
     this.#storage.transaction((table) => {
       for (const name of stateTables(this.#type)) clearTable(table(name));
     });
@@ -232,6 +293,8 @@ export class Projection {
 
   /** Must be called after the storage was changed by other code. */
   reload(): void {
+    this.#storage.restartAudits();
+    this.#oldRows.reset();
     this.#cursor = this.#readCursor();
     this.#indexes = this.#readIndexes();
     this.#sums = this.#readSums();
@@ -254,11 +317,13 @@ export class Projection {
     });
     this.#keep(done.cursor, sums);
     this.#paused = "";
+    if (done.systemChanged) this.#sharedWseq = 0;
     return this.#outcome({ events: [], systemChanged: done.systemChanged, restarted: true });
   }
 
   /** To be called on a child store after the members of its root changed. */
   refoldSystem(): Projected {
+    this.#refoldCount += 1;
     if (this.#cursor.systemWseq === 0) return this.#outcome(NOTHING);
     const sums = new PendingSums(this.#sums);
     const done = this.#storage.transaction((table) => {
@@ -301,6 +366,11 @@ export class Projection {
   /** Returns at most `limit` stored rows with keys greater than `after`. */
   rows(table: string, after: Uint8Array | undefined, limit: number): Iterable<Row> {
     return this.#storage.table(table).range({ ...(after && { gt: after }), limit });
+  }
+
+  /** Starts to sum the stored rows of a table. */
+  audit(table: string): RowAudit {
+    return this.#storage.audit(table);
   }
 
   poisonReason(id: IntentionId): string | undefined {

@@ -1,48 +1,25 @@
 /**
- * Rebuilds a closed store from the undamaged part of its log (`store rebuild`). Driver.
+ * Rebuilds a store from the undamaged part of its log (`store rebuild`). Driver.
  *
- * Every intention passes the same checks as one from a peer, so indexes, tips, heads and forks are computed
- * again, not copied. If any record is unusable, the old file is kept under another name. Peers send back what
- * was lost. Until this node's own chain is complete again, it does not write, because it would fork itself.
+ * A new log and a new state grow beside the old ones while the store answers. The store is closed only to copy
+ * its last writes and to switch the files. A crash or an error before the switch changes nothing.
+ *
+ * If any record is unusable, the store is closed at once, because new writes would depend on what is lost. The
+ * old file is then kept under another name, and peers send back what was lost.
  */
-import {
-  bytesKey,
-  decodeIntention,
-  equalBytes,
-  counted,
-  ID_BYTES,
-  idHash,
-  LatticeError,
-  readSeqBe,
-  storeIdOf,
-  toHex,
-  u64be,
-  verifyIntention,
-  vouchesForPrev,
-  type Intention,
-  type IntentionId,
-  type Random,
-} from "@lattice/model";
+import { systemClock, type Clock, type Random } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
-import { begin } from "./open-store.ts";
-import { FloatingBuffer } from "./floating.ts";
-import { ingest, type Offered } from "./ingest.ts";
+import type { StoreType } from "@lattice/store";
+import type { RoleSource } from "@lattice/systemstore";
+import { LogCopy } from "./log-copy.ts";
 import { WitnessLog } from "./log.ts";
-import type { StorePlace } from "./place.ts";
-import { decodeFloating, decodeWitness } from "./records.ts";
-import { Role, type RoleSource } from "@lattice/systemstore";
-
-const BATCH_COUNT = 4096;
-/** The voucher of a record is at most this many records later, or it was lost. */
-const GROUP_COUNT_MAX = 65_536;
-/** Accepts every timestamp, because this node already accepted it once. */
-const FOREVER_MS = 2 ** 48 - 1;
-
-interface LogCopy {
-  readonly old: Storage;
-  readonly place: StorePlace;
-  readonly random: Random;
-}
+import { Pacer } from "./pacer.ts";
+import type { DraftState, StorePlace } from "./place.ts";
+import { Projection } from "./projection.ts";
+import type { LogRows } from "./sound-records.ts";
+import type { Store } from "./store.ts";
+import { stateTables } from "./tables.ts";
+import type { UpkeepOptions } from "./upkeep.ts";
 
 /** The result of `rebuildStore`. */
 export interface RebuiltLog {
@@ -51,156 +28,145 @@ export interface RebuiltLog {
   readonly lost: readonly string[];
 }
 
-/**
- * Rebuilds the log of a closed store and removes its state, which is projected again when the store is
- * opened. `beforeReplace` is called before the new log replaces the old one, so that the caller can record
- * the loss durably.
- */
+/** Options of `rebuildStore`. */
+export interface RebuildOptions extends UpkeepOptions {
+  /** The store, if it is open. It answers until `close` is called, shortly before the end. */
+  readonly live?: { readonly store: Store; close(): Promise<void> } | undefined;
+  /** The type of the store. Without it, the state is projected when the store is opened. */
+  readonly type?: StoreType | undefined;
+  /** The members of the root, for a child store. */
+  readonly roles?: RoleSource | undefined;
+  readonly clock?: Clock;
+  /** Called before the new log replaces the old one, so that the caller can record the loss durably. */
+  readonly beforeReplace?: (lost: readonly string[]) => Promise<void>;
+}
+
+/** Rebuilds the log and the state of a store. The caller opens the store afterwards. */
 export async function rebuildStore(
   place: StorePlace,
   random: Random,
-  { beforeReplace }: { beforeReplace?: (lost: readonly string[]) => Promise<void> } = {},
+  options: RebuildOptions = {},
 ): Promise<RebuiltLog> {
-  // Opening it first locks it: another process may be rebuilding it.
-  const old = place.openLog();
+  const rebuild = new Rebuild(place, random, options);
   try {
-    const rebuilt = await copyLog({ old, place, random });
-    await beforeReplace?.(rebuilt.lost);
-    place.replaceLog({ keepOld: rebuilt.lost.length > 0 });
-    place.removeState();
+    if (options.live !== undefined) {
+      await rebuild.follow(options.live.store);
+      await options.live.close();
+    }
+    // Opening it locks it: another process may be rebuilding it.
+    const old = place.openLog();
+    const rebuilt = await rebuild.finish(old).finally(() => old.close());
+    await options.beforeReplace?.(rebuilt.lost);
+    rebuild.replace({ keepOld: rebuilt.lost.length > 0 });
     return rebuilt;
   } catch (error) {
-    // Frees its space, because the disk may be full.
-    place.removeNewLog();
+    // Frees the space, because the disk may be full.
+    await rebuild.discard();
     throw error;
   }
 }
 
-/** Closes both logs before it settles. */
-async function copyLog({ old, place, random }: LogCopy): Promise<RebuiltLog> {
-  const open = [old];
-  const lost: string[] = [];
-  let intentionCount = 0;
-  let closed: PromiseSettledResult<void>[] = [];
-  try {
-    const target = place.openNewLog();
-    open.unshift(target);
-    intentionCount = await copySound({ old, target, random }, lost);
-  } finally {
-    // Closes each of them even if another one fails. Otherwise it could not be opened again.
-    closed = await Promise.allSettled(open.map((log) => log.close()));
+class Rebuild {
+  readonly #place: StorePlace;
+  readonly #random: Random;
+  readonly #options: RebuildOptions;
+  readonly #pacer: Pacer;
+  #target: Storage | undefined;
+  #draft: DraftState | undefined;
+  #copy: LogCopy | undefined;
+  #projection: Projection | undefined;
+
+  constructor(place: StorePlace, random: Random, options: RebuildOptions) {
+    this.#place = place;
+    this.#random = random;
+    this.#options = options;
+    this.#pacer = new Pacer(options.clock ?? systemClock, options.signal);
   }
-  for (const result of closed) if (result.status === "rejected") throw LatticeError.from(result.reason);
-  return { intentionCount, lost };
-}
 
-interface Copying {
-  readonly old: Storage;
-  readonly target: Storage;
-  readonly random: Random;
-}
-
-async function copySound({ old, target, random }: Copying, lost: string[]): Promise<number> {
-  const genesis = old.table("witness").get(u64be(1));
-  const record = genesis && decodeWitness(genesis);
-  try {
-    begin(target, record ?? { body: new Uint8Array(0), signature: undefined }, random);
-  } catch (cause) {
-    throw new LatticeError(
-      "corrupt",
-      "the genesis of the store is damaged: leave the store and join it again",
-      { cause },
-    );
-  }
-  const log = new WitnessLog(target);
-  const first = log.at(1).intention;
-  const storeId = storeIdOf(first.hash);
-  for (const batch of soundBatches(old, lost)) {
-    const floating = new FloatingBuffer(target);
-    const wallMs = new Map(batch.map((record) => [bytesKey(record.id), record.wallMs]));
-    const wallMsOf = ({ id }: Intention) => wallMs.get(bytesKey(id));
-    const context = { storeId, floating, roles: everyone, nowMs: FOREVER_MS, writers: new Map(), wallMsOf };
-    const report = log.write((writer) => ingest(writer, context, batch));
-    await target.flush();
-    for (const [reason, count] of report.rejectedByReason)
-      lost.push(`${counted(count, "intention")}: ${reason}`);
-    if (report.droppedCount > 0)
-      lost.push(`${counted(report.droppedCount, "intention depends", "intentions depend")} on lost parents`);
-  }
-  noteFloating(target, lost);
-  copyFloating(old, target, lost);
-  await target.flush();
-  return log.head.wseq;
-}
-
-/** These intentions were accepted before. The projection decides again who was a member. */
-const everyone: RoleSource = { roleNow: () => Role.OWNER, roleAt: () => Role.OWNER };
-
-interface SoundRecord extends Offered {
-  readonly id: IntentionId;
-  readonly storePrev: IntentionId;
-  /** Whether it vouches for the previous one of its author. */
-  readonly vouches: boolean;
-  readonly wallMs: number;
-}
-
-/** Yields records in the order of the log. Each batch proves itself. */
-function* soundBatches(old: Storage, lost: string[]): Iterable<SoundRecord[]> {
-  let batch: SoundRecord[] = [];
-  const unproven = new Set<string>();
-  for (const record of soundRecords(old, lost)) {
-    batch.push(record);
-    unproven.delete(bytesKey(record.storePrev));
-    if (record.signature === undefined) unproven.add(bytesKey(record.id));
-    if (batch.length < BATCH_COUNT || (unproven.size > 0 && batch.length < GROUP_COUNT_MAX)) continue;
-    yield proven(batch, lost);
-    batch = [];
-    unproven.clear();
-  }
-  yield proven(batch, lost);
-}
-
-/** Removes records whose voucher was lost. */
-function proven(batch: readonly SoundRecord[], lost: string[]): SoundRecord[] {
-  const vouched = new Set<string>();
-  const kept: SoundRecord[] = [];
-  for (const record of batch.toReversed()) {
-    if (record.signature === undefined && !vouched.has(bytesKey(record.id))) {
-      lost.push(`${toHex(idHash(record.id)).slice(0, 12)}: its signature was lost`);
-      continue;
+  /** Copies from an open store in rounds, for as long as each round leaves less than the one before. */
+  async follow(store: Store): Promise<void> {
+    for (let before = Infinity; ;) {
+      const lastWseq = store.durableWseq;
+      const left = lastWseq - (this.#copy?.records.wseq ?? 0);
+      if (left === 0 || left >= before) return;
+      before = left;
+      for (let hasMore = true; hasMore;) {
+        if (!store.isOpen || this.#copy?.hasLoss === true) return;
+        hasMore = await this.#step(store.logRows, { lastWseq, total: store.durableWseq });
+      }
+      await this.#draft?.sync();
     }
-    if (record.vouches) vouched.add(bytesKey(record.storePrev));
-    kept.push(record);
   }
-  return kept.toReversed();
-}
 
-function* soundRecords(old: Storage, lost: string[]): Iterable<SoundRecord> {
-  let last = 1;
-  const noteMissing = (until: number) => {
-    if (until > last + 1) lost.push(`witness ${last + 1} to ${until - 1}: missing`);
-  };
-  for (const [key, row] of old.table("witness").range({ gt: u64be(1) })) {
-    noteMissing(readSeqBe(key));
-    last = readSeqBe(key);
-    const record = decodeWitness(row);
-    const intention = record && decodeIntention(record.body);
-    if (record === undefined || intention === undefined || typeof intention === "string") {
-      lost.push(`witness ${toHex(key)}: unreadable`);
-      continue;
-    }
-    const { id, hash, author, storePrev } = intention;
-    const { body, wallMs } = record;
-    const vouches = vouchesForPrev(intention);
-    // If a byte of the body changed, so did the hash, and the index does not have it. If the index or the
-    // signature is damaged, the other one still proves the record.
-    const isIndexed = equalBytes(old.table("index").get(id) ?? new Uint8Array(0), key);
-    const isSigned = record.signature !== undefined && verifyIntention(author, hash, record.signature);
-    if (isIndexed || isSigned)
-      yield { body, signature: isSigned ? record.signature : undefined, id, storePrev, vouches, wallMs };
-    else lost.push(`witness ${toHex(key)}: damaged`);
+  /** Copies the rest from the log of the closed store, and closes the new files. */
+  async finish(old: Storage): Promise<RebuiltLog> {
+    const total = headWseq(old) ?? 0;
+    while (await this.#step(old, { total }));
+    const copy = this.#copy!;
+    copy.records.end(total);
+    await this.#write(copy);
+    const lost = copy.finish(old);
+    await this.#target!.flush();
+    await this.#target!.close();
+    await this.#draft?.storage.close();
+    await this.#draft?.sync();
+    return { intentionCount: copy.log.head.wseq, lost };
   }
-  noteMissing((headWseq(old) ?? last) + 1);
+
+  /** A crash between these steps leaves a complete log without a state. */
+  replace(options: { keepOld: boolean }): void {
+    this.#place.removeState();
+    this.#place.replaceLog(options);
+    this.#draft?.replaceState();
+  }
+
+  async discard(): Promise<void> {
+    const [target, draft] = [this.#target, this.#draft];
+    this.#target = this.#draft = this.#copy = this.#projection = undefined;
+    if (target === undefined) return;
+    await target.close().catch(() => undefined);
+    await draft?.discard();
+    this.#place.removeNewLog();
+  }
+
+  /** Returns whether there is more to copy. Starts again if writes that it had copied were redated. */
+  async #step(old: LogRows, { lastWseq, total }: { lastWseq?: number; total: number }): Promise<boolean> {
+    const copy = (this.#copy ??= this.#begin(old));
+    if (!copy.records.isPrefixOf(old)) {
+      await this.discard();
+      return true;
+    }
+    const hasMore = copy.records.read(old, lastWseq);
+    const done = copy.records.wseq;
+    this.#options.onProgress?.({ stage: "copy", done, total: Math.max(done, total) });
+    await this.#pacer.pause();
+    await this.#write(copy);
+    return hasMore;
+  }
+
+  #begin(old: LogRows): LogCopy {
+    const { type, roles } = this.#options;
+    this.#target = this.#place.openNewLog();
+    const copy = new LogCopy({ old, target: this.#target, random: this.#random });
+    if (type === undefined) return copy;
+    this.#draft = this.#place.openDraftState?.(stateTables(type));
+    this.#projection =
+      this.#draft && new Projection({ storage: this.#draft.storage, log: copy.log, type, roles });
+    return copy;
+  }
+
+  async #write(copy: LogCopy): Promise<void> {
+    while (copy.writeBatch()) {
+      await this.#pacer.pause();
+      await this.#target!.flush();
+      await this.#pacer.pause();
+      while (this.#projection?.isBehind === true) {
+        this.#projection.step();
+        await this.#draft!.storage.flush();
+        await this.#pacer.pause();
+      }
+    }
+  }
 }
 
 /** Returns undefined if the head is damaged too. */
@@ -210,29 +176,4 @@ function headWseq(old: Storage): number | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Keeps floating intentions, because after an earlier rebuild they may be the only copies of this node's own. */
-function copyFloating(old: Storage, target: Storage, lost: string[]): void {
-  const copied = new Set<string>();
-  target.transaction((table) => {
-    for (const [key, row] of old.table("floating").range()) {
-      const record = decodeFloating(row);
-      const intention = record && decodeIntention(record.body);
-      if (intention === undefined || typeof intention === "string" || !equalBytes(intention.id, key)) {
-        lost.push(`floating ${toHex(key)}: damaged`);
-      } else if (!table("index").has(key)) {
-        table("floating").put(key, row);
-        copied.add(bytesKey(key));
-      }
-    }
-    for (const [key, row] of old.table("waiting").range()) {
-      if (copied.has(bytesKey(key.subarray(-ID_BYTES)))) table("waiting").put(key, row);
-    }
-  });
-}
-
-function noteFloating(target: Storage, lost: string[]): void {
-  const count = target.table("floating").count();
-  if (count > 0) lost.push(`${counted(count, "intention waits", "intentions wait")} for lost parents`);
 }

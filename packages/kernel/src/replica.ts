@@ -340,7 +340,7 @@ export class Replica {
 
   /** Runs one step of the projection. `more` is true while the state is behind the log. */
   catchUp(): { more: boolean; projected: Projected } {
-    const projected = this.projection.advance();
+    const projected = this.projection.step();
     return { more: this.projection.isBehind, projected };
   }
 
@@ -350,6 +350,7 @@ export class Replica {
     this.floating.reload();
     this.offered.reload();
     this.projection.reload();
+    this.projection.rewind();
     this.projection.adopt();
     // The log may again have timestamps from before a redating.
     this.#options.hlc.witness(this.log.head.maxTimestamp);

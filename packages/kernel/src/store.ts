@@ -25,8 +25,11 @@ import type { Offered } from "./ingest.ts";
 import { emptyReport, type IngestReport } from "./ingest-report.ts";
 import { CHANGES_PENDING_MAX, RAISE_AHEAD_MS } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
+import { Pacer } from "./pacer.ts";
+import type { StorePlace } from "./place.ts";
 import type { Projected, TableSum } from "./projection.ts";
 import { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
+import type { LogRows } from "./sound-records.ts";
 import { TypeMethods } from "./type-methods.ts";
 import type { Redating } from "./withheld.ts";
 
@@ -34,6 +37,7 @@ export interface StoreOptions<Client> extends ReplicaOptions {
   readonly type: StoreType<Client>;
   /** 8 bytes that identify this copy of the log, so that its stream positions are not valid in another copy. */
   readonly instance: Uint8Array;
+  readonly place?: StorePlace;
   /** Called after the state is closed and synced, and before the log is closed. */
   readonly onStateClosed?: () => void;
 }
@@ -125,6 +129,20 @@ export class Store<Client = unknown> implements AsyncDisposable {
     return this.#replica.log;
   }
 
+  /** The tables of the log as they are stored. */
+  get logRows(): LogRows {
+    return this.#options.log;
+  }
+
+  get place(): StorePlace | undefined {
+    return this.#options.place;
+  }
+
+  /** False once the store is closing or has failed. */
+  get isOpen(): boolean {
+    return this.#closed === undefined && this.#failure === undefined;
+  }
+
   get system(): SystemState {
     return this.#replica.system;
   }
@@ -168,8 +186,8 @@ export class Store<Client = unknown> implements AsyncDisposable {
   }
 
   /** Projects the rest of the log in steps, with pauses for other work. Must be called once after opening. */
-  catchUp(options: { signal?: AbortSignal } = {}): Promise<void> {
-    return this.#catchUp.run(options);
+  catchUp(options: { signal?: AbortSignal; inBackground?: boolean } = {}): Promise<void> {
+    return options.inBackground === true ? this.#catchUp.start() : this.#catchUp.run(options);
   }
 
   async #endCatchUp(projected: Projected): Promise<void> {
@@ -199,6 +217,12 @@ export class Store<Client = unknown> implements AsyncDisposable {
   /** Resolves when the state is complete, however long that takes. */
   rebuilt(): Promise<void> {
     return this.#catchUp.rebuilt();
+  }
+
+  /** Calls `read` at a moment when the state is complete. Damage that it finds does not close the store. */
+  async readComplete<T>(read: () => T, { signal }: { signal?: AbortSignal | undefined }): Promise<T> {
+    while (this.#guard(() => this.isRebuilding)) await this.#catchUp.rebuilt(signal);
+    return read();
   }
 
   /**
@@ -327,6 +351,11 @@ export class Store<Client = unknown> implements AsyncDisposable {
   /** Lets all other work that is ready run. */
   turn(): Promise<void> {
     return new Promise((resolve) => this.#options.clock.after(0, resolve));
+  }
+
+  /** Returns a pacer for one piece of long work. */
+  pacer(signal?: AbortSignal): Pacer {
+    return new Pacer(this.#options.clock, signal);
   }
 
   /** The digest of each table of the state. */

@@ -46,7 +46,7 @@ export function clearTable(table: Table): void {
 }
 
 /** Removes at most `limit` rows and returns their number. */
-export function removeRows(table: Table, limit: number): number {
+function removeRows(table: Table, limit: number): number {
   const keys = [...table.range({ limit })].map(([key]) => key);
   for (const key of keys) table.delete(key);
   return keys.length;

@@ -1,31 +1,30 @@
-/** Checks that the log is consistent and that the state matches it. Driver. It reads everything, in steps. */
+/**
+ * Checks that the log is consistent and that the state matches it. Driver.
+ *
+ * It reads everything in steps while the store answers. The result describes the store as it was at the start,
+ * so the check ends however fast others write.
+ */
 import {
-  bytesKey,
-  concatBytes,
   equalBytes,
-  idHash,
-  isGenesis,
   LatticeError,
-  parentsOf,
-  SetSum,
   toHex,
   verifyIntention,
   type Hash,
-  type Intention,
   type IntentionId,
-  type PubKey,
 } from "@lattice/model";
 import { MemoryStorage, type Storage } from "@lattice/storage";
-import { rowHash } from "./digest-table.ts";
-import type { WitnessLog } from "./log.ts";
+import { LogCheck } from "./log-check.ts";
+import type { Pacer } from "./pacer.ts";
 import { Projection, type TableSum } from "./projection.ts";
-import { chainHashAfter, EMPTY_HEAD } from "./records.ts";
+import type { LogHead } from "./records.ts";
+import { StepBudget } from "./step-budget.ts";
 import type { Store } from "./store.ts";
 import { stateTables } from "./tables.ts";
+import type { UpkeepOptions } from "./upkeep.ts";
 
-/** Records that are checked before other work can run. */
-const STEP_COUNT = 1000;
 const PROBLEM_COUNT_MAX = 20;
+/** A log of up to this size is replayed in memory, which works on a full disk too. */
+const IN_MEMORY_BYTES_MAX = 1 << 20;
 
 /** The result of `verifyStore`. */
 export interface Verification {
@@ -37,199 +36,172 @@ export interface Verification {
   readonly problems: readonly string[];
 }
 
+/** Options of `verifyStore`. */
+export interface VerifyOptions extends UpkeepOptions {
+  /** Holds the second state. Default: a temporary file beside the state, or memory if the store is small. */
+  readonly scratch?: Storage | undefined;
+}
+
 /**
  * Checks each record, its signature, its index entries and the chain of hashes, then the heads, tips and
- * forks. Then counts the rows of the state, projects the log again and compares the results. `scratch` holds
- * the second state. Default: in memory.
+ * forks. Then counts the rows of the state, projects the log again and compares the results. Throws
+ * `disk-full` if there is no space for the second state.
  */
-export async function verifyStore(
-  store: Store,
-  options: { scratch?: Storage; signal?: AbortSignal } = {},
-): Promise<Verification> {
-  const problems: string[] = [];
-  const { signal } = options;
-  await store.rebuilt();
-  await checkLog(store, problems, signal);
-  await checkRows(store, problems, signal);
-  const scratch = options.scratch ?? new MemoryStorage({ tables: stateTables(store.type) });
-  const { stateDigest, rebuiltDigest, areIndexesSame } = await projectAgain(store, scratch, problems, signal);
-  if (!equalBytes(stateDigest, rebuiltDigest)) {
-    problems.push(`the state does not match the log: run "store rebuild"`);
-  } else if (!areIndexesSame) {
-    problems.push(`the indexes of the state do not match the log: run "store rebuild"`);
-  }
-  const intentionCount = store.log.head.wseq;
-  return { intentionCount, stateDigest, rebuiltDigest, problems: problems.slice(0, PROBLEM_COUNT_MAX) };
-}
-
-async function checkLog(store: Store, problems: string[], signal: AbortSignal | undefined): Promise<void> {
-  const { log } = store;
-  const dag = new Dag();
-  let chainHash = EMPTY_HEAD.chainHash;
-  try {
-    for (let wseq = 1; wseq <= log.head.wseq && problems.length < PROBLEM_COUNT_MAX; wseq++) {
-      if (wseq % STEP_COUNT === 0) await turn(store, signal);
-      const { intention, wallMs, signature, chainHash: stored } = log.at(wseq);
-      const isSigned =
-        signature === undefined || verifyIntention(intention.author, intention.hash, signature);
-      if (!isSigned) problems.push(`witness ${wseq}: the signature does not fit the record`);
-      dag.add(intention);
-      chainHash = chainHashAfter(chainHash, intention.hash, wallMs);
-      const fault = indexFault(log, wseq);
-      if (!equalBytes(stored, chainHash)) {
-        problems.push(`witness ${wseq}: the chain hash does not fit the record`);
-        chainHash = stored;
-      } else if (fault !== undefined) problems.push(fault);
+export async function verifyStore(store: Store, options: VerifyOptions = {}): Promise<Verification> {
+  for (;;) {
+    try {
+      return await store.readComplete(() => new Verifier(store, options).run(), options);
+    } catch (error) {
+      if (!(error instanceof Outdated)) throw error;
     }
-    // There was no await since the last record, so both are from the same moment.
-    if (problems.length === 0) problems.push(...dag.faultsOf(log));
-    for (const { intention, authentication } of store.replica.floating.all()) {
-      const { author, hash, id } = intention;
-      if (authentication.kind === "voucher" || verifyIntention(author, hash, authentication.signature))
-        continue;
-      problems.push(`floating ${toHex(id)}: the signature does not fit the record`);
+  }
+}
+
+/** The check must start again: writes were redated or taken back, or the members of the root changed. */
+class Outdated extends Error {}
+
+class Verifier {
+  readonly #store: Store;
+  readonly #options: VerifyOptions;
+  readonly #pacer: Pacer;
+  readonly #head: LogHead;
+  readonly #stateDigest: Hash;
+  readonly #indexSums: readonly TableSum[];
+  readonly #refoldCount: number;
+  readonly #problems: string[] = [];
+  /** Unknown until all of the log was read. */
+  #logBytes = Infinity;
+
+  constructor(store: Store, options: VerifyOptions) {
+    this.#store = store;
+    this.#options = options;
+    this.#pacer = store.pacer(options.signal);
+    this.#head = store.log.head;
+    this.#stateDigest = store.digest();
+    this.#indexSums = store.replica.projection.indexSums();
+    this.#refoldCount = store.replica.projection.refoldCount;
+  }
+
+  /** Must be called directly after the constructor. */
+  async run(): Promise<Verification> {
+    await this.#notingDamage(this.#checkLog());
+    await this.#notingDamage(this.#checkFloating());
+    await this.#notingDamage(this.#checkRows());
+    const second = await this.#projectAgain();
+    this.#compareWith(second);
+    return {
+      intentionCount: this.#head.wseq,
+      stateDigest: this.#stateDigest,
+      rebuiltDigest: second.digest(),
+      problems: this.#problems.slice(0, PROBLEM_COUNT_MAX),
+    };
+  }
+
+  async #checkLog(): Promise<void> {
+    const check = new LogCheck(this.#store.log);
+    while (!check.isDone && this.#problems.length < PROBLEM_COUNT_MAX) {
+      await this.#step(() => check.step(this.#problems));
+      this.#options.onProgress?.({ stage: "check-log", done: check.wseq, total: this.#head.wseq });
     }
-  } catch (error) {
-    noteDamage(error, problems);
-  }
-}
-
-/** Computes the heads, tips, forks and sums that the log should have. */
-class Dag {
-  readonly #heads = new Set<string>();
-  readonly #tips = new Set<string>();
-  readonly #forks = new Set<string>();
-  readonly #authors = new Set<string>();
-  readonly #sum = new SetSum();
-  #maxTimestamp = 0n;
-
-  add(intention: Intention): void {
-    const { author, id, hash, storePrev, timestamp } = intention;
-    for (const parent of parentsOf(intention)) this.#heads.delete(bytesKey(parent));
-    this.#heads.add(bytesKey(id));
-    const isFirst = !this.#authors.has(bytesKey(author));
-    const isOnTip = this.#tips.delete(tipKey(author, storePrev));
-    if (!isFirst && !isOnTip && !isGenesis(intention)) this.#forks.add(tipKey(author, storePrev));
-    this.#authors.add(bytesKey(author));
-    this.#tips.add(tipKey(author, id));
-    this.#sum.add(hash);
-    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp;
+    if (check.isDone) this.#logBytes = check.bytes;
   }
 
-  faultsOf(log: WitnessLog): string[] {
-    const tips = log.tips().map(({ author, id }) => tipKey(author, id));
-    const forks = log.forks().map(({ author, storePrev }) => tipKey(author, storePrev));
-    const faults: string[] = [];
-    if (!isSame(this.#heads, log.heads().map(bytesKey))) faults.push("heads: not those of the log");
-    if (!isSame(this.#tips, tips)) faults.push("tips: not those of the log");
-    if (!isSame(this.#forks, forks)) faults.push("forks: not those of the log");
-    const isHead = this.#sum.equals(log.head.setSum) && this.#maxTimestamp === log.head.maxTimestamp;
-    if (!isHead) faults.push("meta head: not that of the log");
-    return faults;
-  }
-}
-
-function tipKey(author: PubKey, id: IntentionId): string {
-  return bytesKey(concatBytes(author, id));
-}
-
-function isSame(expected: ReadonlySet<string>, found: readonly string[]): boolean {
-  return expected.size === found.length && found.every((each) => expected.has(each));
-}
-
-/** Compares the rows of each table with its stored digest. */
-async function checkRows(store: Store, problems: string[], signal: AbortSignal | undefined): Promise<void> {
-  const { projection } = store.replica;
-  try {
-    for (const { table } of allSums(projection)) {
-      const { counted, kept } = await countRows(store, table, signal);
-      if (!counted.equals(kept))
-        problems.push(`state ${table}: its rows are not those that were written: run "store rebuild"`);
-    }
-  } catch (error) {
-    noteDamage(error, problems);
-  }
-}
-
-/** Counts in steps. If a write happens meanwhile, counts again without a pause. */
-async function countRows(
-  store: Store,
-  table: string,
-  signal: AbortSignal | undefined,
-): Promise<{ counted: SetSum; kept: SetSum }> {
-  for (let step = STEP_COUNT; ; step = Infinity) {
-    const { projection } = store.replica;
-    const { cursor } = projection;
-    const counted = new SetSum();
-    let last: Uint8Array | undefined;
-    for (let count = step; count === step;) {
-      count = 0;
-      for (const [key, value] of projection.rows(table, last, step)) {
-        counted.add(rowHash(key, value));
-        last = key;
-        count += 1;
+  async #checkFloating(): Promise<void> {
+    let last: IntentionId | undefined;
+    const checkSome = (): boolean => {
+      const budget = new StepBudget();
+      for (const { intention, authentication } of this.#store.replica.floating.all(last)) {
+        const { author, hash, id, body } = intention;
+        if (authentication.kind === "signature" && !verifyIntention(author, hash, authentication.signature))
+          this.#problems.push(`floating ${toHex(id)}: the signature does not fit the record`);
+        last = id;
+        budget.spendOnRow(body.length);
+        budget.spendOnSignature();
+        if (budget.isSpent) break;
       }
-      if (count === step) await turn(store, signal);
+      return budget.isSpent;
+    };
+    while (await this.#step(checkSome));
+  }
+
+  /** Compares the rows of each table with its stored digest. */
+  async #checkRows(): Promise<void> {
+    const { projection } = this.#store.replica;
+    const sums = (): TableSum[] => [...projection.tableSums(), ...projection.indexSums()];
+    const total = sums().reduce((count, { sum }) => count + sum.count, 0);
+    let before = 0;
+    for (const [at, { table, sum: atStart }] of sums().entries()) {
+      using audit = projection.audit(table);
+      const countSome = (): boolean => {
+        const { sum, isDone } = audit.step();
+        if (isDone && !sum.equals(sums()[at]!.sum))
+          this.#problems.push(
+            `state ${table}: its rows are not those that were written: run "store rebuild"`,
+          );
+        this.#options.onProgress?.({
+          stage: "check-state",
+          done: Math.min(before + sum.count, total),
+          total,
+        });
+        return !isDone;
+      };
+      while (await this.#step(countSome));
+      before += atStart.count;
     }
-    if (cursor === projection.cursor) return { counted, kept: sumOf(allSums(projection), table) };
   }
-}
 
-function allSums(projection: Projection): readonly TableSum[] {
-  return [...projection.tableSums(), ...projection.indexSums()];
-}
-
-function sumOf(sums: readonly TableSum[], table: string): SetSum {
-  return sums.find((each) => each.table === table)!.sum;
-}
-
-/** Reports damage as a problem, and throws all other errors. */
-function noteDamage(error: unknown, problems: string[]): void {
-  const { code, message } = LatticeError.from(error);
-  if (code !== "corrupt") throw error;
-  problems.push(message);
-}
-
-function indexFault(log: WitnessLog, wseq: number): string | undefined {
-  const { intention } = log.at(wseq);
-  const name = toHex(idHash(intention.id)).slice(0, 12);
-  if (log.wseqOf(intention.id) !== wseq) return `index: ${name} does not point to witness ${wseq}`;
-  for (const entry of log.chain(intention.author, intention.seq)) {
-    if (entry.seq !== intention.seq) break;
-    if (entry.wseq === wseq) return undefined;
+  async #projectAgain(): Promise<Projection> {
+    const { log, type, outerRoles: roles, place } = this.#store;
+    const { scratch } = this.#options;
+    const tables = stateTables(type);
+    const needsFile = scratch === undefined && this.#logBytes > IN_MEMORY_BYTES_MAX;
+    const draft = needsFile ? place?.openDraftState?.(tables) : undefined;
+    try {
+      const storage = scratch ?? draft?.storage ?? new MemoryStorage({ tables });
+      const projection = new Projection({ storage, log, type, roles, lastWseq: this.#head.wseq });
+      if (scratch !== undefined) projection.clear();
+      await this.#notingDamage(this.#replay(projection, storage));
+      return projection;
+    } finally {
+      await draft?.discard();
+    }
   }
-  return `chain: ${name} (seq ${intention.seq}) is missing`;
-}
 
-/** Runs until the second projection has caught up with the growing log, or finds damage. */
-async function projectAgain(
-  store: Store,
-  scratch: Storage,
-  problems: string[],
-  signal: AbortSignal | undefined,
-): Promise<{ stateDigest: Hash; rebuiltDigest: Hash; areIndexesSame: boolean }> {
-  const projection = new Projection({
-    storage: scratch,
-    log: store.log,
-    type: store.type,
-    roles: store.outerRoles,
-  });
-  try {
+  async #replay(projection: Projection, storage: Storage): Promise<void> {
     while (projection.isBehind) {
-      projection.advance(STEP_COUNT);
-      await scratch.flush();
-      await turn(store, signal);
+      const { wseq } = await this.#step(() => projection.step());
+      this.#options.onProgress?.({ stage: "replay", done: wseq, total: this.#head.wseq });
+      await storage.flush();
     }
-  } catch (error) {
-    noteDamage(error, problems);
   }
-  // There is no await from here on, so all values are from the same moment.
-  const kept = store.replica.projection.indexSums();
-  const areIndexesSame = projection.indexSums().every(({ table, sum }) => sum.equals(sumOf(kept, table)));
-  return { stateDigest: store.digest(), rebuiltDigest: projection.digest(), areIndexesSame };
-}
 
-function turn(store: Store, signal: AbortSignal | undefined): Promise<void> {
-  signal?.throwIfAborted();
-  return store.turn();
+  #compareWith(second: Projection): void {
+    if (!equalBytes(this.#stateDigest, second.digest())) {
+      if (this.#store.replica.projection.refoldCount !== this.#refoldCount) throw new Outdated();
+      this.#problems.push(`the state does not match the log: run "store rebuild"`);
+    } else if (!second.indexSums().every(({ sum }, at) => sum.equals(this.#indexSums[at]!.sum))) {
+      this.#problems.push(`the indexes of the state do not match the log: run "store rebuild"`);
+    }
+  }
+
+  async #step<T>(body: () => T): Promise<T> {
+    await this.#pacer.pause();
+    return this.#store.readComplete(() => {
+      const { log } = this.#store;
+      const { wseq, chainHash } = this.#head;
+      if (log.head.wseq < wseq || !equalBytes(log.chainHashAt(wseq), chainHash)) throw new Outdated();
+      return body();
+    }, this.#options);
+  }
+
+  /** Reports damage as a problem, and throws all other errors. */
+  async #notingDamage(check: Promise<void>): Promise<void> {
+    try {
+      await check;
+    } catch (error) {
+      const { code, message } = LatticeError.from(error);
+      if (code !== "corrupt") throw error;
+      if (!this.#problems.includes(message)) this.#problems.push(message);
+    }
+  }
 }

@@ -5,9 +5,8 @@
  * see it until that time comes. If such a write was sent, all later writes wait for the same time. Neither
  * can be corrected in place, because others already know the store's id and history.
  */
-import { bytesKey, LatticeError, type IntentionId } from "@lattice/model";
-import { decodeOps, type Store } from "@lattice/kernel";
-import { COPY_STEP_COUNT } from "./limits.ts";
+import { bytesKey, equalBytes, LatticeError, type Intention, type IntentionId } from "@lattice/model";
+import { decodeOps, StepBudget, type Store, type Witnessed } from "@lattice/kernel";
 
 export interface CopyOptions {
   /** Creates a store of that type; a root store if `parent` is undefined. */
@@ -38,23 +37,39 @@ async function copyAll(from: Store, to: Store, options: CopyOptions): Promise<vo
 async function copyWrites(from: Store, to: Store, signal: AbortSignal | undefined): Promise<void> {
   const newIds = new Map<string, IntentionId>();
   const newIdOf = (id: Uint8Array) => newIds.get(bytesKey(id)) ?? id;
-  const writing: Promise<unknown>[] = [];
-  for (const id of [...from.log.ids()]) {
-    const payload = payloadOf(from, id);
-    if (payload === undefined) continue;
-    writing.push(to.submit(from.type.replaceIds?.(payload, newIdOf) ?? payload));
-    // `submit` has already added the write to the log, and resolves when it is on disk.
-    newIds.set(bytesKey(id), to.replica.ownTip().id);
-    if (writing.length < COPY_STEP_COUNT) continue;
-    await Promise.all(writing.splice(0));
-    signal?.throwIfAborted();
+  const pacer = from.pacer(signal);
+  const lastWseq = from.log.head.wseq;
+  for (let step = nextStep(from); step.length > 0; step = nextStep(from, step.at(-1)!.intention.id)) {
+    const writing: Promise<unknown>[] = [];
+    for (const { wseq, intention } of step) {
+      const payload = wseq <= lastWseq ? payloadOf(from, intention) : undefined;
+      if (payload === undefined) continue;
+      writing.push(to.submit(from.type.replaceIds?.(payload, newIdOf) ?? payload));
+      // `submit` has already added the write to the log, and resolves when it is on disk.
+      newIds.set(bytesKey(intention.id), to.replica.ownTip().id);
+    }
+    await Promise.all(writing);
+    await pacer.pause();
   }
-  await Promise.all(writing);
+}
+
+function nextStep({ log }: Store, after?: IntentionId): Witnessed[] {
+  const budget = new StepBudget();
+  const step: Witnessed[] = [];
+  for (const id of log.ids(after)) {
+    if (after !== undefined && equalBytes(id, after)) continue;
+    const record = log.get(id)!;
+    step.push(record);
+    budget.spendOnRow(record.intention.body.length);
+    if (budget.isSpent) break;
+  }
+  return step;
 }
 
 /** Returns undefined if the op is not of the store's type or has no effect. */
-function payloadOf({ log, replica, system, type }: Store, id: IntentionId): object | undefined {
-  const op = decodeOps(log.get(id)!.intention)?.op;
+function payloadOf({ replica, system, type }: Store, intention: Intention): object | undefined {
+  const { id } = intention;
+  const op = decodeOps(intention)?.op;
   if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;
   const isVoid = system.voidReason(id) !== undefined || replica.projection.poisonReason(id) !== undefined;
   return isVoid ? undefined : type.payload.fromBinary(op.app.payload);

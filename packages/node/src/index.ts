@@ -8,3 +8,4 @@ export type { PeerSync, PeerVerdict } from "./peer-sync.ts";
 export { placesIn } from "./places.ts";
 export type { Entry } from "./store-catalog.ts";
 export type { MemberReadiness, Upgrade } from "./upgrade.ts";
+export type { UpkeepTask } from "./upkeep.ts";

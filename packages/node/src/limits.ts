@@ -43,5 +43,5 @@ export const CLOCK_ANSWER_MS = 2_000;
  * are told to copy the store.
  */
 export const WAIT_MS_MAX = 24 * 3_600_000;
-/** Writes of a copy that share one flush. */
-export const COPY_STEP_COUNT = 1_000;
+/** How long a call waits while a rebuild switches the files of its store. */
+export const SWITCH_WAIT_MS = 10_000;

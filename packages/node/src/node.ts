@@ -21,6 +21,7 @@ import {
   type RebuiltLog,
   type Store,
   type StorePlace,
+  type UpkeepOptions,
   type Verification,
 } from "@lattice/kernel";
 import type { Transport } from "@lattice/net";
@@ -48,6 +49,7 @@ import { StoreCatalog, type Entry } from "./store-catalog.ts";
 import { StoreFactory, type NewStore } from "./store-factory.ts";
 import { Stores } from "./stores.ts";
 import { Upgrades, type Upgrade } from "./upgrade.ts";
+import { Upkeep, type UpkeepTask } from "./upkeep.ts";
 import { Warnings } from "./warnings.ts";
 
 export interface NodeOptions {
@@ -79,6 +81,7 @@ export class Node implements AsyncDisposable {
   readonly #totals = new SessionTotals();
   readonly #peerStates: PeerStates;
   readonly #upgrades: Upgrades;
+  readonly #upkeep = new Upkeep();
   readonly #name: NodeName;
   readonly #factory: StoreFactory;
   #cancelReconsider: (() => void) | undefined;
@@ -302,11 +305,11 @@ export class Node implements AsyncDisposable {
     return this.#upgrades.apply(store);
   }
 
-  async verify(
-    store: Store,
-    options: { signal?: AbortSignal } = {},
-  ): Promise<Verification & { peers: PeerVerdict[] }> {
-    const verification = await verifyStore(store, options);
+  async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {
+    const verification = await this.#upkeep.run(
+      { ...options, kind: "verify", storeId: store.id },
+      (watched) => verifyStore(store, watched),
+    );
     const ports = { clock: this.#options.clock, connector: this.#connector };
     const peers = this.#membership.peersOf(store);
     return {
@@ -315,9 +318,21 @@ export class Node implements AsyncDisposable {
     };
   }
 
-  /** Rebuilds a store, open or not, from the undamaged part of its log. */
-  rebuild(entry: Entry): Promise<{ entry: Entry; log: RebuiltLog }> {
-    return this.#stores.rebuild(entry);
+  /** Rebuilds a store, open or not, from the undamaged part of its log. An open store answers meanwhile. */
+  rebuild(entry: Entry, options: UpkeepOptions = {}): Promise<{ entry: Entry; log: RebuiltLog }> {
+    return this.#upkeep.run({ ...options, kind: "rebuild", storeId: entry.row.id }, (watched) =>
+      this.#stores.rebuild(entry, watched),
+    );
+  }
+
+  /** The running verifications and rebuilds of one store, or of all. */
+  tasks(storeId?: StoreId): UpkeepTask[] {
+    return this.#upkeep.tasks(storeId);
+  }
+
+  /** See `Stores.whenSwitched`. */
+  whenSwitched(text: string): Promise<void> | undefined {
+    return this.#stores.whenSwitched(text);
   }
 
   /** The disk space that a store uses. */
@@ -379,11 +394,13 @@ export class Node implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#stores.end();
+    const stopped = this.#upkeep.close();
     this.#cancelReconsider?.();
     this.events.close();
     await this.#connector.close();
     await this.#options.transport.close();
     try {
+      await stopped;
       await this.#stores.close();
     } finally {
       await this.#inventory.close();

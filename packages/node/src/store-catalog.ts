@@ -18,6 +18,8 @@ export interface Entry {
   readonly store: Store | undefined;
   /** Why the store is not open; empty if it is. */
   readonly problem: string;
+  /** The name that the store had before a rebuild closed it. */
+  readonly name?: string;
 }
 
 export class StoreCatalog {
@@ -93,8 +95,8 @@ export class StoreCatalog {
   }
 
   /** The name that the store gives itself, or else the one that its parent gives it; empty if there is none. */
-  nameOf({ row, store }: Entry): string {
-    const own = store?.system.name() ?? "";
+  nameOf({ row, store, name }: Entry): string {
+    const own = store?.system.name() ?? name ?? "";
     if (own !== "" || row.parentHash === undefined) return own;
     const siblings = this.byGenesis(row.parentHash)?.store?.system.children() ?? [];
     return siblings.find(({ genesisHash }) => equalBytes(genesisHash, row.genesisHash))?.alias ?? "";

@@ -31,11 +31,13 @@ import {
   type RebuiltLog,
   type Store,
   type StorePlace,
+  type UpkeepOptions,
 } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
 import { Role, type RoleSource, type SystemState } from "@lattice/systemstore";
 import type { NodeEventKind } from "./events.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
+import { SWITCH_WAIT_MS } from "./limits.ts";
 import { holdWrites } from "./recovery.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -65,6 +67,8 @@ export class Stores {
   readonly #catalog: StoreCatalog;
   readonly #beginning = new Map<string, Promise<Entry>>();
   readonly #rebuilding = new Map<string, Promise<RebuiltLog>>();
+  /** Stores that a rebuild has closed for a moment. */
+  readonly #switching = new Map<string, Promise<void>>();
   /** Stores that failed to open for a temporary reason, such as a full disk. */
   readonly #toReopen = new Map<string, StoreRow>();
   readonly #typeByName: Map<string, StoreType>;
@@ -136,15 +140,33 @@ export class Stores {
   }
 
   /** Rebuilds a store, open or not, from the undamaged part of its log. */
-  async rebuild({ row }: Entry): Promise<{ entry: Entry; log: RebuiltLog }> {
+  async rebuild({ row }: Entry, options: UpkeepOptions): Promise<{ entry: Entry; log: RebuiltLog }> {
     const key = bytesKey(row.id);
     this.#assertOpen();
     if (this.#rebuilding.has(key))
       throw new LatticeError("failed-precondition", "the store is being rebuilt");
-    const rebuilding = this.#rebuild(row).finally(() => this.#rebuilding.delete(key));
+    const rebuilding = this.#rebuild(row.id, options).finally(() => this.#rebuilding.delete(key));
     this.#rebuilding.set(key, rebuilding);
     const log = await rebuilding;
     return { entry: this.#catalog.get(row.id)!, log };
+  }
+
+  /**
+   * If a rebuild is switching the files of this store or of its root, resolves when that is done or has taken too
+   * long. Otherwise returns undefined.
+   */
+  whenSwitched(text: string): Promise<void> | undefined {
+    if (this.#switching.size === 0) return undefined;
+    let rows: StoreRow[];
+    try {
+      const { row } = this.#catalog.resolve(text);
+      rows = [row, this.#catalog.rootAbove(row)?.row ?? row];
+    } catch {
+      // A closed store may have the name of its child.
+      rows = this.#catalog.entries().map(({ row }) => row);
+    }
+    const switches = rows.flatMap(({ id }) => this.#switching.get(bytesKey(id)) ?? []);
+    return switches.length === 0 ? undefined : Promise.all(switches).then(() => undefined);
   }
 
   /** Resolves when the row is durable. */
@@ -278,28 +300,68 @@ export class Stores {
     if (store !== undefined) await this.#options.onSystemChanged(store).catch(() => undefined);
   }
 
-  async #rebuild(before: StoreRow): Promise<RebuiltLog> {
-    let row = before;
-    const store = this.#catalog.get(row.id)?.store;
-    this.#catalog.put({ row, store: undefined, problem: "it is being rebuilt" });
+  async #rebuild(id: StoreId, options: UpkeepOptions): Promise<RebuiltLog> {
+    const { placeOf, random, clock } = this.#options;
+    const { row, store } = this.#catalog.get(id)!;
+    let endSwitch: (() => void) | undefined;
+    const close = async (open: Store): Promise<void> => {
+      endSwitch = this.#beginSwitch(id);
+      this.#markRebuilding(id);
+      await this.#options.letGo(open);
+      // The log may be damaged, and is rebuilt anyway.
+      await open.close().catch(() => undefined);
+    };
+    if (store === undefined) this.#markRebuilding(id);
     try {
-      if (store !== undefined) {
-        await this.#options.letGo(store);
-        // The log may be damaged, and is rebuilt anyway.
-        await store.close().catch(() => undefined);
-      }
-      const others = this.#catalog.rootAbove(row)?.row.members ?? [];
-      // This must be durable before the new log replaces the old one, because the new log does not show that
-      // something is missing. If there are no other members, nobody can have the lost part.
-      const beforeReplace = async (lost: readonly string[]): Promise<void> => {
-        if (lost.length === 0 || others.length === 0) return;
-        row = { ...row, isRecovering: true };
-        await this.#inventory.putStore(row);
-      };
-      return await rebuildStore(this.#options.placeOf(row.id), this.#options.random, { beforeReplace });
+      return await rebuildStore(placeOf(id), random, {
+        ...options,
+        clock,
+        type: this.#typeByName.get(row.type),
+        roles: this.#rolesFor(row),
+        live: store && { store, close: () => close(store) },
+        beforeReplace: (lost) => this.#noteLoss(id, lost),
+      });
     } finally {
-      await this.#reopen(row);
+      if (store === undefined || endSwitch !== undefined) await this.#reopen(this.#catalog.get(id)!.row);
+      endSwitch?.();
     }
+  }
+
+  #markRebuilding(id: StoreId): void {
+    const entry = this.#catalog.get(id)!;
+    let name = "";
+    try {
+      name = this.#catalog.nameOf(entry);
+    } catch {
+      // A damaged state must not prevent its own repair.
+    }
+    this.#catalog.put({ row: entry.row, name, store: undefined, problem: "it is being rebuilt" });
+  }
+
+  /** Makes calls wait. Returns the function that lets them continue. */
+  #beginSwitch(id: StoreId): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const end = (): void => {
+      cancel();
+      this.#switching.delete(bytesKey(id));
+      resolve();
+    };
+    const cancel = this.#options.clock.after(SWITCH_WAIT_MS, end);
+    this.#switching.set(bytesKey(id), promise);
+    return end;
+  }
+
+  /**
+   * This must be durable before the new log replaces the old one, because the new log does not show that
+   * something is missing. If there are no other members, nobody can have the lost part.
+   */
+  async #noteLoss(id: StoreId, lost: readonly string[]): Promise<void> {
+    const entry = this.#catalog.get(id)!;
+    const others = this.#catalog.rootAbove(entry.row)?.row.members ?? [];
+    if (lost.length === 0 || others.length === 0) return;
+    const row = { ...entry.row, isRecovering: true };
+    this.#catalog.put({ ...entry, row });
+    await this.#inventory.putStore(row);
   }
 
   #listen(store: Store): void {

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatStoreId, LatticeError, toHex } from "@lattice/model";
+import type { IngestReport } from "@lattice/kernel";
 import { JOIN_PROTOCOL } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
 import type { Store } from "@lattice/kernel";
@@ -73,7 +74,6 @@ describe("a store that is rebuilt while peers are connected", () => {
     await alice.sync(alice.open("notes"));
     await alice.sync(alice.open("child"));
     const rebuilding = alice.rebuild(alice.resolve("notes"));
-    // The child continues to work, although alice's node cannot read its members now.
     await put(child, "meanwhile", "v");
     await put(his, "meanwhile", "v");
     const { entry, log } = await rebuilding;
@@ -100,10 +100,13 @@ describe("a store that is rebuilt while peers are connected", () => {
     mesh.network.cut(alice.self, bob.self);
     await put(his, "meanwhile", "v");
     const { intention, signature } = his.log.at(his.log.head.wseq);
-    const rebuilding = alice.rebuild(alice.resolve("notes"));
-    await hers.ingest([{ body: intention.body, signature }]);
-    expect(hers.replica.floating.count).toBe(1);
-    await rebuilding;
+    let arriving: Promise<IngestReport> | undefined;
+    const onProgress = (): void => {
+      if (alice.resolve("notes").store === undefined)
+        arriving ??= hers.ingest([{ body: intention.body, signature }]);
+    };
+    await alice.rebuild(alice.resolve("notes"), { onProgress });
+    expect((await arriving)?.heldByReason.get("not-a-member")).toBe(1);
     expect(hers.replica.floating.count).toBe(0);
     expect(stateOf(hers)).toBe(stateOf(his));
   });

@@ -8,7 +8,7 @@ const GROUP_COMMIT = "packages/kernel/src/group-commit.ts";
 const REPLICA = "packages/kernel/src/replica.ts";
 const LOG = "packages/kernel/src/log.ts";
 const OPEN = "packages/kernel/src/open-store.ts";
-const REBUILD = "packages/kernel/src/rebuild.ts";
+const REBUILD = "packages/kernel/src/sound-records.ts";
 const PROJECTION = "packages/kernel/src/projection.ts";
 const OUTBOX = "packages/sync/src/outbox.ts";
 
@@ -68,7 +68,7 @@ export const durabilityMutants: readonly Mutant[] = [
   {
     name: "take-back-keeps-cursor",
     file: REPLICA,
-    find: "this.projection.reload();\n    this.projection.adopt();",
+    find: "this.projection.reload();\n    this.projection.rewind();\n    this.projection.adopt();",
     replace: "",
     about: "after a failed flush, the projection is not rebuilt",
   },
@@ -105,9 +105,9 @@ export const durabilityMutants: readonly Mutant[] = [
   {
     name: "rebuild-drops-signatures",
     file: REBUILD,
-    find: "if (record.signature === undefined) unproven.add(bytesKey(record.id));\n    if (batch.length",
-    replace: "if (batch.length",
+    find: "if (record.signature === undefined) this.#unproven.add(bytesKey(record.id));",
+    replace: "",
     about: "a rebuild may separate a group of intentions from the signature that vouches for it",
-    escapes: "no log is longer than one batch of a rebuild (4,096 records)",
+    escapes: "no log is longer than one batch of a rebuild (96 KiB)",
   },
 ];

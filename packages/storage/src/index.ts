@@ -7,3 +7,4 @@ export { MemoryStorage, type MemoryStorageOptions } from "./memory-storage.ts";
 export { SortedMap } from "./sorted-map.ts";
 export type { KeyBounds } from "./key-bounds.ts";
 export type * from "./storage.ts";
+export { syncInBackground } from "./lmdb/sync-in-background.ts";

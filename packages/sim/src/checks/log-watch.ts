@@ -229,9 +229,16 @@ export class LogWatch {
   #checkRebuilt(store: Store): void {
     const isThere = new Set<string>();
     for (const { intention } of store.log.records({ from: 1 })) isThere.add(bytesKey(intention.id));
-    const lost = this.#ids.filter((id) => !isThere.has(id));
+    // The store runs during a rebuild, so a crash may have undone a redating.
+    const redated = new Set([...isThere].map((id) => this.#redated.get(hashOf(id))));
+    const lost = this.#ids.filter((id, at) => !isThere.has(id) && !redated.has(at + 1));
     if (lost.length > 0 && this.#rebuilt !== "in part")
       this.#fail("rebuild", `${lost.length} intentions were lost`);
+    for (const id of isThere) {
+      const before = this.#ids[(this.#redated.get(hashOf(id)) ?? 0) - 1];
+      if (before !== undefined && !isThere.has(before) && this.#rebuilt === "whole")
+        this.#options.onRedated(before, id);
+    }
     this.#rebuilt = undefined;
     this.#ids = [];
     this.#durableWseq = 0;

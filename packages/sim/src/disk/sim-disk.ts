@@ -138,10 +138,11 @@ export class SimDisk {
   }
 
   #newStorage(tables: readonly string[]): MemoryStorage {
-    return new MemoryStorage({ tables, disk: () => this.#sync() });
+    return new MemoryStorage({ tables, disk: () => this.sync() });
   }
 
-  #sync(): Promise<void> {
+  /** Takes the time of one write, and fails as one would. */
+  sync(): Promise<void> {
     const { scheduler, random, owner } = this.#options;
     const [from, to] = this.flushMs;
     return new Promise((resolve, reject) => {

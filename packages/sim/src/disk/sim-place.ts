@@ -33,5 +33,20 @@ export function simPlace({ disk: whole, isAlive }: SimPlaceOptions, id: StoreId)
       disk().rename(fresh, log);
     },
     bytes: () => disk().bytes(log) + disk().bytes(state),
+    openDraftState: (tables) => {
+      let draft = `${name}/draft`;
+      while (disk().has(draft)) draft += "+";
+      const storage = disk().open(draft, tables);
+      return {
+        storage,
+        // A simulated flush is durable, but the store must get time to write meanwhile.
+        sync: () => disk().sync(),
+        replaceState: () => disk().rename(draft, state),
+        discard: async () => {
+          await storage.close().catch(() => undefined);
+          disk().remove(draft);
+        },
+      };
+    },
   };
 }

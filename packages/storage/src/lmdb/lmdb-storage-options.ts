@@ -18,6 +18,8 @@ export interface LmdbStorageOptions {
    * merge the journal. Default: false.
    */
   readonly isMovedAfterClose?: boolean;
+  /** Whether `close()` waits until the file of a lazy storage is on disk. Default: true. */
+  readonly syncsOnClose?: boolean;
   /** Called after each write that a flush waited for, with its duration in milliseconds. */
   readonly onFlush?: (durationMs: number) => void;
 }

@@ -115,6 +115,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       journalBytesMax: JOURNAL_BYTES_MAX,
       frameBytesMax: FRAME_BYTES_MAX,
       isMovedAfterClose: false,
+      syncsOnClose: true,
       onFlush: () => undefined,
       ...options,
     };
@@ -428,7 +429,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     if (this.#isCheckpointed) return;
     try {
       if (this.bytesPending() > 0 && !this.#tryMerge()) throw this.#mergeFault!;
-      if (!this.#journal) this.#file.sync();
+      if (!this.#journal && this.#options.syncsOnClose) this.#file.sync();
     } catch (error) {
       // The journal keeps unmerged rows, as long as it stays beside the file.
       if (!this.#journal || this.#options.isMovedAfterClose) throw error;
