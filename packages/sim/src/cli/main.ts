@@ -13,7 +13,7 @@ Searches simulated networks for bugs: replicated stores by default, Raft members
   --start S       first seed: a number or a commit hash (default: 1)
   --seconds N     start new seeds for N seconds
   --jobs N        run N seeds at a time (default: one per core)
-  --keep          continue after a failure
+  --keep          continue after a failure, and list all failures at the end
   --no-record     do not save a failing plan in regressions.json
 
   --seed S        repeat one seed; if it fails, print the shortest plan that fails

@@ -1,4 +1,5 @@
 /** Runs plans on all cores until one breaks a rule, the time is up or no plans are left. */
+import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 
@@ -10,7 +11,7 @@ export interface SeedAnswer {
 export type WorkerName = "worker" | "raft-worker" | "cluster-worker";
 
 export interface SearchOptions<P, R extends SeedAnswer> {
-  readonly worker: WorkerName;
+  readonly module: URL;
   /** Made one by one, when a worker is free. */
   readonly plans: Iterable<P>;
   /** No plan starts after this time. */
@@ -18,14 +19,23 @@ export interface SearchOptions<P, R extends SeedAnswer> {
   readonly jobs?: number;
   /** Whether to stop when a plan breaks a rule. */
   readonly stopsAtFailure: boolean;
+  /** A plan that takes longer in real time counts as stuck. Default: 15 minutes. */
+  readonly planTimeoutMs?: number;
   readonly onResult: (result: R) => void;
+  /** Called when a plan has crashed its worker or is stuck. Both count as failures. */
+  readonly onCrash: (plan: P, message: string) => void;
+}
+
+const PLAN_TIMEOUT_MS = 15 * 60_000;
+
+export function workerModule(name: WorkerName): URL {
+  // The built package runs JavaScript, the sources run TypeScript.
+  const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
+  return new URL(`./${name}.${extension}`, import.meta.url);
 }
 
 export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, R>): Promise<void> {
-  // The built package runs JavaScript, the sources run TypeScript.
-  const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
-  const module = new URL(`./${options.worker}.${extension}`, import.meta.url);
-  const { seconds = Infinity, jobs = availableParallelism(), stopsAtFailure, onResult } = options;
+  const { seconds = Infinity, jobs = availableParallelism(), planTimeoutMs = PLAN_TIMEOUT_MS } = options;
   const plans = options.plans[Symbol.iterator]();
   const start = performance.now();
   let isOver = false;
@@ -34,21 +44,36 @@ export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, 
     const plan = plans.next();
     return plan.done === true ? undefined : plan.value;
   };
-  const one = () =>
-    new Promise<void>((resolve, reject) => {
-      const worker = new Worker(module);
-      const feed = () => {
-        const plan = next();
-        if (plan === undefined) void worker.terminate().then(() => resolve());
-        else worker.postMessage(plan);
-      };
-      worker.on("error", reject);
-      worker.on("message", (result: R) => {
-        onResult(result);
-        if (result.check !== undefined && stopsAtFailure) isOver = true;
-        feed();
-      });
-      feed();
-    });
-  await Promise.all(Array.from({ length: jobs }, one));
+  const work = async (): Promise<void> => {
+    let worker: Worker | undefined;
+    for (let plan = next(); plan !== undefined; plan = next()) {
+      worker ??= new Worker(options.module);
+      const answer = await ask<R>(worker, plan, planTimeoutMs);
+      const hasCrashed = typeof answer === "string";
+      if (options.stopsAtFailure && (hasCrashed || answer.check !== undefined)) isOver = true;
+      if (hasCrashed) {
+        options.onCrash(plan, answer);
+        await worker.terminate();
+        worker = undefined;
+      } else options.onResult(answer);
+    }
+    await worker?.terminate();
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
+}
+
+/** Returns the worker's result, or the reason why there is none. */
+async function ask<R extends SeedAnswer>(
+  worker: Worker,
+  plan: unknown,
+  timeoutMs: number,
+): Promise<R | string> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  worker.postMessage(plan);
+  try {
+    return ((await once(worker, "message", { signal })) as [R])[0];
+  } catch (error) {
+    if (signal.aborted) return `stuck: no result after ${timeoutMs / 1000} s`;
+    return `crash: ${String((error as Error)?.stack ?? error)}`;
+  }
 }

@@ -6,7 +6,7 @@ import type { TimelineEntry } from "../trace.ts";
 import type { Violation } from "../violation.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Regressions } from "./regressions.ts";
-import { search, type SeedAnswer, type WorkerName } from "./search.ts";
+import { search, workerModule, type SeedAnswer, type WorkerName } from "./search.ts";
 
 export interface Simulation<Plan, Figures> {
   readonly command: string;
@@ -36,6 +36,11 @@ export interface Totals<Figures> {
 
 type Answer<Figures> = Figures &
   SeedAnswer & { readonly traceHash: string; readonly message: string | undefined };
+
+/** A failure without a `check` crashed its worker or was stuck. */
+interface Failure extends SeedAnswer {
+  readonly message: string | undefined;
+}
 
 interface SeededPlan extends ShrinkablePlan {
   readonly seed: string;
@@ -72,11 +77,11 @@ async function searchSeeds<Plan extends SeededPlan, Figures>(
   { start, seeds, seconds, keep, jobs, record }: Arguments,
 ): Promise<boolean> {
   const totals = simulation.newTotals();
-  const failed: SeedAnswer[] = [];
+  const failed: Failure[] = [];
   const beganAt = performance.now();
   const passed = () => (performance.now() - beganAt) / 1000;
   await search<Plan, Answer<Figures>>({
-    worker: simulation.worker,
+    module: workerModule(simulation.worker),
     plans: plansOf(simulation, seedsFrom(start, seeds)),
     seconds,
     stopsAtFailure: !keep,
@@ -84,27 +89,41 @@ async function searchSeeds<Plan extends SeededPlan, Figures>(
     onResult: (result) => {
       totals.add(result);
       if (totals.seedCount % simulation.progressEvery === 0) {
-        console.error(`${totals.seedCount} seeds in ${Math.round(passed())} s`);
+        console.error(`${totals.seedCount} seeds in ${Math.round(passed())} s, ${failed.length} failed`);
       }
       if (result.check === undefined) return;
       failed.push(result);
       print([`seed ${result.seed}  trace ${result.traceHash}  ${result.message}`]);
     },
+    onCrash: ({ seed }, message) => {
+      failed.push({ seed, check: undefined, message });
+      print([`seed ${seed}  ${message}`]);
+    },
   });
   print(totals.lines(passed()));
+  const [first] = failed;
+  if (first !== undefined) {
+    if (!keep && first.check !== undefined) {
+      await tell(simulation, simulation.planOf(first.seed), { check: first.check, record });
+    }
+    print(failureLines(simulation.command, failed));
+    return false;
+  }
   if (totals.count(simulation.vital) === 0) {
     print([
       `the count of "${simulation.vital}" is 0, so this search proves nothing; look at one seed with --seed S --timeline`,
     ]);
     return false;
   }
-  const [first] = failed;
-  if (first === undefined) {
-    print([`no rule was broken (first seed: ${start})`]);
-    return true;
-  }
-  await tell(simulation, simulation.planOf(first.seed), { check: first.check!, record });
-  return false;
+  print([`no rule was broken (first seed: ${start})`]);
+  return true;
+}
+
+function failureLines(command: string, failed: readonly Failure[]): string[] {
+  const lines = failed.map(
+    ({ seed, message }) => `  ${command} --seed 0x${seed}  # ${message?.split("\n")[0]}`,
+  );
+  return ["", `${failed.length} failed:`, ...lines.toSorted()];
 }
 
 function* plansOf<Plan>(
