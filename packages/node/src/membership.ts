@@ -34,9 +34,9 @@ export class Membership {
   peersOf(store: Store): PubKey[] {
     const system = this.of(store);
     const root = this.#catalog.rootOf(store)?.row;
-    const isNew = system.roleNow(this.#self) === Role.UNSPECIFIED;
+    const isNew = root?.inviter !== undefined && system.roleNow(this.#self) === Role.UNSPECIFIED;
     const remembered = [
-      ...(root?.inviter !== undefined && isNew ? [root.inviter] : []),
+      ...(isNew ? [root.inviter] : []),
       ...(root?.isRecovering === true ? root.members : []),
     ];
     const peers = this.#others(system);
@@ -86,9 +86,6 @@ export class Membership {
   }
 
   #others(system: SystemState): PubKey[] {
-    return system
-      .members()
-      .map(({ key }) => key)
-      .filter((key) => !equalBytes(key, this.#self));
+    return system.memberKeys().filter((key) => !equalBytes(key, this.#self));
   }
 }

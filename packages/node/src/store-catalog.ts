@@ -24,13 +24,16 @@ export interface Entry {
 
 export class StoreCatalog {
   readonly #entries = new Map<string, Entry>();
+  #ordered: readonly Entry[] | undefined;
 
   put(entry: Entry): void {
     this.#entries.set(bytesKey(entry.row.id), entry);
+    this.#ordered = undefined;
   }
 
   remove(id: StoreId): void {
     this.#entries.delete(bytesKey(id));
+    this.#ordered = undefined;
   }
 
   get(id: StoreId): Entry | undefined {
@@ -47,6 +50,11 @@ export class StoreCatalog {
 
   /** All entries, parents before their children. */
   entries(): Entry[] {
+    this.#ordered ??= this.#order();
+    return [...this.#ordered];
+  }
+
+  #order(): Entry[] {
     const all = [...this.#entries.values()];
     const below = (parent: Hash | undefined): Entry[] =>
       all

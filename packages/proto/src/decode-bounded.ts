@@ -15,12 +15,15 @@ export function decodeBounded<T extends object>(
   return type.fromBinary(bytes, { readUnknownField: false, readerFactory });
 }
 
+/** The same decoder that each reader would otherwise create for itself. */
+const textDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
 /** Counts the fields of a message and of all messages in it. */
 class BoundedReader extends BinaryReader {
   #left: number;
 
   constructor(bytes: Uint8Array, fieldCountMax: number) {
-    super(bytes);
+    super(bytes, textDecoder);
     this.#left = fieldCountMax;
   }
 

@@ -17,6 +17,7 @@ import {
   equalBytes,
   isGenesis,
   isIdentityKey,
+  prefixEnd,
   utf8,
   verifyIntention,
   type Hash,
@@ -41,6 +42,7 @@ export const SYSTEM_LAYOUT = 1;
 const NAME_KEY = utf8("name");
 const SCHEMA_KEY = utf8("schema");
 const MEMBER = utf8("member/");
+const MEMBER_RANGE = { gte: MEMBER, lt: prefixEnd(MEMBER)! };
 const INVITE = utf8("invite/");
 const CHILD = utf8("child/");
 
@@ -309,8 +311,15 @@ export class SystemState implements RoleSource {
     }));
   }
 
+  /** Much cheaper than `members`, because it decodes no rows. */
+  memberKeys(): PubKey[] {
+    const keys: PubKey[] = [];
+    for (const [key] of this.#table.range(MEMBER_RANGE)) keys.push(key.subarray(MEMBER.length) as PubKey);
+    return keys;
+  }
+
   memberCount(): number {
-    return this.members().length;
+    return this.memberKeys().length;
   }
 
   memberName(key: PubKey): string {
