@@ -7,6 +7,7 @@
  */
 import { createHash, createPrivateKey, createPublicKey, sign, verify, type KeyObject } from "node:crypto";
 import { hashes, Point, verify as nobleVerify } from "@noble/ed25519";
+import { BoundedCache } from "./bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
 
 /** An Ed25519 public key of 32 bytes. It identifies an author, a node or a peer. */
@@ -34,15 +35,42 @@ export function signerFromSeed(seed: Uint8Array): Signer {
     type: "pkcs8",
   });
   const spki = createPublicKey(key).export({ format: "der", type: "spki" });
+  const publicKey = new Uint8Array(spki.subarray(SPKI_HEAD.length)) as PubKey;
   return {
-    publicKey: new Uint8Array(spki.subarray(SPKI_HEAD.length)) as PubKey,
-    sign: (message) => new Uint8Array(sign(null, message, key)),
+    publicKey,
+    sign(message) {
+      const signature = new Uint8Array(sign(null, message, key));
+      verdicts?.set(verdictKey(publicKey, message, signature), true);
+      return signature;
+    },
   };
 }
 
 /** Verifies untrusted input according to ZIP215. Never throws. */
 export function verifySignature(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
   if (signature.length !== SIGNATURE_BYTES || key.length !== PUBKEY_BYTES) return false;
+  if (verdicts === undefined) return isValid(key, message, signature);
+  return verdicts.getOrCompute(verdictKey(key, message, signature), () => isValid(key, message, signature));
+}
+
+const VERDICT_CACHE_COUNT_MAX = 1 << 16;
+let verdicts: BoundedCache<boolean> | undefined;
+
+/**
+ * Remembers the signatures that this thread makes or verifies, until the returned function is called. No
+ * verdict changes. It is for simulations, in which many nodes in one thread verify the same signatures.
+ */
+export function cacheSignatureVerdicts(): () => void {
+  verdicts = new BoundedCache(VERDICT_CACHE_COUNT_MAX);
+  return () => (verdicts = undefined);
+}
+
+/** The result is unique, because only the last part varies in length. */
+function verdictKey(key: PubKey, message: Uint8Array, signature: Uint8Array): string {
+  return bytesKey(key) + bytesKey(signature) + bytesKey(message);
+}
+
+function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
   const native = nativeKey(key);
   if (native !== undefined && verify(null, message, native, signature)) return true;
   try {
@@ -54,20 +82,17 @@ export function verifySignature(key: PubKey, message: Uint8Array, signature: Uin
 
 /** The number of parsed keys in the cache. Stores have few members. */
 const KEY_CACHE_COUNT_MAX = 1024;
-const parsedKeys = new Map<string, KeyObject | undefined>();
+const parsedKeys = new BoundedCache<KeyObject | undefined>(KEY_CACHE_COUNT_MAX);
+const identityKeys = new BoundedCache<boolean>(KEY_CACHE_COUNT_MAX);
 
 function nativeKey(key: PubKey): KeyObject | undefined {
-  const name = bytesKey(key);
-  if (parsedKeys.has(name)) return parsedKeys.get(name);
-  let parsed: KeyObject | undefined;
-  try {
-    parsed = createPublicKey({ key: Buffer.concat([SPKI_HEAD, key]), format: "der", type: "spki" });
-  } catch {
-    parsed = undefined;
-  }
-  if (parsedKeys.size >= KEY_CACHE_COUNT_MAX) parsedKeys.clear();
-  parsedKeys.set(name, parsed);
-  return parsed;
+  return parsedKeys.getOrCompute(bytesKey(key), () => {
+    try {
+      return createPublicKey({ key: Buffer.concat([SPKI_HEAD, key]), format: "der", type: "spki" });
+    } catch {
+      return undefined;
+    }
+  });
 }
 
 /**
@@ -76,11 +101,13 @@ function nativeKey(key: PubKey): KeyObject | undefined {
  */
 export function isIdentityKey(key: Uint8Array): key is PubKey {
   if (key.length !== PUBKEY_BYTES) return false;
-  try {
-    return !Point.fromBytes(key, false).isSmallOrder();
-  } catch {
-    return false;
-  }
+  return identityKeys.getOrCompute(bytesKey(key), () => {
+    try {
+      return !Point.fromBytes(key, false).isSmallOrder();
+    } catch {
+      return false;
+    }
+  });
 }
 
 export function formatPubKey(key: PubKey): string {

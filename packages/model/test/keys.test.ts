@@ -1,8 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { verify } from "@noble/ed25519";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import {
+  cacheSignatureVerdicts,
   concatBytes,
   fromHex,
   isIdentityKey,
@@ -23,6 +24,20 @@ const accepts = (key: Uint8Array, signature: Uint8Array, said = message) =>
   verifySignature(key as PubKey, said, signature);
 
 describe("a signature", () => {
+  it("gets the same verdicts from the cache, for its own and for another key, message or signature", () => {
+    onTestFinished(cacheSignatureVerdicts());
+    const signer = signerFromSeed(zero);
+    const other = signerFromSeed(sha256(zero));
+    const good = signer.sign(message);
+    for (let round = 0; round < 2; round++) {
+      expect(accepts(signer.publicKey, good)).toBe(true);
+      expect(accepts(other.publicKey, good)).toBe(false);
+      expect(accepts(signer.publicKey, good, zero)).toBe(false);
+      expect(accepts(signer.publicKey, other.sign(message))).toBe(false);
+      expect(accepts(signer.publicKey, concatBytes(good, message), new Uint8Array())).toBe(false);
+    }
+  });
+
   it("is verified according to ZIP 215, with and without the native library, for any bytes", () => {
     const signer = signerFromSeed(sha256(utf8("seed")));
     const good = signer.sign(message);

@@ -1,5 +1,12 @@
 /** A machine that runs a node. Its key, disk and clock outlive the node's processes. */
-import { bytesKey, LatticeError, signerFromSeed, SEED_BYTES, type PubKey, type Signer } from "@lattice/model";
+import {
+  equalBytes,
+  LatticeError,
+  signerFromSeed,
+  SEED_BYTES,
+  type PubKey,
+  type Signer,
+} from "@lattice/model";
 import { INVENTORY_TABLES, Node } from "@lattice/node";
 import type { Store } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
@@ -88,11 +95,13 @@ export class Machine {
   }
 
   stores(): Store[] {
-    return this.node?.entries().flatMap(({ store }) => store ?? []) ?? [];
+    const stores: Store[] = [];
+    for (const { store } of this.node?.entries() ?? []) if (store !== undefined) stores.push(store);
+    return stores;
   }
 
   storeOf(genesisHash: Uint8Array): Store | undefined {
-    return this.stores().find((store) => bytesKey(store.genesisHash) === bytesKey(genesisHash));
+    return this.stores().find((store) => equalBytes(store.genesisHash, genesisHash));
   }
 
   /** Resolves when the stores are open, or with undefined if the process died before. */

@@ -1,4 +1,5 @@
 /** Runs one plan to its end or to the first violation. */
+import { cacheSignatureVerdicts } from "@lattice/model";
 import { finale } from "./finale.ts";
 import type { Plan } from "./plan/action.ts";
 import { startMachine } from "./plan/machine-life.ts";
@@ -37,6 +38,7 @@ export async function simulate({
   const unhandled = (reason: unknown) =>
     world.fail(new Violation("unhandled rejection", String((reason as Error)?.stack ?? reason)));
   process.on("unhandledRejection", unhandled);
+  const forgetVerdicts = cacheSignatureVerdicts();
   let rounds = 0;
   try {
     for (const machine of world.machines) world.begin(startMachine(world, machine));
@@ -53,6 +55,7 @@ export async function simulate({
   } finally {
     for (const mirror of world.mirrors) mirror.stop();
     await settled();
+    forgetVerdicts();
     process.off("unhandledRejection", unhandled);
   }
   if (world.violation !== undefined) world.tell("all", `VIOLATION ${world.violation.message}`);

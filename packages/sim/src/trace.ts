@@ -11,6 +11,8 @@ const TIMELINE_COUNT_MAX = 20_000;
 
 export class Trace {
   readonly #hash: Hash = createHash("sha256");
+  /** Text waits for the next packet, because each update of the hash is a native call. */
+  #unhashed = "";
   readonly keepsTimeline: boolean;
   readonly #counts = new Map<string, number>();
   #timeline: TimelineEntry[] = [];
@@ -21,8 +23,10 @@ export class Trace {
 
   /** Adds frequent events to the hash only. */
   note(atMs: number, text: string, bytes?: Uint8Array): void {
-    this.#hash.update(`${atMs} ${text}\n`);
-    if (bytes !== undefined) this.#hash.update(bytes);
+    this.#unhashed += `${atMs} ${text}\n`;
+    if (bytes === undefined || bytes.length === 0) return;
+    this.#hash.update(this.#unhashed).update(bytes);
+    this.#unhashed = "";
   }
 
   tell(atMs: number, who: string, text: string): void {
@@ -47,6 +51,6 @@ export class Trace {
   }
 
   digest(): string {
-    return this.#hash.copy().digest("hex").slice(0, 32);
+    return this.#hash.copy().update(this.#unhashed).digest("hex").slice(0, 32);
   }
 }

@@ -4,7 +4,6 @@
  */
 import { bytesKey, equalBytes, LatticeError, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Node } from "@lattice/node";
 import { Authors } from "./checks/authors.ts";
 import { LogWatch, type Durable } from "./checks/log-watch.ts";
 import { MirrorWatch } from "./checks/mirror-watch.ts";
@@ -174,8 +173,7 @@ export class World {
   checkMachine(machine: Machine): void {
     if (machine.node === undefined) return;
     if (machine.disk.fault === "failing") machine.hadDiskFault = true;
-    for (const store of openStores(machine.node))
-      this.logWatch(machine, store).check(store, machine.clock!.now());
+    for (const store of machine.stores()) this.logWatch(machine, store).check(store, machine.clock!.now());
   }
 
   logWatch(machine: Machine, store: Store): LogWatch {
@@ -339,8 +337,4 @@ export class World {
 function hasBugAsCause(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return error instanceof TypeError || error instanceof ReferenceError || hasBugAsCause(error.cause);
-}
-
-function openStores(node: Node): Store[] {
-  return node.entries().flatMap(({ store }) => store ?? []);
 }

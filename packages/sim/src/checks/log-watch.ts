@@ -54,6 +54,8 @@ export class LogWatch {
   #chainHash: Uint8Array | undefined;
   /** Positions of durable writes of this machine that were not sent to anybody yet. */
   #unoffered: number[] = [];
+  /** What the log hid from peers when `#unoffered` was last updated. */
+  #hidden: object | undefined | "unknown" = "unknown";
   readonly #sent: Set<string>;
   /** The positions of redated intentions, by each hash that they have had. */
   readonly #redated = new Map<string, number>();
@@ -116,7 +118,7 @@ export class LogWatch {
     const latestMs = store === this.#store ? nowMs + FUTURE_MS_MAX : Infinity;
     if (store !== this.#store) this.#reopened(store);
     const { log } = store;
-    this.#noteOffered(store);
+    if (log.head !== this.#head || store.replica.offered.hidden !== this.#hidden) this.#noteOffered(store);
     if (log.head === this.#head && store.durableWseq === this.#durableWseq) return;
     this.#head = log.head;
     this.#followRedating(store);
@@ -148,7 +150,13 @@ export class LogWatch {
    */
   #noteOffered(store: Store): void {
     const { log, replica } = store;
-    if (replica.roles.memberCount?.() === 1) return;
+    this.#hidden = replica.offered.hidden;
+    if (this.#unoffered.length === 0) return;
+    if (replica.roles.memberCount?.() === 1) {
+      // A second member can join the root store without any change to this log.
+      this.#hidden = "unknown";
+      return;
+    }
     this.#unoffered = this.#unoffered.filter((wseq) => {
       if (wseq > log.head.wseq) return false;
       const record = log.at(wseq);
