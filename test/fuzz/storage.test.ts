@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { bytesKey, toHex, utf8 } from "../../packages/model/src/index.ts";
+import { toHex, utf8 } from "../../packages/model/src/index.ts";
 import { openLmdbStorage } from "../../packages/storage/src/index.ts";
 import {
   decodeHeader,
@@ -27,11 +27,11 @@ const sections: JournalSection[] = [
   {
     table: "tips",
     rows: [
-      { key: bytesKey(utf8("one")), value: utf8("value of one") },
-      { key: bytesKey(Uint8Array.of(0, 255)), value: undefined },
+      { key: utf8("one"), value: utf8("value of one") },
+      { key: Uint8Array.of(0, 255), value: undefined },
     ],
   },
-  { table: "witness", rows: [{ key: "two", value: new Uint8Array(300).fill(2) }] },
+  { table: "witness", rows: [{ key: utf8("two"), value: new Uint8Array(300).fill(2) }] },
 ];
 const frames = [sections, sections.slice(1), []].map((each) =>
   encodeFrame(each, { salt: crc32(salt), generation: 1, chain: 0 }),

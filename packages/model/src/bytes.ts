@@ -8,7 +8,7 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
     const difference = a[at]! - b[at]!;
     if (difference !== 0) return difference;
   }
-  return Buffer.compare(a, b);
+  return common < LOOP_BYTES ? a.length - b.length : Buffer.compare(a, b);
 }
 
 const LOOP_BYTES = 48;
@@ -20,11 +20,14 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** V8 keeps arrays up to this size on its own heap. */
+/**
+ * V8 keeps arrays up to this size on its own heap. Their `buffer` and `subarray` move them out of it, which costs as much as a
+ * buffer of their own, so hot paths avoid both.
+ */
 const HEAP_BYTES_MAX = 64;
 /** Longer arrays have a buffer of their own. */
 const SHARED_BYTES_MAX = 1024;
-const SLAB_BYTES = 64 << 10;
+const SLAB_BYTES = 32 << 10;
 let slab = new ArrayBuffer(0);
 let slabUsed = 0;
 
@@ -55,12 +58,15 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return out;
 }
 
-function view(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+/** Returns a copy; see `newBytes`. */
+export function copyBytes(bytes: Uint8Array): Uint8Array {
+  const out = newBytes(bytes.length);
+  out.set(bytes);
+  return out;
 }
 
 export function toHex(bytes: Uint8Array): string {
-  return view(bytes).toString("hex");
+  return Buffer.from(bytes).toString("hex");
 }
 
 /** Returns undefined unless the text is an even number of hex digits. */
@@ -81,12 +87,22 @@ const { latin1Slice } = Buffer.prototype as unknown as {
 
 /** The inverse of `bytesKey`. */
 export function bytesFromKey(key: string): Uint8Array {
+  if (key.length <= HEAP_BYTES_MAX) return charCodes(key);
   const buffer = Buffer.from(key, "latin1");
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
 }
 
+const ENCODER = new TextEncoder();
+const SHORT_ASCII = /^[ -~]{1,64}$/;
+
 export function utf8(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+  return SHORT_ASCII.test(text) ? charCodes(text) : ENCODER.encode(text);
+}
+
+function charCodes(text: string): Uint8Array {
+  const out = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) out[at] = text.charCodeAt(at);
+  return out;
 }
 
 /** Encodes an unsigned 64-bit number in big-endian order, so that the bytes sort like the number. */
@@ -98,19 +114,21 @@ export function u64be(value: number | bigint): Uint8Array {
 
 /** Like `u64be`, but writes to an existing array. */
 export function writeU64be(out: Uint8Array, value: number | bigint, offset: number): void {
-  let high = typeof value === "bigint" ? Number(value >> 32n) : Math.floor(value / 2 ** 32);
-  let low = typeof value === "bigint" ? Number(value & 0xffffffffn) : value % 2 ** 32;
-  for (let at = offset + 3; at >= offset; at--) {
-    out[at] = high & 0xff;
-    out[at + 4] = low & 0xff;
-    high >>>= 8;
-    low >>>= 8;
+  if (typeof value === "bigint") U64.setBigUint64(0, value);
+  else {
+    U64.setUint32(0, Math.floor(value / 2 ** 32));
+    U64.setUint32(4, value >>> 0);
   }
+  for (let at = 0; at < 8; at++) out[offset + at] = U64.getUint8(at);
 }
 
 export function readU64be(bytes: Uint8Array, offset = 0): bigint {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(offset);
+  if (offset < 0 || offset + 8 > bytes.length) throw new RangeError("a 64-bit number needs 8 bytes");
+  for (let at = 0; at < 8; at++) U64.setUint8(at, bytes[offset + at]!);
+  return U64.getBigUint64(0);
 }
+
+const U64 = new DataView(new ArrayBuffer(8));
 
 /** Reads a sequence number or count. These stay below 2^53 in this project. */
 export function readSeqBe(bytes: Uint8Array, offset = 0): number {

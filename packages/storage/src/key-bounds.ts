@@ -10,10 +10,14 @@ export interface KeyBounds {
   readonly reverse: boolean;
 }
 
-export function keyBounds(range: Range): KeyBounds {
-  const { gte, gt, lt, lte } = range;
+export function checkBounds({ gte, gt, lt, lte }: Range): void {
   assert(gte === undefined || gt === undefined, "a range has at most one lower bound");
   assert(lt === undefined || lte === undefined, "a range has at most one upper bound");
+}
+
+export function keyBounds(range: Range): KeyBounds {
+  checkBounds(range);
+  const { gte, gt, lt, lte } = range;
   const lower = gte ?? gt;
   const upper = lte ?? lt;
   return {

@@ -5,12 +5,12 @@ export const KEY_BYTES_MAX = 4_200;
 /** The body of an intention (1 MiB of ops, see `OPS_BYTES_MAX` of the model) plus stored metadata. */
 export const VALUE_BYTES_MAX = 2 << 20;
 
-/**
- * Written rows stay in memory up to this size before a merge. Measured with eight rows per transaction:
- * merging 1 MiB blocks the event loop for about 10 ms. With 4 MiB, 64 writers are 10% faster, but a merge
- * blocks for 40 ms.
- */
+/** Written rows stay in memory up to this size before a merge, which then takes about 10 ms. */
 export const OVERLAY_BYTES_MAX = 1 << 20;
+
+/** A storage that merges no more than this does not start a thread, which costs about 50 ms and 15 MB. */
+export const IN_PLACE_BYTES_MAX = 2 << 20;
+
 /** Enough for 2,048 small flushes, which take one page each. Replaying them takes about 30 ms. */
 export const JOURNAL_BYTES_MAX = 8 << 20;
 /** If the journal grows to this multiple of its maximum, merges keep failing, and flushes fail too. */

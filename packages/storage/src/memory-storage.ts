@@ -4,7 +4,7 @@
  */
 import { LatticeError } from "@lattice/model";
 import { VIEW_COUNT_MAX } from "./limits.ts";
-import { MemoryTable, type MemoryRows } from "./memory-table.ts";
+import { MemoryTable, type MemoryRows, type RowChange } from "./memory-table.ts";
 import { MemoryView } from "./memory-view.ts";
 import { SortedMap } from "./sorted-map.ts";
 import type { CheckpointedStorage, StorageSize, StorageView, Table, TableReader } from "./storage.ts";
@@ -29,7 +29,7 @@ export class MemoryStorage implements CheckpointedStorage {
   readonly #options: MemoryStorageOptions;
   readonly #rows: ReadonlyMap<string, MemoryRows>;
   readonly #tables: ReadonlyMap<string, MemoryTable>;
-  readonly #transactor: Transactor<MemoryRows, Uint8Array>;
+  readonly #transactor: Transactor<RowChange>;
   /** The end of each transaction, oldest first. Some may already be durable or rolled back. */
   #ends: number[] = [];
   readonly #views = new Set<MemoryView>();
@@ -39,7 +39,7 @@ export class MemoryStorage implements CheckpointedStorage {
   constructor(options: MemoryStorageOptions, rows?: ReadonlyMap<string, MemoryRows>) {
     this.#options = options;
     this.#rows = rows ?? new Map(options.tables.map((name) => [name, new SortedMap<Uint8Array>()]));
-    this.#transactor = new Transactor<MemoryRows, Uint8Array>({
+    this.#transactor = new Transactor<RowChange>({
       makeDurable: async () => await options.disk?.(),
       schedule: queueMicrotask,
       keepsRefused: this.#isCheckpointed,

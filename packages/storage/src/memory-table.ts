@@ -45,9 +45,9 @@ export class MemoryReader implements TableReader {
 }
 
 export class MemoryTable extends MemoryReader implements Table {
-  readonly #transactor: Transactor<MemoryRows, Uint8Array>;
+  readonly #transactor: Transactor<RowChange>;
 
-  constructor(rows: MemoryRows, transactor: Transactor<MemoryRows, Uint8Array>) {
+  constructor(rows: MemoryRows, transactor: Transactor<RowChange>) {
     super(rows, () => transactor.assertReadable());
     this.#transactor = transactor;
   }
@@ -56,16 +56,32 @@ export class MemoryTable extends MemoryReader implements Table {
     this.#transactor.assertWritable();
     checkRow(key, value);
     const at = bytesKey(key);
-    this.#transactor.record(this.rows, at, this.rows.get(at));
+    this.#transactor.record(new RowChange(this.rows, at));
     this.rows.set(at, new Uint8Array(value));
   }
 
   delete(key: Uint8Array): boolean {
     this.#transactor.assertWritable();
     const at = bytesKey(key);
-    const before = this.rows.get(at);
-    if (before === undefined) return false;
-    this.#transactor.record(this.rows, at, before);
+    if (!this.rows.has(at)) return false;
+    this.#transactor.record(new RowChange(this.rows, at));
     return this.rows.delete(at);
+  }
+}
+
+/** Remembers a row that is about to change. */
+export class RowChange {
+  readonly target: MemoryRows;
+  readonly key: string;
+  readonly before: Uint8Array | undefined;
+
+  constructor(target: MemoryRows, key: string) {
+    this.target = target;
+    this.key = key;
+    this.before = target.get(key);
+  }
+
+  undo(): void {
+    this.target.restore(this.key, this.before);
   }
 }

@@ -10,11 +10,11 @@
  */
 import { assert, LatticeError } from "@lattice/model";
 import { GroupCommit } from "./group-commit.ts";
-import { UndoLog, type Change, type Revertible } from "./undo-log.ts";
+import { UndoLog, type Change } from "./undo-log.ts";
 
-export interface TransactorOptions<T extends Revertible<V>, V> {
+export interface TransactorOptions<C extends Change> {
   /** Makes these changes durable, which are all that are not yet. If it throws, all of them are rolled back. */
-  readonly makeDurable: (changes: readonly Change<T, V>[]) => Promise<void>;
+  readonly makeDurable: (changes: readonly C[]) => Promise<void>;
   /** Decides when a flush begins; see `GroupCommit`. */
   readonly schedule: (begin: () => void) => void;
   /** Keeps changes after a failed flush, so that it can be repeated. Closing then does not flush. */
@@ -23,9 +23,9 @@ export interface TransactorOptions<T extends Revertible<V>, V> {
 
 type State = "open" | "closing" | "closed";
 
-export class Transactor<T extends Revertible<V>, V> {
-  readonly #options: TransactorOptions<T, V>;
-  readonly #undo = new UndoLog<T, V>();
+export class Transactor<C extends Change> {
+  readonly #options: TransactorOptions<C>;
+  readonly #undo = new UndoLog<C>();
   readonly #commits: GroupCommit;
   #inTransaction = false;
   #isCommitting = false;
@@ -36,7 +36,7 @@ export class Transactor<T extends Revertible<V>, V> {
   /** The error for transactions that were rolled back before their writers called `flush` (invariant 2). */
   #untold: LatticeError | undefined;
 
-  constructor(options: TransactorOptions<T, V>) {
+  constructor(options: TransactorOptions<C>) {
     this.#options = options;
     this.#commits = new GroupCommit({ commit: () => this.#commit(), schedule: options.schedule });
   }
@@ -54,8 +54,8 @@ export class Transactor<T extends Revertible<V>, V> {
     assert(this.#inTransaction, "a table is written to in a transaction only");
   }
 
-  record(target: T, key: string, before: V | undefined): void {
-    this.#undo.record(target, key, before);
+  record(change: C): void {
+    this.#undo.record(change);
   }
 
   transaction<R>(body: () => R): R {
@@ -108,7 +108,7 @@ export class Transactor<T extends Revertible<V>, V> {
   }
 
   /** All changes that are not durable, oldest first. */
-  changes(): readonly Change<T, V>[] {
+  changes(): readonly C[] {
     return this.#undo.changes();
   }
 

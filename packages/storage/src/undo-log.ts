@@ -1,22 +1,16 @@
 /**
- * Remembers the previous value of every change, so that the latest changes can be undone: those of a
+ * Remembers every change, so that the latest changes can be undone: those of a
  * transaction that threw, or all that are not durable after a write failed.
  *
  * Positions count changes from the beginning, so they stay valid when older changes are forgotten.
  */
-export interface Revertible<V> {
-  /** Restores the value of `key`; `undefined` removes it. */
-  restore(key: string, before: V | undefined): void;
+export interface Change {
+  /** Called only when all later changes are undone. */
+  undo(): void;
 }
 
-export interface Change<T extends Revertible<V>, V> {
-  readonly target: T;
-  readonly key: string;
-  readonly before: V | undefined;
-}
-
-export class UndoLog<T extends Revertible<V>, V> {
-  #changes: Change<T, V>[] = [];
+export class UndoLog<C extends Change> {
+  #changes: C[] = [];
   #forgotten = 0;
 
   get start(): number {
@@ -31,22 +25,19 @@ export class UndoLog<T extends Revertible<V>, V> {
     return this.#changes.length === 0;
   }
 
-  record(target: T, key: string, before: V | undefined): void {
-    this.#changes.push({ target, key, before });
+  record(change: C): void {
+    this.#changes.push(change);
   }
 
   /** Oldest first. */
-  changes(): readonly Change<T, V>[] {
+  changes(): readonly C[] {
     return this.#changes;
   }
 
   /** Undoes every change from `position` on, latest first. */
   rollBack(position = this.#forgotten): void {
     const from = position - this.#forgotten;
-    for (let at = this.#changes.length - 1; at >= from; at--) {
-      const { target, key, before } = this.#changes[at]!;
-      target.restore(key, before);
-    }
+    for (let at = this.#changes.length - 1; at >= from; at--) this.#changes[at]!.undo();
     this.#changes.length = from;
   }
 

@@ -11,13 +11,14 @@ import { u64be } from "@lattice/model";
 import { openLmdbStorage, type Storage } from "../src/index.ts";
 import { bytesOf, CRASH_TABLES, KEPT, LAST, numberAt } from "./crash-tables.ts";
 
-const [path, durability] = process.argv.slice(2) as [string, "journal" | "checkpoint"];
+const [path, durability] = process.argv.slice(2) as [string, "journal" | "background" | "checkpoint"];
 
-if (durability === "journal") {
+if (durability !== "checkpoint") {
   const storage = openLmdbStorage({
     path,
     tables: CRASH_TABLES,
-    durability,
+    durability: "journal",
+    inPlaceBytesMax: durability === "background" ? 0 : Infinity,
     overlayBytesMax: 20_000,
     frameBytesMax: 10_000,
   });

@@ -18,8 +18,8 @@ const SALT = utf8("salt and");
 
 function section(text: string, value = utf8(`value of ${text}`)): JournalSection[] {
   const rows = [
-    { key: bytesKey(utf8(text)), value },
-    { key: "gone", value: undefined },
+    { key: utf8(text), value },
+    { key: utf8("gone"), value: undefined },
   ];
   return [{ table: "tips", rows }];
 }
@@ -32,7 +32,7 @@ interface Opened {
 
 function open(path: string, mergedGeneration = 0, salt = SALT): Opened {
   const keys: string[] = [];
-  const replay = ({ rows }: JournalSection): void => void keys.push(rows[0]!.key);
+  const replay = ({ rows }: JournalSection): void => void keys.push(bytesKey(rows[0]!.key));
   return { journal: Journal.open({ path, salt, mergedGeneration, replay }), keys };
 }
 
@@ -57,7 +57,7 @@ async function written(path: string, texts: readonly string[]): Promise<number[]
 
 describe("a frame", () => {
   const row = fc.record({
-    key: fc.uint8Array({ minLength: 1, maxLength: 5_000 }).map(bytesKey),
+    key: fc.uint8Array({ minLength: 1, maxLength: 5_000 }),
     value: fc.option(fc.uint8Array({ maxLength: 300 }), { nil: undefined }),
   });
   const sections = fc.array(fc.record({ table: fc.string(), rows: fc.array(row) }));

@@ -12,12 +12,13 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 
 const LIVES = process.env["LATTICE_LONG_TESTS"] === undefined ? 2 : 5;
 
-it.each(["journal", "checkpoint"] as const)(
+it.each(["journal", "background", "checkpoint"] as const)(
   "no durable write is lost when the process is killed: %s",
-  async (durability) => {
+  async (mode) => {
     const path = join(temporaryDirectory(), "log.db");
+    const durability = mode === "background" ? "journal" : mode;
     for (let life = 1; life <= LIVES; life++) {
-      const told = await lastTold([path, durability], life * 11);
+      const told = await lastTold([path, mode], life * 11);
       const storage = openLmdbStorage({ path, tables: CRASH_TABLES, durability });
       const [last, ...others] = CRASH_TABLES.map((name) => numberAt(storage.table(name)));
       expect(last).toBeGreaterThanOrEqual(told);

@@ -33,7 +33,9 @@ const takers: Record<string, () => unknown> = {
   },
   storage: async () => {
     const path = join(directory, "log.db");
-    const storage = openLmdbStorage({ path, tables: ["t"], durability: "journal" });
+    // The locks must outlast a merge in another thread, which opens and closes the file too.
+    const merging = { frameBytesMax: 0, inPlaceBytesMax: 0 };
+    const storage = openLmdbStorage({ path, tables: ["t"], durability: "journal", ...merging });
     storage.transaction((table) => table("t").put(utf8(`${process.pid}`), utf8("written")));
     await storage.flush();
   },

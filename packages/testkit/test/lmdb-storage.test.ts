@@ -64,6 +64,10 @@ describeStorage(
   "LMDB with a journal, merging large transactions at once",
   lmdbUnderTest({ durability: "journal", overlayBytesMax: 8_000, frameBytesMax: 3_000 }),
 );
+describeStorage("LMDB with a journal, merging in another thread", {
+  ...lmdbUnderTest({ durability: "journal", overlayBytesMax: 500, inPlaceBytesMax: 0 }),
+  runs: fuzzRuns(30).numRuns,
+});
 describeStorage("LMDB without a journal", lmdbUnderTest({ durability: "lazy", overlayBytesMax: 2_000 }));
 
 /** Simulates a crash by copying the files, since no checkpoint is in progress. */

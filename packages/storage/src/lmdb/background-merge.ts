@@ -4,14 +4,13 @@
  */
 import { Worker } from "node:worker_threads";
 import { LatticeError, type ErrorCode } from "@lattice/model";
-import type { RowBatch } from "./row-batch.ts";
 
 export interface MergeOptions {
   readonly path: string;
-  /** All tables with which the file was opened. */
-  readonly tables: readonly string[];
-  /** Their buffers are transferred to the thread and become unusable here. */
-  readonly batches: readonly RowBatch[];
+  /** The journal that this merge covers, if there is one. */
+  readonly generation: number | undefined;
+  /** The content of a `ChangeBuffer` for each table. It is transferred to the thread and becomes unusable here. */
+  readonly changes: ReadonlyMap<string, ArrayBuffer>;
 }
 
 export interface CopyOptions {
@@ -45,9 +44,9 @@ let worker: Worker | undefined;
 let last = 0;
 const waitingByNumber = new Map<number, Waiting>();
 
-/** Writes the rows in one transaction. Resolves when all of them are on disk; if it rejects, none are. */
+/** Writes the rows in one transaction. They are then as durable as a write by the thread that opened the file. */
 export function mergeInBackground(options: MergeOptions): Promise<void> {
-  return ask(options, [...new Set(options.batches.map(({ bytes }) => bytes.buffer))]);
+  return ask(options, [...options.changes.values()]);
 }
 
 /** Writes a copy without unused pages and resolves when it is on disk. There must be no merge in the meantime. */
@@ -70,7 +69,8 @@ function start(): Worker {
   const isSource = import.meta.url.endsWith(".ts");
   const started = new Worker(new URL(`./merge-worker.${isSource ? "ts" : "js"}`, import.meta.url), {
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
-    ...(isSource && { execArgv: ["--conditions=@lattice/source"] }),
+    // The flags of a program that embeds a store, such as its loaders, are not meant for this thread.
+    execArgv: isSource ? ["--conditions=@lattice/source"] : [],
   });
   started.on("message", answered);
   started.on("error", (error) => ended(started, error));
@@ -90,7 +90,7 @@ function answered({ number, fault }: WorkerAnswer): void {
 function ended(one: Worker, cause: unknown): void {
   if (worker !== one) return;
   worker = undefined;
-  const error = new LatticeError("internal", "the thread that writes checkpoints has ended", { cause });
+  const error = new LatticeError("internal", "the thread that writes to the database has ended", { cause });
   for (const { reject } of waitingByNumber.values()) reject(error);
   waitingByNumber.clear();
 }

@@ -21,8 +21,7 @@ const CHECKSUM_AT = 20;
 const DELETED = 0xffff_ffff;
 
 export interface JournalRow {
-  /** In text form, see `bytesKey`. */
-  readonly key: string;
+  readonly key: Uint8Array;
   /** `undefined` if the row was deleted. */
   readonly value: Uint8Array | undefined;
 }
@@ -60,7 +59,7 @@ export function saltOf(salt: Uint8Array): number {
   return crc32(salt);
 }
 
-export function payloadBytes(sections: readonly JournalSection[]): number {
+function payloadBytes(sections: readonly JournalSection[]): number {
   let bytes = 0;
   for (const { table, rows } of sections) {
     bytes += 6 + Buffer.byteLength(table);
@@ -106,13 +105,13 @@ export function isWhole(file: Buffer, header: FrameHeader, salt: number): boolea
 export function* decodeSections(payload: Buffer): Generator<JournalSection> {
   const reader = new PayloadReader(payload);
   while (!reader.atEnd) {
-    const table = reader.text(reader.u16(), "utf8");
+    const table = reader.text(reader.u16());
     const rows: JournalRow[] = [];
     for (let left = reader.u32(); left > 0; left--) {
       const keyBytes = reader.u16();
       const valueBytes = reader.u32();
-      const key = reader.text(keyBytes, "latin1");
-      rows.push({ key, value: valueBytes === DELETED ? undefined : reader.copy(valueBytes) });
+      const key = reader.view(keyBytes);
+      rows.push({ key, value: valueBytes === DELETED ? undefined : reader.view(valueBytes) });
     }
     yield { table, rows };
   }
@@ -138,14 +137,14 @@ class PayloadReader {
     return this.#payload.readUInt32BE(this.#skip(4));
   }
 
-  text(bytes: number, encoding: "utf8" | "latin1"): string {
+  text(bytes: number): string {
     const start = this.#skip(bytes);
-    return this.#payload.toString(encoding, start, this.#at);
+    return this.#payload.toString("utf8", start, this.#at);
   }
 
-  copy(bytes: number): Uint8Array {
+  view(bytes: number): Uint8Array {
     const start = this.#skip(bytes);
-    return new Uint8Array(this.#payload.subarray(start, this.#at));
+    return new Uint8Array(this.#payload.buffer, this.#payload.byteOffset + start, bytes);
   }
 
   /** Returns the position before the skipped bytes. */
@@ -168,8 +167,8 @@ function writeSections(bytes: Buffer, start: number, sections: readonly JournalS
     for (const { key, value } of rows) {
       bytes.writeUInt16BE(key.length, at);
       bytes.writeUInt32BE(value?.length ?? DELETED, at + 2);
-      at += 6;
-      at += bytes.write(key, at, "latin1");
+      bytes.set(key, at + 6);
+      at += 6 + key.length;
       if (value) {
         bytes.set(value, at);
         at += value.length;

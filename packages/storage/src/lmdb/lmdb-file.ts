@@ -68,6 +68,7 @@ export class LmdbFile {
   /** Identifies the journal that belongs to this file. */
   readonly salt: Uint8Array;
   readonly #options: LmdbFileOptions;
+  readonly #inode: number;
   #root: Root;
   #meta: Rows;
   #continued: Rows;
@@ -78,6 +79,7 @@ export class LmdbFile {
   private constructor(options: LmdbFileOptions, root: Root) {
     this.path = options.path;
     this.#options = options;
+    this.#inode = statSync(options.path).ino;
     this.#root = root;
     this.#meta = openRows(root, "@storage");
     this.salt = this.#claim();
@@ -119,7 +121,7 @@ export class LmdbFile {
       prepareFile(path);
       const root = openRoot({ path, tables: this.#options.tables, sync: false });
       try {
-        if (!this.#hasPlenty(this.bytesUsed)) extendFile(path, this.bytesUsed + COPY_SLACK_BYTES);
+        if (!this.hasPlenty(this.bytesUsed)) extendFile(path, this.bytesUsed + COPY_SLACK_BYTES);
         for (const [name, rows] of this.#databases()) copyRows(rows, { root, rows: openRows(root, name) });
         truncateSync(path, endOf(root));
       } finally {
@@ -177,7 +179,7 @@ export class LmdbFile {
 
   /** Reserves space on a nearly full disk, so that a write fails before LMDB starts. Throws `disk-full`. */
   reserve(bytes: number): void {
-    if (this.#hasPlenty(bytes)) return;
+    if (this.hasPlenty(bytes)) return;
     try {
       extendFile(this.path, endOf(this.#root) + bytes);
     } catch (error) {
@@ -248,6 +250,11 @@ export class LmdbFile {
     return statSync(this.path).size;
   }
 
+  /** Whether the path still leads to the file that was first opened, so that another thread finds it there. */
+  get isAtPath(): boolean {
+    return statSync(this.path, { throwIfNoEntry: false })?.ino === this.#inode;
+  }
+
   /** The free space of the disk. */
   get bytesFree(): number {
     const { bavail, bsize } = statfsSync(this.path);
@@ -264,7 +271,8 @@ export class LmdbFile {
     return [["@storage", this.#meta], ["@continued", this.#continued], ...tables];
   }
 
-  #hasPlenty(bytes: number): boolean {
+  /** Whether the disk cannot fill up during a write of this size. */
+  hasPlenty(bytes: number): boolean {
     return this.bytesFree > bytes + PLENTY_BYTES;
   }
 

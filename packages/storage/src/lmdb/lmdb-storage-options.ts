@@ -13,6 +13,8 @@ export interface LmdbStorageOptions {
   readonly journalBytesMax?: number;
   /** Larger flushes are merged at once, because their data would otherwise be written twice. */
   readonly frameBytesMax?: number;
+  /** After merges of this total size, another thread does them. */
+  readonly inPlaceBytesMax?: number;
   /**
    * Set if the file will be moved without its journal. `close()` then rejects if the disk is too full to
    * merge the journal. Default: false.

@@ -4,7 +4,7 @@
  * A transaction writes to an overlay in memory over the rows in LMDB. A flush appends the changes to a
  * journal beside the file. When the overlay is large enough, the next flush merges it into LMDB in one sorted
  * commit instead, and the journal starts again. So a durable transaction costs one write and one sync, and
- * thousands of rows share LMDB's copying of pages.
+ * thousands of rows share LMDB's copying of pages. In a busy storage another thread merges, so that this one keeps answering.
  *
  * Invariants:
  * 1. LMDB and the journal together have everything that was durable after the last successful flush, or more.
@@ -26,6 +26,7 @@ import { setImmediate } from "node:timers/promises";
 import { assert, LatticeError } from "@lattice/model";
 import {
   FRAME_BYTES_MAX,
+  IN_PLACE_BYTES_MAX,
   JOURNAL_BYTES_MAX,
   JOURNAL_GROWTH_MAX,
   MAP_RENEWAL_BYTES,
@@ -34,23 +35,17 @@ import {
 } from "../limits.ts";
 import type { CheckpointedStorage, StorageSize, StorageView, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
-import type { Change } from "../undo-log.ts";
-import { copyInBackground, mergeInBackground } from "./background-merge.ts";
-import { ByteSlabs } from "./byte-slabs.ts";
+import { copyInBackground } from "./background-merge.ts";
 import { noRoom } from "./fault.ts";
 import { Journal, removeJournal } from "./journal.ts";
-import { PAGE_BYTES, payloadBytes } from "./journal-frame.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 import type { LmdbStorage, LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { LmdbView } from "./lmdb-view.ts";
-import type { RowBatch } from "./row-batch.ts";
-import { OverlayTable, type Written } from "./overlay-table.ts";
-import { sealChanges } from "./seal-changes.ts";
+import { MERGE_BYTES_MIN, Merger } from "./merger.ts";
+import { OverlayTable } from "./overlay-table.ts";
 import { StorageLock } from "./storage-lock.ts";
+import { syncInBackground } from "./sync-in-background.ts";
 
-/** To estimate the size of a merge: a row changes a leaf and a branch, and LMDB writes data of its own. */
-const PAGES_PER_ROW = 2;
-const MERGE_BYTES_MIN = 128 << 10;
 /** A file is rewritten only if it has this much unused space. */
 const DEFRAGMENTED_BYTES_MIN = 64 << 10;
 
@@ -98,12 +93,11 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   readonly #lock: StorageLock | undefined;
   readonly #file: LmdbFile;
   readonly #tables = new Map<string, OverlayTable>();
-  readonly #transactor: Transactor<OverlayTable, Written>;
+  readonly #transactor: Transactor<OverlayTable>;
   readonly #journal: Journal | undefined;
-  /** The size of the overlay at which the next merge is tried. It rises after a failed merge. */
-  #mergeFrom: number;
-  /** The error of the last merge. */
-  #mergeFault: LatticeError | undefined;
+  readonly #merger: Merger;
+  /** A merge of a lazy storage, which no flush waits for. */
+  #merging: Promise<unknown> | undefined;
   readonly #views = new Set<LmdbView>();
   #defragments: PromiseWithResolvers<void>[] = [];
   #bytesSinceRenewal = 0;
@@ -114,14 +108,14 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       overlayBytesMax: OVERLAY_BYTES_MAX,
       journalBytesMax: JOURNAL_BYTES_MAX,
       frameBytesMax: FRAME_BYTES_MAX,
+      inPlaceBytesMax: IN_PLACE_BYTES_MAX,
       isMovedAfterClose: false,
       syncsOnClose: true,
       onFlush: () => undefined,
       ...options,
     };
-    this.#mergeFrom = this.#options.overlayBytesMax;
-    this.#transactor = new Transactor({
-      makeDurable: (changes) => this.#timed(() => this.#makeDurable(changes)),
+    this.#transactor = new Transactor<OverlayTable>({
+      makeDurable: () => this.#timed(() => this.#makeDurable()),
       // Runs after all other ready work, so that its callers can share the flush.
       schedule: (begin) => process.nextTick(begin),
       keepsRefused: this.#isCheckpointed,
@@ -133,6 +127,12 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     this.#file = this.#openFile();
     try {
       this.#openTables();
+      this.#merger = new Merger({
+        ...this.#options,
+        file: this.#file,
+        tables: [...this.#tables.values()],
+        hasViews: () => this.#views.size > 0,
+      });
       this.#journal = this.#openJournal();
     } catch (error) {
       void this.#file.close();
@@ -202,9 +202,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   bytesPending(): number {
-    let bytes = 0;
-    for (const table of this.#tables.values()) bytes += table.overlayBytes;
-    return bytes;
+    return this.#merger.bytesPending;
   }
 
   close(): Promise<void> {
@@ -244,9 +242,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   #openTables(): void {
     const transactor = this.#transactor;
-    const slabs = new ByteSlabs();
     for (const [name, base] of this.#file.tables) {
-      this.#tables.set(name, new OverlayTable({ name, file: this.#options.path, base, transactor, slabs }));
+      this.#tables.set(name, new OverlayTable({ name, file: this.#options.path, base, transactor }));
     }
   }
 
@@ -262,27 +259,34 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     if (this.#hasJournal) return journal;
     // An earlier storage with another durability left this journal.
     journal.close();
-    this.#merge(journal.generation);
+    if (!this.#merger.tryMerge(journal)) throw this.#merger.fault!;
     this.#file.sync();
     removeJournal(path);
     return undefined;
   }
 
-  async #makeDurable(changes: readonly Change<OverlayTable, Written>[]): Promise<void> {
-    if (this.#isCheckpointed) await this.#checkpointAndDefragment();
-    else if (!this.#journal) this.#mergeOrDrop();
-    else await this.#writeJournal(this.#journal, changes);
+  #makeDurable(): Promise<void> {
+    if (this.#isCheckpointed) return this.#checkpointAndDefragment();
+    return this.#journal ? this.#writeJournal(this.#journal) : this.#mergeOrDrop();
   }
 
-  async #writeJournal(journal: Journal, changes: readonly Change<OverlayTable, Written>[]): Promise<void> {
-    if (changes.length === 0) return;
-    const sections = sealChanges(changes);
+  async #writeJournal(journal: Journal): Promise<void> {
+    const { frameBytesMax, journalBytesMax } = this.#options;
+    const merger = this.#merger;
+    const changed = [...this.#tables.values()]
+      .filter(({ overlay }) => overlay.unsealedBytes > 0)
+      .map(({ name, overlay }) => ({ name, overlay }));
+    if (changed.length === 0) return;
     const mustMerge =
-      payloadBytes(sections) > this.#options.frameBytesMax ||
-      journal.bytes > this.#options.journalBytesMax * JOURNAL_GROWTH_MAX;
-    if ((mustMerge || this.#isMergeDue(journal)) && this.#tryMerge()) return;
-    if (mustMerge) throw this.#mergeFault!;
-    await journal.append(sections);
+      changed.reduce((sum, { overlay }) => sum + overlay.unsealedBytes, 0) > frameBytesMax ||
+      journal.bytes > journalBytesMax * JOURNAL_GROWTH_MAX;
+    if (mustMerge || merger.isDue || (journal.bytes > journalBytesMax && !merger.fault)) {
+      if (merger.prefersBackground) {
+        if (await merger.tryMergeInBackground(journal)) return;
+      } else if (merger.tryMerge(journal)) return;
+      else if (mustMerge) throw merger.fault!;
+    }
+    await journal.append(changed.map(({ name, overlay }) => ({ table: name, rows: overlay.seal() })));
   }
 
   async #checkpointAndDefragment(): Promise<void> {
@@ -320,31 +324,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   async #writeCheckpoint(): Promise<void> {
     const bytes = this.bytesPending();
     if (bytes === 0) return;
-    this.#prepareMerge();
-    const tables = [...this.#tables.values()];
-    for (const table of tables) table.freeze();
-    try {
-      await this.#mergeFrozen(tables);
-    } catch (error) {
-      this.#file.noteFault(LatticeError.from(error));
-      this.#file.refresh();
-      for (const table of tables) table.thaw();
-      throw error;
-    }
-    this.#file.refresh();
-    for (const table of tables) table.forgetFrozen();
+    await this.#merger.checkpoint();
     this.#renewMapAfter(bytes);
-  }
-
-  async #mergeFrozen(tables: readonly OverlayTable[]): Promise<void> {
-    const batches: RowBatch[] = [];
-    for (const table of tables) {
-      for (const batch of table.batches()) {
-        batches.push(batch);
-        await setImmediate();
-      }
-    }
-    await mergeInBackground({ path: this.#options.path, tables: [...this.#tables.keys()], batches });
   }
 
   #renewMapAfter(bytes: number): void {
@@ -353,68 +334,28 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     if (this.#file.renewMap()) this.#bytesSinceRenewal = 0;
   }
 
-  #mergeOrDrop(): void {
-    if (this.bytesPending() < this.#mergeFrom || this.#tryMerge()) return;
-    for (const table of this.#tables.values()) table.drop();
-    throw this.#mergeFault!;
-  }
-
-  #isMergeDue(journal: Journal): boolean {
-    const pending = this.bytesPending();
-    return pending >= this.#mergeFrom || (journal.bytes > this.#options.journalBytesMax && !this.#mergeFault);
-  }
-
-  /**
-   * Returns false if the merge failed. Nothing has changed then, and it is tried again when the overlay has
-   * grown. Throws if the disk cannot even be read.
-   */
-  #tryMerge(): boolean {
-    try {
-      this.#prepareMerge();
-      this.#merge(this.#journal?.generation ?? this.#file.generation);
-      return true;
-    } catch (error) {
-      this.#mergeFault = LatticeError.from(error);
-      this.#mergeFrom = this.bytesPending() + this.#options.overlayBytesMax / 4;
+  async #mergeOrDrop(): Promise<void> {
+    const merger = this.#merger;
+    if (!merger.isDue) return;
+    // The next flush merges, because the source of what is written during this wait may not be durable.
+    if (this.#merging) await this.#merging;
+    else if (merger.prefersBackground) {
+      this.#merging = merger
+        .tryMergeInBackground(undefined)
+        // The next merge runs in this thread and reports the error.
+        .catch(() => false)
+        .finally(() => (this.#merging = undefined));
+    } else if (!merger.tryMerge(undefined)) {
+      for (const table of this.#tables.values()) table.drop();
+      throw merger.fault!;
     }
-    const generation = this.#file.settle();
-    if (generation === undefined || generation !== this.#journal?.generation) return false;
-    // The merge succeeded after all. Its generation counts now, so later frames in the old journal would not.
-    this.#merged();
-    return true;
-  }
-
-  #merge(generation: number): void {
-    this.#file.write(generation, () => {
-      for (const table of this.#tables.values()) table.writeToBase();
-    });
-    this.#merged();
-  }
-
-  #merged(): void {
-    for (const table of this.#tables.values()) table.mergeDone();
-    this.#journal?.restart();
-    this.#mergeFrom = this.#options.overlayBytesMax;
-    this.#mergeFault = undefined;
-  }
-
-  #prepareMerge(): void {
-    this.#file.reserve(this.#mergeBytesMax());
-    this.#file.recover({ hasViews: this.#views.size > 0 });
-  }
-
-  /** LMDB rewrites every page that it touches: at most the existing ones, plus new ones. */
-  #mergeBytesMax(): number {
-    let rows = 0;
-    for (const table of this.#tables.values()) rows += table.overlayCount;
-    const touched = Math.min(this.#file.bytes, rows * PAGES_PER_ROW * PAGE_BYTES);
-    return touched + 2 * this.bytesPending() + MERGE_BYTES_MIN;
   }
 
   async #close(): Promise<void> {
     try {
       await this.#transactor.close();
-      this.#mergeLast();
+      await this.#merging;
+      await this.#mergeLast();
     } finally {
       this.#transactor.release();
       for (const view of this.#views) view.close();
@@ -425,11 +366,13 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     }
   }
 
-  #mergeLast(): void {
+  async #mergeLast(): Promise<void> {
     if (this.#isCheckpointed) return;
     try {
-      if (this.bytesPending() > 0 && !this.#tryMerge()) throw this.#mergeFault!;
-      if (!this.#journal && this.#options.syncsOnClose) this.#file.sync();
+      if (this.#merger.prefersBackground) await this.#merger.tryMergeInBackground(this.#journal);
+      const isMerged = this.#tables.values().every(({ layers }) => layers.every(({ size }) => size === 0));
+      if (!isMerged && !this.#merger.tryMerge(this.#journal)) throw this.#merger.fault!;
+      if (!this.#journal && this.#options.syncsOnClose) await syncInBackground(this.#options.path);
     } catch (error) {
       // The journal keeps unmerged rows, as long as it stays beside the file.
       if (!this.#journal || this.#options.isMovedAfterClose) throw error;

@@ -15,7 +15,7 @@
  * Invariants, whenever no transaction is open:
  * 1. A mark exists if and only if there is a row or a mark below it.
  */
-import { compareBytes, concatBytes, equalBytes, prefixEnd, sha256, utf8 } from "@lattice/model";
+import { compareBytes, concatBytes, copyBytes, equalBytes, prefixEnd, sha256, utf8 } from "@lattice/model";
 import type { Database, Transaction } from "lmdb";
 import { KEY_PART_BYTES } from "../limits.ts";
 import type { Range } from "../storage.ts";
@@ -326,14 +326,12 @@ function getOwn(rows: Rows, key: Uint8Array, reading: Reading): Uint8Array | und
 }
 
 /** Up to this size, a loop is faster than a native copy. */
-const LOOP_BYTES = 256;
+const LOOP_BYTES = 64;
 
 /** Copies a value by its `length`, which the binding overrides and the copy constructor would ignore. */
 function copyOf(shared: Uint8Array): Uint8Array {
   const { length } = shared;
-  if (length > LOOP_BYTES) {
-    return new Uint8Array(shared.buffer.slice(shared.byteOffset, shared.byteOffset + length));
-  }
+  if (length > LOOP_BYTES) return copyBytes(new Uint8Array(shared.buffer, shared.byteOffset, length));
   const copy = new Uint8Array(length);
   for (let at = 0; at < length; at++) copy[at] = shared[at]!;
   return copy;

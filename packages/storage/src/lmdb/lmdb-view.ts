@@ -6,7 +6,7 @@
  */
 import { LatticeError, toHex } from "@lattice/model";
 import type { Transaction } from "lmdb";
-import { keyBounds } from "../key-bounds.ts";
+import { checkBounds } from "../key-bounds.ts";
 import type { Range, Row, StorageView, TableReader } from "../storage.ts";
 import { toLatticeError } from "./fault.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
@@ -91,7 +91,7 @@ class ViewTable implements TableReader {
 
   *range(range: Range = {}): Generator<Row> {
     this.#options.view.assertOpen();
-    keyBounds(range);
+    checkBounds(range);
     let left = range.limit ?? Infinity;
     if (left <= 0) return;
     let last: Uint8Array | undefined;

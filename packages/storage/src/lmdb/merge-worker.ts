@@ -1,12 +1,12 @@
 /**
- * The thread that merges rows into LMDB files and copies them. Each request is one transaction, which is on
- * disk before the answer. The thread does nothing else, so it can wait for the disk.
+ * The thread that merges rows into LMDB files and copies them. Each request is one transaction.
+ * The thread does nothing else, so it can wait for the disk.
  */
 import { parentPort } from "node:worker_threads";
 import { LatticeError } from "@lattice/model";
 import type { CopyOptions, MergeOptions, WorkerAnswer, WorkerRequest } from "./background-merge.ts";
+import { ChangeBuffer } from "./change-buffer.ts";
 import { LmdbFile } from "./lmdb-file.ts";
-import { forEachSorted } from "./row-batch.ts";
 
 parentPort!.on("message", (request: WorkerRequest) => {
   void answer(request).then((message) => parentPort!.postMessage(message));
@@ -31,19 +31,20 @@ async function copy({ path, tables, to }: CopyOptions): Promise<void> {
   }
 }
 
-/** Opens a file that the requesting thread has open too. Threads of a process share LMDB's data about a file. */
+/** Opens a file that the requesting thread has open too. Threads of a process share LMDB's data about a file, and its flags. */
 function openShared(path: string, tables: readonly string[]): LmdbFile {
   return LmdbFile.open({ path, tables, sync: true, isShared: true });
 }
 
-async function merge({ path, tables, batches }: MergeOptions): Promise<void> {
-  const file = openShared(path, tables);
+async function merge({ path, generation, changes }: MergeOptions): Promise<void> {
+  const file = openShared(path, [...changes.keys()]);
   try {
-    file.write(file.generation, () => {
-      forEachSorted(batches, (table, key, value) => {
-        if (value) file.tables.get(table)!.put(key, value);
-        else file.tables.get(table)!.remove(key);
-      });
+    file.write(generation ?? file.generation, () => {
+      for (const [name, table] of file.tables) {
+        const buffer = new ChangeBuffer(changes.get(name));
+        buffer.writeTo(table);
+        buffer.free();
+      }
     });
   } finally {
     await file.close();

@@ -5,50 +5,34 @@
  * Invariants:
  * 1. Every key that was written or deleted since the last merge is in the overlay or the frozen layer.
  * 2. `#count` is the number of rows, if it is defined.
- * 3. The frozen layer never changes. It hides the rows in LMDB whether they are merged already or not.
+ * 3. The frozen layer does not change during its merge. It hides the rows in LMDB whether they are merged already or not.
  */
-import { assert, bytesFromKey, bytesKey, compareBytes, toHex } from "@lattice/model";
-import { keyBounds, type KeyBounds } from "../key-bounds.ts";
+import { assert, compareBytes, copyBytes, toHex } from "@lattice/model";
+import { checkBounds } from "../key-bounds.ts";
 import { checkRow } from "../row-bounds.ts";
-import { SortedMap } from "../sorted-map.ts";
 import type { Range, Row, Table } from "../storage.ts";
 import type { Transactor } from "../transactor.ts";
-import type { Revertible } from "../undo-log.ts";
+import { NONE } from "./change-buffer.ts";
 import { toLatticeError } from "./fault.ts";
-import type { ByteSlabs } from "./byte-slabs.ts";
 import type { JournalRow } from "./journal-frame.ts";
 import type { LmdbRow, LmdbTable } from "./lmdb-table.ts";
-import { packRows, type RowBatch } from "./row-batch.ts";
-
-/** The latest change to a key that is not merged. */
-export interface Written {
-  /** `undefined` if the row was deleted. */
-  readonly value: Uint8Array | undefined;
-  /** Whether it is in a frame of the journal, perhaps one that is still being written. */
-  isSealed: boolean;
-}
-
-/** The approximate memory for an entry of the overlay besides its bytes. */
-const WRITTEN_BYTES = 100;
+import { Memtable } from "./memtable.ts";
 
 export interface OverlayTableOptions {
   readonly name: string;
   readonly file: string;
   readonly base: LmdbTable;
-  readonly transactor: Transactor<OverlayTable, Written>;
-  /** Stores the values. */
-  readonly slabs: ByteSlabs;
+  readonly transactor: Transactor<OverlayTable>;
 }
 
-export class OverlayTable implements Table, Revertible<Written> {
+export class OverlayTable implements Table {
   readonly name: string;
   readonly #file: string;
   readonly #base: LmdbTable;
-  readonly #transactor: Transactor<OverlayTable, Written>;
-  readonly #slabs: ByteSlabs;
-  #written = new SortedMap<Written>();
-  #frozen: SortedMap<Written> | undefined;
-  #bytes = 0;
+  readonly #transactor: Transactor<OverlayTable>;
+  #written = new Memtable();
+  #frozen: Memtable | undefined;
+  #rangeCount = 0;
   #changes = 0;
   #count: number | undefined;
 
@@ -57,22 +41,24 @@ export class OverlayTable implements Table, Revertible<Written> {
     this.#file = options.file;
     this.#base = options.base;
     this.#transactor = options.transactor;
-    this.#slabs = options.slabs;
   }
 
-  /** The approximate memory of the overlay, without the frozen layer. */
-  get overlayBytes(): number {
-    return this.#bytes;
+  /** The layer that gets new changes. */
+  get overlay(): Memtable {
+    return this.#written;
   }
 
-  get overlayCount(): number {
-    return this.#written.size;
+  /** The older one first. */
+  get layers(): readonly Memtable[] {
+    return this.#frozen ? [this.#frozen, this.#written] : [this.#written];
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
     this.#transactor.assertReadable();
-    const written = this.#writtenUnder(key);
-    if (written) return written.value;
+    const written = this.#written.find(key);
+    if (written !== NONE) return this.#written.valueAt(written);
+    const frozen = this.#frozen?.find(key) ?? NONE;
+    if (frozen !== NONE) return this.#frozen!.valueAt(frozen);
     try {
       return this.#base.get(key);
     } catch (error) {
@@ -82,7 +68,10 @@ export class OverlayTable implements Table, Revertible<Written> {
 
   has(key: Uint8Array): boolean {
     this.#transactor.assertReadable();
-    return this.#isPresent(this.#writtenUnder(key), key);
+    const written = this.#written.find(key);
+    if (written !== NONE) return !this.#written.changes.isDeletion(written);
+    const frozen = this.#frozen?.find(key) ?? NONE;
+    return frozen === NONE ? this.#isInBase(key) : !this.#frozen!.changes.isDeletion(frozen);
   }
 
   *range(range: Range = {}): Generator<Row> {
@@ -90,11 +79,22 @@ export class OverlayTable implements Table, Revertible<Written> {
     const changes = this.#changes;
     let left = range.limit ?? Infinity;
     if (left <= 0) return;
-    for (const row of this.#rows(range, keyBounds(range))) {
-      yield row;
-      if (--left <= 0) return;
-      this.#transactor.assertReadable();
-      assert(changes === this.#changes, "a range is not continued after a write to its table");
+    checkBounds(range);
+    const base = this.#guarded(this.#base.range(range));
+    let rows = base;
+    for (const layer of this.layers)
+      if (layer.size > 0) rows = mergeRows(layer.range(range), rows, range.reverse === true);
+    this.#rangeCount += 1;
+    try {
+      for (const { key, value } of rows) {
+        yield [key, value];
+        if (--left <= 0) return;
+        this.#transactor.assertReadable();
+        assert(changes === this.#changes, "a range is not continued after a write to its table");
+      }
+    } finally {
+      this.#rangeCount -= 1;
+      base.return(undefined);
     }
   }
 
@@ -107,110 +107,92 @@ export class OverlayTable implements Table, Revertible<Written> {
   put(key: Uint8Array, value: Uint8Array): void {
     this.#transactor.assertWritable();
     checkRow(key, value);
-    this.#write(bytesKey(key), key, this.#slabs.copy(value));
+    if (this.#count !== undefined && !this.has(key)) this.#count += 1;
+    this.#write(key, value);
   }
 
   delete(key: Uint8Array): boolean {
     this.#transactor.assertWritable();
-    const text = bytesKey(key);
-    if (!this.#isPresent(this.#writtenAt(text), key)) return false;
-    this.#write(text, key, undefined);
+    if (!this.has(key)) return false;
+    if (this.#count !== undefined) this.#count -= 1;
+    this.#write(key, undefined);
     return true;
   }
 
-  /** Undoes one change. Only for the transactor. */
-  restore(key: string, before: Written | undefined): void {
-    this.#set(key, bytesFromKey(key), before);
+  /** Undoes the latest change. Only for the transactor. */
+  undo(): void {
+    const layer = this.#written.size > 0 ? this.#written : this.#frozen!;
+    const { changes } = layer;
+    const key = copyBytes(changes.key(changes.last));
+    const wasPresent = !changes.isDeletion(changes.last);
+    layer.undo();
+    this.#changes += 1;
+    if (this.#count !== undefined) this.#count += Number(this.has(key)) - Number(wasPresent);
   }
 
   /** Adds rows of the journal when the storage is opened. */
   replay(rows: readonly JournalRow[]): void {
-    for (const { key, value } of rows) this.#set(key, bytesFromKey(key), { value, isSealed: true });
+    for (const { key, value } of rows) this.#written.set(key, value);
+    this.#written.seal();
   }
 
-  /** Returns the entry for `key` in the overlay. */
-  writtenAt(key: string): Written | undefined {
-    return this.#written.get(key);
-  }
-
-  /** Writes the overlay to LMDB. Requires a write transaction. */
+  /** Writes both layers to LMDB. Requires a write transaction. */
   writeToBase(): void {
-    for (const [text, { value }] of this.#written.entries()) {
-      const key = bytesFromKey(text);
-      if (value === undefined) this.#base.remove(key);
-      else this.#base.put(key, value);
-    }
+    for (const { changes } of this.layers) changes.writeTo(this.#base);
   }
 
-  /** To be called when LMDB has the whole overlay. Unfinished ranges continue with the old one. */
+  /** To be called when LMDB has both layers. */
   mergeDone(): void {
-    this.#written = new SortedMap();
-    this.#bytes = 0;
+    this.forgetFrozen();
+    this.#free(this.#written);
+    // Keeping the count costs a read for each write, and now it is cheap to get again.
+    this.#count = undefined;
+    this.#written = new Memtable();
   }
 
-  /** Moves the overlay to the frozen layer, for a merge. */
-  freeze(): void {
+  /** Moves the overlay to the frozen layer. Returns a copy of its changes for the merge, if there are any. */
+  freeze(): [table: string, changes: ArrayBuffer][] {
     assert(!this.#frozen, "one merge at a time");
+    if (this.#written.size === 0) return [];
     this.#frozen = this.#written;
-    this.mergeDone();
+    this.#written = new Memtable();
+    return [[this.name, this.#frozen.changes.copy()]];
   }
 
-  /** Packs the frozen layer for the merge. */
-  batches(): Generator<RowBatch> {
-    return packRows(this.name, valuesOf(this.#frozen!));
-  }
-
-  /** To be called after a successful merge. */
+  /** To be called when LMDB has the frozen layer. */
   forgetFrozen(): void {
+    this.#free(this.#frozen);
     this.#frozen = undefined;
   }
 
-  /** To be called after a failed merge. Moves the frozen layer back to the overlay. */
+  /** Joins both layers after a failed merge. Their changes can no longer be undone. */
   thaw(): void {
-    const frozen = this.#frozen!;
+    if (!this.#frozen) return;
+    for (const { key, value } of this.#written.rows()) this.#frozen.set(key, value);
+    this.#written = this.#frozen;
     this.#frozen = undefined;
-    for (const [text, written] of frozen.unordered()) {
-      if (this.#written.has(text)) continue;
-      this.#written.set(text, written);
-      this.#bytes += bytesOf(text, written);
-    }
     this.#changes += 1;
   }
 
-  /** Drops everything written since the last merge. */
+  /** Drops everything written since the last merge began. */
   drop(): void {
-    this.mergeDone();
+    this.#written = new Memtable();
     this.#changes += 1;
     this.#count = undefined;
   }
 
-  #write(text: string, key: Uint8Array, value: Uint8Array | undefined): void {
-    this.#transactor.record(this, text, this.#written.get(text));
-    this.#set(text, key, { value, isSealed: false });
-  }
-
-  #set(text: string, key: Uint8Array, next: Written | undefined): void {
-    const before = this.#written.get(text);
-    if (this.#count !== undefined) {
-      const below = this.#frozen?.get(text);
-      this.#count +=
-        Number(this.#isPresent(next ?? below, key)) - Number(this.#isPresent(before ?? below, key));
-    }
+  #write(key: Uint8Array, value: Uint8Array | undefined): void {
+    this.#written.set(key, value);
+    this.#transactor.record(this);
     this.#changes += 1;
-    this.#bytes += bytesOf(text, next) - bytesOf(text, before);
-    this.#written.restore(text, next);
   }
 
-  #writtenUnder(key: Uint8Array): Written | undefined {
-    return this.#written.size === 0 && !this.#frozen ? undefined : this.#writtenAt(bytesKey(key));
+  /** Unfinished ranges continue with the layers that they began with. */
+  #free(layer: Memtable | undefined): void {
+    if (this.#rangeCount === 0) layer?.changes.free();
   }
 
-  #writtenAt(text: string): Written | undefined {
-    return this.#written.get(text) ?? this.#frozen?.get(text);
-  }
-
-  #isPresent(written: Written | undefined, key: Uint8Array): boolean {
-    if (written) return written.value !== undefined;
+  #isInBase(key: Uint8Array): boolean {
     try {
       return this.#base.has(key);
     } catch (error) {
@@ -219,31 +201,11 @@ export class OverlayTable implements Table, Revertible<Written> {
   }
 
   #counted(): number {
+    const frozen = this.#frozen?.rows().filter(({ key }) => this.#written.find(key) === NONE) ?? [];
     let count = this.#base.count();
-    for (const [text, written] of this.#allWritten()) {
-      const inBase = this.#isPresent(undefined, bytesFromKey(text));
-      count += Number(written.value !== undefined) - Number(inBase);
-    }
+    for (const { key, value } of [...frozen, ...this.#written.rows()])
+      count += Number(value !== undefined) - Number(this.#isInBase(key));
     return count;
-  }
-
-  /** Yields each changed key once, in no particular order. */
-  *#allWritten(): Generator<[key: string, written: Written]> {
-    yield* this.#written.unordered();
-    if (!this.#frozen) return;
-    for (const entry of this.#frozen.unordered()) if (!this.#written.has(entry[0])) yield entry;
-  }
-
-  *#rows(range: Range, bounds: KeyBounds): Generator<Row> {
-    const base = this.#guarded(this.#base.range(range));
-    const layers = [this.#frozen, this.#written].filter((layer) => layer !== undefined && layer.size > 0);
-    let rows: Generator<LmdbRow> = base;
-    for (const layer of layers) rows = mergeRows(layer!.range(bounds), rows, bounds.reverse);
-    try {
-      for (const { key, value } of rows) yield [key, value];
-    } finally {
-      base.return(undefined);
-    }
   }
 
   /** Adds the location to errors of LMDB. */
@@ -266,21 +228,13 @@ export class OverlayTable implements Table, Revertible<Written> {
   }
 }
 
-function* valuesOf(rows: SortedMap<Written>): Generator<[key: string, value: Uint8Array | undefined]> {
-  for (const [key, { value }] of rows.unordered()) yield [key, value];
-}
-
-function bytesOf(key: string, written: Written | undefined): number {
-  return written ? key.length + (written.value?.length ?? 0) + WRITTEN_BYTES : 0;
-}
-
 /** Merges two sequences in the same order. If both have a key, the written row wins. */
 function* mergeRows(
-  written: Generator<[key: string, written: Written]>,
+  written: Generator<JournalRow, undefined>,
   base: Generator<LmdbRow>,
   reverse: boolean,
 ): Generator<LmdbRow> {
-  let upper = nextWritten(written);
+  let upper = written.next().value;
   let lower = base.next();
   while (upper || !lower.done) {
     const order = !upper
@@ -294,16 +248,7 @@ function* mergeRows(
       lower = base.next();
     } else if (upper) {
       if (upper.value) yield { key: upper.key, value: upper.value };
-      upper = nextWritten(written);
+      upper = written.next().value;
     }
   }
-}
-
-function nextWritten(
-  written: Generator<[key: string, written: Written]>,
-): { key: Uint8Array; value: Uint8Array | undefined } | undefined {
-  const next = written.next();
-  if (next.done) return undefined;
-  const [text, { value }] = next.value;
-  return { key: bytesFromKey(text), value };
 }

@@ -1,0 +1,106 @@
+/** Merges in another thread, while the storage is read and written. */
+import { cpSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { bytesKey, utf8 } from "@lattice/model";
+import { openLmdbStorage, type Storage } from "../src/index.ts";
+import { Journal } from "../src/lmdb/journal.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
+
+function open(directory: string, durability: "journal" | "lazy") {
+  const path = join(directory, "log.db");
+  const storage = openLmdbStorage({
+    path,
+    tables: ["t"],
+    durability,
+    overlayBytesMax: 150,
+    inPlaceBytesMax: 0,
+  });
+  onTestFinished(() => storage.close());
+  return storage;
+}
+
+/** Two new keys make a merge due. */
+function write(storage: Storage, rows: Record<string, string | undefined>): void {
+  storage.transaction((table) => {
+    for (const [key, value] of Object.entries(rows)) {
+      if (value === undefined) table("t").delete(utf8(key));
+      else table("t").put(utf8(key), utf8(value));
+    }
+  });
+}
+
+function expectRows(storage: Storage, rows: Record<string, string>): void {
+  const table = storage.table("t");
+  expect([...table.range()].map((row) => row.map(bytesKey))).toEqual(Object.entries(rows));
+  expect(table.count()).toBe(Object.keys(rows).length);
+  for (const key of "abc") expect(table.get(utf8(key))).toEqual(rows[key] && utf8(rows[key]));
+}
+
+function afterCrash(directory: string): Storage {
+  const copy = temporaryDirectory();
+  cpSync(directory, copy, { recursive: true });
+  return open(copy, "journal");
+}
+
+/** Resolves when the next merge is about to go to the other thread. */
+function holdMerge(): Promise<{ goOn(): void; endThread(): void }> {
+  return new Promise((resolve) => {
+    const spy = vi.spyOn(Worker.prototype, "postMessage").mockImplementation(function (
+      this: Worker,
+      ...message
+    ) {
+      spy.mockRestore();
+      resolve({ goOn: () => this.postMessage(...message), endThread: () => void this.terminate() });
+    });
+  });
+}
+
+describe.each(["journal", "lazy"] as const)(
+  "a merge in another thread, with durability %s,",
+  (durability) => {
+    it.each(["goOn", "endThread"] as const)("loses nothing that is written meanwhile: %s", async (end) => {
+      const directory = temporaryDirectory();
+      const storage = open(directory, durability);
+      write(storage, { a: "1", b: "1" });
+      const flushed = storage.flush();
+      const merge = await holdMerge();
+      write(storage, { a: undefined, c: "2" });
+      expectRows(storage, { b: "1", c: "2" });
+      merge[end]();
+      await flushed;
+      if (durability === "journal") expectRows(afterCrash(directory), { a: "1", b: "1" });
+      await storage.flush();
+      expectRows(storage, { b: "1", c: "2" });
+      await storage.close();
+      expectRows(open(directory, durability), { b: "1", c: "2" });
+    });
+
+    it("does not go to another file that has taken the path", async () => {
+      const [directory, moved] = [temporaryDirectory(), temporaryDirectory()];
+      const storage = open(directory, durability);
+      renameSync(directory, moved);
+      cpSync(moved, directory, { recursive: true });
+      write(storage, { a: "1", b: "1" });
+      await storage.close();
+      expectRows(open(moved, durability), { a: "1", b: "1" });
+    });
+  },
+);
+
+it("if both the other thread and the journal fail, exactly the durable rows stay", async () => {
+  const storage = open(temporaryDirectory(), "journal");
+  write(storage, { a: "durable" });
+  await storage.flush();
+  write(storage, { a: "1", b: "1" });
+  const flushed = storage.flush();
+  const merge = await holdMerge();
+  write(storage, { a: "2", c: "2" });
+  expectRows(storage, { a: "2", b: "1", c: "2" });
+  using _append = vi.spyOn(Journal.prototype, "append").mockRejectedValueOnce(new Error("no room"));
+  merge.endThread();
+  await expect(flushed).rejects.toThrow("no room");
+  await expect(storage.flush()).rejects.toThrow("no room");
+  expectRows(storage, { a: "durable" });
+});

@@ -1,0 +1,32 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { bytesKey, utf8 } from "@lattice/model";
+import { NONE } from "../src/lmdb/change-buffer.ts";
+import { Memtable } from "../src/lmdb/memtable.ts";
+
+it("a memtable has the latest change of each key, in order, whatever was undone", () => {
+  const keys = Array.from({ length: 150 }, (_, at) => String(at));
+  const change = fc.tuple(fc.constantFrom(...keys), fc.option(fc.string(), { nil: undefined }));
+  const round = fc.tuple(fc.array(change, { maxLength: 60, size: "max" }), fc.nat(40));
+  fc.assert(
+    fc.property(fc.array(round), (rounds) => {
+      const memtable = new Memtable();
+      const kept: [string, string | undefined][] = [];
+      for (const [changes, undoCount] of rounds) {
+        for (let left = undoCount; left > 0 && kept.pop(); left--) memtable.undo();
+        for (const [key, value] of changes)
+          memtable.set(utf8(key), value === undefined ? value : utf8(value));
+        kept.push(...changes);
+        const latest = new Map(kept);
+        const rows = [...memtable.range({})].map(({ key, value }) => [
+          bytesKey(key),
+          value && bytesKey(value),
+        ]);
+        expect(rows).toEqual([...latest].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+        expect(memtable.rows()).toHaveLength(latest.size);
+        expect(keys.filter((key) => (memtable.find(utf8(key)) === NONE) === latest.has(key))).toEqual([]);
+      }
+    }),
+    { numRuns: 40 },
+  );
+});
