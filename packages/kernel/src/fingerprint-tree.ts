@@ -14,8 +14,9 @@ import {
   compareBytes,
   concatBytes,
   equalBytes,
+  HASH_BYTES,
   ID_BYTES,
-  idHash,
+  readSeqBe,
   SET_SUM_BYTES,
   SetSum,
   ZERO_ID,
@@ -26,126 +27,104 @@ import type { Table, TableReader } from "@lattice/storage";
 const CHILD_BYTES = ID_BYTES + SET_SUM_BYTES;
 /** Two nodes fit into a page of LMDB. */
 const NODE_BYTES_MAX = 1920;
-const LEAVES_KEPT = 8;
+const HASH_AT = ID_BYTES - HASH_BYTES;
 const NO_NODE = new Uint8Array(0);
 
 /** undefined means unbounded. A bound need not be an id of the set. */
 type Bound = IntentionId | undefined;
 
-/** A node above the leaves, as read. */
-interface Inner {
-  readonly level: number;
-  readonly row: Uint8Array;
-  /** For each child, the sum of all ids of the tree that are below it. */
-  readonly before: readonly SetSum[];
-  /** Those that were read. Leaves are not kept, since they are most of the tree. */
-  readonly children: Inner[];
-}
-
-interface Leaf {
-  readonly row: Uint8Array;
-  readonly before: SetSum;
-}
-
-/** Reads the tree. Must not be used after it has changed. */
+/** Reads the tree, or the part below one node. Must not be used after it has changed. */
 export class FingerprintTree {
   readonly #table: TableReader;
-  /** Undefined if the tree is only a leaf. */
-  readonly #root: Inner | undefined;
-  /** The latest ones first. A range is asked about several times in a row. */
-  readonly #lastLeaves: (Leaf & { readonly parent: Inner | undefined; readonly at: number })[] = [];
-  /** The latest upper bound, which is usually the next lower one. */
-  #lastSum: { readonly bound: Bound; readonly sum: SetSum } = { bound: ZERO_ID, sum: new SetSum() };
+  readonly #level: number;
+  readonly #row: Uint8Array;
+  readonly #itemBytes: number;
+  readonly #length: number;
+  /** The two children that were read last, because ranges are asked about in ascending order. */
+  #recent: { readonly at: number; readonly child: FingerprintTree }[] = [];
 
-  constructor(table: TableReader) {
+  constructor(table: TableReader, { level, lower }: Place = { level: heightOf(table), lower: ZERO_ID }) {
     this.#table = table;
-    const height = heightOf(table);
-    if (height > 0) this.#root = this.#inner(height, ZERO_ID, new SetSum());
+    this.#level = level;
+    this.#row = table.get(keyOf(level, lower)) ?? NO_NODE;
+    this.#itemBytes = level === 0 ? ID_BYTES : CHILD_BYTES;
+    this.#length = Math.floor(this.#row.length / this.#itemBytes);
   }
 
   /** Returns the count and the sum of the hashes in [from, to). */
   sum(from: Bound, to: Bound): SetSum {
-    const before = this.#sumBelow(from ?? ZERO_ID);
-    const sum = this.#sumBelow(to).clone();
-    sum.removeSet(before);
+    const sum = new SetSum();
+    this.#addTo(sum, from, to);
     return sum;
   }
 
   /** Returns the id at `index` in [from, to), or undefined if there are fewer. */
   nth(from: Bound, to: Bound, index: number): IntentionId | undefined {
-    const rank = this.#sumBelow(from ?? ZERO_ID).count + index;
-    const leaf = this.#leafWhere(({ before }, at) => before[at]!.count <= rank);
-    const at = (rank - leaf.before.count) * ID_BYTES;
-    if (at >= leaf.row.length || !isBelow(leaf.row, at, to)) return undefined;
-    return leaf.row.subarray(at, at + ID_BYTES) as IntentionId;
+    const id = this.#skip(from, index);
+    return typeof id === "number" || (to !== undefined && compareBytes(id, to) >= 0) ? undefined : id;
   }
 
   /** Yields the ids in [from, to) in ascending order. */
   *ids(from: Bound, to: Bound): Generator<IntentionId> {
-    const lower = from ?? ZERO_ID;
-    for (let rank = this.#sumBelow(lower).count; ;) {
-      const leaf = this.#leafWhere(({ before }, at) => before[at]!.count <= rank);
-      let at = (rank - leaf.before.count) * ID_BYTES;
-      if (at >= leaf.row.length) return;
-      for (; at < leaf.row.length; at += ID_BYTES, rank++) {
-        if (!isBelow(leaf.row, at, to)) return;
-        yield leaf.row.subarray(at, at + ID_BYTES) as IntentionId;
-      }
+    for (let at = this.#first(from), end = this.#countBelow(to); at < end; at++) {
+      if (this.#level === 0) yield this.#idAt(at);
+      else yield* this.#child(at).ids(from, to);
     }
   }
 
-  #sumBelow(bound: Bound): SetSum {
-    const last = this.#lastSum;
-    if (last.bound === bound || (last.bound && bound && equalBytes(last.bound, bound))) return last.sum;
-    const leaf = this.#leafWhere(({ row }, at) => !isAbove(row, at * CHILD_BYTES, bound));
-    const sum = leaf.before.clone();
-    for (let at = 0; at < leaf.row.length && isBelow(leaf.row, at, bound); at += ID_BYTES) {
-      sum.add(idHash(leaf.row.subarray(at, at + ID_BYTES) as IntentionId));
+  #addTo(sum: SetSum, from: Bound, to: Bound): void {
+    const first = this.#first(from);
+    const last = this.#countBelow(to) - 1;
+    for (let at = first; at <= last; at++) {
+      const lower = at === first ? from : undefined;
+      const upper = at === last ? to : undefined;
+      if (this.#level === 0) sum.addAt(this.#row, at * ID_BYTES + HASH_AT);
+      else if (lower || upper) this.#child(at).#addTo(sum, lower, upper);
+      else sum.addSet(this.#row, at * CHILD_BYTES + ID_BYTES);
     }
-    this.#lastSum = { bound, sum };
-    return sum;
   }
 
-  /** Follows the last child on each level that `reaches` accepts. It always accepts the first one. */
-  #leafWhere(reaches: (node: Inner, at: number) => boolean): Leaf {
-    let node = this.#root;
-    while (node !== undefined) {
-      let [at, end] = [0, node.before.length];
-      while (end - at > 1) {
-        const middle = (at + end) >>> 1;
-        if (reaches(node, middle)) at = middle;
-        else end = middle;
-      }
-      if (node.level === 1) return this.#leaf(node, at);
-      node = node.children[at] ??= this.#inner(node.level - 1, lowerOf(node, at), node.before[at]!);
+  /** Returns the id that follows `count` others from `from` on, or how many are left to skip after this node. */
+  #skip(from: Bound, count: number): IntentionId | number {
+    let at = this.#first(from);
+    if (this.#level === 0)
+      return at + count < this.#length ? this.#idAt(at + count) : at + count - this.#length;
+    let left = this.#child(at).#skip(from, count);
+    while (typeof left === "number" && ++at < this.#length) {
+      const size = readSeqBe(this.#row, at * CHILD_BYTES + ID_BYTES);
+      left = left < size ? this.#child(at).#skip(undefined, left) : left - size;
     }
-    return this.#leaf(undefined, 0);
+    return left;
   }
 
-  #inner(level: number, lower: Uint8Array, before: SetSum): Inner {
-    const row = this.#table.get(keyOf(level, lower)) ?? NO_NODE;
-    const sums = [before];
-    for (let at = 0; at + CHILD_BYTES < row.length; at += CHILD_BYTES) {
-      const next = sums.at(-1)!.clone();
-      next.addSet(row, at + ID_BYTES);
-      sums.push(next);
+  /** Returns the first item that may have an id from `from` on. */
+  #first(from: Bound): number {
+    if (from === undefined) return 0;
+    return this.#level === 0 ? this.#countBelow(from) : Math.max(0, this.#countBelow(from) - 1);
+  }
+
+  /** Counts the items that begin below `bound`. */
+  #countBelow(bound: Bound): number {
+    if (bound === undefined) return this.#length;
+    let low = 0;
+    for (let high = this.#length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (compareAt(this.#row, middle * this.#itemBytes, bound) < 0) low = middle + 1;
+      else high = middle;
     }
-    return { level, row, before: sums, children: [] };
+    return low;
   }
 
-  #leaf(parent: Inner | undefined, at: number): Leaf {
-    const last = this.#lastLeaves.find((each) => each.at === at && each.parent === parent);
-    if (last !== undefined) return last;
-    const row = this.#table.get(keyOf(0, parent === undefined ? ZERO_ID : lowerOf(parent, at))) ?? NO_NODE;
-    const leaf = { row, before: parent?.before[at] ?? new SetSum(), parent, at };
-    this.#lastLeaves.unshift(leaf);
-    if (this.#lastLeaves.length > LEAVES_KEPT) this.#lastLeaves.pop();
-    return leaf;
+  #idAt(at: number): IntentionId {
+    return this.#row.slice(at * this.#itemBytes, at * this.#itemBytes + ID_BYTES) as IntentionId;
   }
-}
 
-function lowerOf({ row }: Inner, at: number): Uint8Array {
-  return row.subarray(at * CHILD_BYTES, at * CHILD_BYTES + ID_BYTES);
+  #child(at: number): FingerprintTree {
+    for (const recent of this.#recent) if (recent.at === at) return recent.child;
+    const child = new FingerprintTree(this.#table, { level: this.#level - 1, lower: this.#idAt(at) });
+    this.#recent = [{ at, child }, ...this.#recent.slice(0, 1)];
+    return child;
+  }
 }
 
 /** Adds sorted ids. Those that the tree has already stay there once. */
@@ -199,7 +178,7 @@ function writeNodes(
     table.put(keyOf(level, bound), concatBytes(...own));
     const sum = new SetSum();
     for (const item of own) {
-      if (level === 0) sum.add(idHash(item as IntentionId));
+      if (level === 0) sum.addAt(item, HASH_AT);
       else sum.addSet(item, ID_BYTES);
     }
     return concatBytes(bound, sum.encode());
@@ -231,15 +210,6 @@ function keyOf(level: number, lower: Uint8Array): Uint8Array {
   key[0] = level;
   key.set(lower, 1);
   return key;
-}
-
-/** Whether the id at this place of a row is below `bound`. */
-function isBelow(row: Uint8Array, at: number, bound: Bound): boolean {
-  return bound === undefined || compareAt(row, at, bound) < 0;
-}
-
-function isAbove(row: Uint8Array, at: number, bound: Bound): boolean {
-  return bound !== undefined && compareAt(row, at, bound) > 0;
 }
 
 function compareAt(row: Uint8Array, offset: number, id: Uint8Array): number {

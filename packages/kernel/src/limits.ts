@@ -28,7 +28,8 @@ export const OPENING_MS = 1_000;
 /** How long a call waits for a rebuild of the state before it fails. */
 export const REBUILD_WAIT_MS = 5_000;
 /** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */
-export const INDEX_STEP_COUNT = 2048;
+export const INDEX_STEP_COUNT = 1024;
+export const INDEX_STEP_BYTES = 2 << 20;
 /** The delay before a rebuild that found the disk full is retried. */
 export const REBUILD_RETRY_MS = 5_000;
 /** How far raises of the schema or level are dated ahead. Most writes reach the others within this time. */

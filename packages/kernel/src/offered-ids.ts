@@ -21,10 +21,11 @@ import {
 } from "@lattice/model";
 import type { Storage, Table } from "@lattice/storage";
 import { FingerprintTree, insertIds } from "./fingerprint-tree.ts";
-import { INDEX_STEP_COUNT } from "./limits.ts";
+import { INDEX_STEP_BYTES, INDEX_STEP_COUNT } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
 import type { OfferedLog } from "./offered-log.ts";
-import { clearTable } from "./tables.ts";
+import type { Witnessed } from "./records.ts";
+import { removeRows } from "./tables.ts";
 
 const KEY = utf8("fingerprints");
 const TREE_TABLE = "fingerprints";
@@ -62,6 +63,7 @@ export class OfferedIds {
   /** Adds a limited number of intentions. Returns the tree once it has all of them; it is valid until the next call. */
   advance(): FingerprintTree | undefined {
     const { storage, offered } = this.#options;
+    if (this.#removeOldTree()) return undefined;
     const before = this.#progress();
     const { ids, progress } = this.#next(before);
     if (ids.length > 0 || !isSame(before, progress)) {
@@ -78,13 +80,15 @@ export class OfferedIds {
       return tree;
     }
     this.#wasRebuilt = true;
-    storage.transaction((table) => this.#clear(table));
+    storage.transaction((table) => table("meta").delete(KEY));
     return undefined;
   }
 
-  #clear(table: (name: string) => Table): void {
-    clearTable(table(TREE_TABLE));
-    table("meta").delete(KEY);
+  /** Removes part of a tree that was given up. Returns false if nothing of it is left. */
+  #removeOldTree(): boolean {
+    const { storage } = this.#options;
+    if (storage.table("meta").has(KEY)) return false;
+    return storage.transaction((table) => removeRows(table(TREE_TABLE), INDEX_STEP_COUNT)) > 0;
   }
 
   #progress(): Progress {
@@ -109,35 +113,60 @@ export class OfferedIds {
   }
 
   #nextById(progress: Progress, from: IntentionId): { ids: IntentionId[]; progress: Progress } {
-    const ids: IntentionId[] = [];
-    for (const id of this.#options.offered.ids(from)) {
-      if (ids.push(id) === INDEX_STEP_COUNT) return { ids, progress: { ...progress, filledTo: id } };
+    const { log, offered } = this.#options;
+    const step = new Step();
+    for (const id of log.ids(from)) {
+      if (step.isFull) return { ids: step.ids, progress: { ...progress, filledTo: id } };
+      // Only a record tells who wrote it.
+      const mayBeHidden = offered.hidden !== undefined && log.wseqOf(id)! >= offered.hidden.wseq;
+      if (mayBeHidden) step.read(log.get(id)!, offered);
+      else step.add(id);
     }
-    return { ids, progress: { ...progress, filledTo: undefined } };
+    return { ids: step.ids, progress: { ...progress, filledTo: undefined } };
   }
 
   /** Own intentions that were offered since the tree went past them. */
   #nextReleased(progress: Progress): { ids: IntentionId[]; progress: Progress } {
-    const { log, self } = this.#options;
-    const ids: IntentionId[] = [];
+    const { log, offered, self } = this.#options;
+    const step = new Step();
     for (const { seq, wseq } of log.chain(self, progress.ownSeq)) {
       if (seq >= this.#hiddenSeq) break;
-      if (wseq > progress.wseq) continue;
-      if (ids.push(log.at(wseq).intention.id) === INDEX_STEP_COUNT)
-        return { ids, progress: { ...progress, ownSeq: seq + 1 } };
+      if (step.isFull && seq > progress.ownSeq)
+        return { ids: step.ids, progress: { ...progress, ownSeq: seq } };
+      if (wseq > progress.wseq) step.add(undefined);
+      else step.read(log.at(wseq), offered);
     }
-    return { ids, progress: { ...progress, ownSeq: this.#hiddenSeq } };
+    return { ids: step.ids, progress: { ...progress, ownSeq: this.#hiddenSeq } };
   }
 
   #nextInLog(progress: Progress): { ids: IntentionId[]; progress: Progress } {
     const { log, offered } = this.#options;
-    const ids: IntentionId[] = [];
+    const step = new Step();
     let { wseq } = progress;
-    for (const witnessed of log.records({ from: wseq + 1, limit: INDEX_STEP_COUNT })) {
-      if (offered.isOffered(witnessed)) ids.push(witnessed.intention.id);
-      wseq = witnessed.wseq;
-    }
-    return { ids, progress: { ...progress, wseq, ownSeq: this.#hiddenSeq } };
+    while (wseq < log.head.wseq && !step.isFull) step.read(log.at(++wseq), offered);
+    return { ids: step.ids, progress: { ...progress, wseq, ownSeq: this.#hiddenSeq } };
+  }
+}
+
+/** Collects ids until it has looked at enough for one turn. */
+class Step {
+  readonly ids: IntentionId[] = [];
+  #count = 0;
+  #bytes = 0;
+
+  get isFull(): boolean {
+    return this.#count >= INDEX_STEP_COUNT || this.#bytes >= INDEX_STEP_BYTES;
+  }
+
+  /** Counts an intention, which is left out if it has no `id`. */
+  add(id: IntentionId | undefined): void {
+    this.#count += 1;
+    if (id !== undefined) this.ids.push(id);
+  }
+
+  read(witnessed: Witnessed, offered: OfferedLog): void {
+    this.#bytes += witnessed.intention.body.length;
+    this.add(offered.isOffered(witnessed) ? witnessed.intention.id : undefined);
   }
 }
 

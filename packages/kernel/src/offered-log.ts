@@ -126,7 +126,10 @@ export class OfferedLog {
 
   has(id: IntentionId): boolean {
     const wseq = this.#log.wseqOf(id);
-    if (wseq === undefined) return false;
+    return wseq !== undefined && this.isOfferedAt(wseq);
+  }
+
+  isOfferedAt(wseq: number): boolean {
     return this.#shown === undefined || wseq < this.#shown.wseq || this.isOffered(this.#log.at(wseq));
   }
 
@@ -138,6 +141,9 @@ export class OfferedLog {
     const ownSeq = this.#log.tipsOf(this.#self).reduce((greatest, tip) => Math.max(greatest, tip.seq), 0);
     // Usually only own intentions follow. This avoids reading them, because they may be most of a long log.
     if (head.wseq - wseq === ownSeq - seq) return sumBefore;
+    // A few withheld writes can also precede a long log of others. During a release, older own ones may have arrived.
+    const isFew = ownSeq - seq + 1 < head.wseq - this.#counted.wseq;
+    if (isFew && this.#shown === this.#stored) this.#countFromEnd(this.#shown);
     for (const witnessed of this.#log.records({ from: this.#counted.wseq + 1 })) {
       if (this.isOffered(witnessed)) this.#counted.sum.add(witnessed.intention.hash);
       this.#counted.wseq = witnessed.wseq;
@@ -162,13 +168,15 @@ export class OfferedLog {
 
   /** Yields offered ids in ascending order, from `from` (inclusive) to `to` (exclusive). */
   *ids(from?: IntentionId, to?: IntentionId): Iterable<IntentionId> {
-    const unoffered = new Set<number>();
-    if (this.#shown !== undefined) {
-      for (const { wseq } of this.#log.chain(this.#self, this.#shown.seq))
-        if (wseq >= this.#shown.wseq) unoffered.add(wseq);
-    }
-    for (const id of this.#log.ids(from, to))
-      if (unoffered.size === 0 || !unoffered.has(this.#log.wseqOf(id)!)) yield id;
+    for (const id of this.#log.ids(from, to)) if (this.#shown === undefined || this.has(id)) yield id;
+  }
+
+  #countFromEnd(hidden: Unoffered): void {
+    const { head } = this.#log;
+    const sum = head.setSum.clone();
+    for (const { wseq } of this.#log.chain(this.#self, hidden.seq))
+      if (wseq >= hidden.wseq) sum.remove(this.#log.at(wseq).intention.hash);
+    this.#counted = { wseq: head.wseq, sum };
   }
 
   #isOwnFrom({ wseq }: Unoffered, witnessed: Witnessed): boolean {

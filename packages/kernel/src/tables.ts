@@ -24,8 +24,13 @@ export const POISON_TABLE = "poison";
 
 /** The prefix separates a store type's tables from the kernel's. */
 export function appTable(name: string): string {
-  return `app/${name}`;
+  let full = appTables.get(name);
+  if (full === undefined) appTables.set(name, (full = `app/${name}`));
+  return full;
 }
+
+/** A new string would be hashed again for each lookup of its table. */
+const appTables = new Map<string, string>();
 
 export function digestedTables(type: StoreType): string[] {
   return [POISON_TABLE, ...SYSTEM_TABLES, ...type.tables.map(appTable)];
@@ -46,7 +51,7 @@ export function clearTable(table: Table): void {
 }
 
 /** Removes at most `limit` rows and returns their number. */
-function removeRows(table: Table, limit: number): number {
+export function removeRows(table: Table, limit: number): number {
   const keys = [...table.range({ limit })].map(([key]) => key);
   for (const key of keys) table.delete(key);
   return keys.length;

@@ -23,11 +23,16 @@ export class SetSum {
   }
 
   add(hash: Hash): void {
+    this.addAt(hash, 0);
+  }
+
+  /** Adds the hash that starts at `offset`. */
+  addAt(bytes: Uint8Array, offset: number): void {
     this.#count += 1;
     const sum = this.#sum;
     let carry = 0;
     for (let at = 0; at < SUM_BYTES; at++) {
-      carry += sum[at]! + hash[at]!;
+      carry += sum[at]! + bytes[offset + at]!;
       sum[at] = carry;
       carry >>>= 8;
     }
@@ -46,20 +51,8 @@ export class SetSum {
 
   /** Adds the elements of another set, whose encoded sum starts at `offset`. The sets must be disjoint. */
   addSet(encoded: Uint8Array, offset: number): void {
-    this.#count += readSeqBe(encoded, offset);
-    const sum = this.#sum;
-    let carry = 0;
-    for (let at = 0; at < SUM_BYTES; at++) {
-      carry += sum[at]! + encoded[offset + 8 + at]!;
-      sum[at] = carry;
-      carry >>>= 8;
-    }
-  }
-
-  /** Removes the elements of a subset. */
-  removeSet(other: SetSum): void {
-    this.remove(other.#sum as Hash);
-    this.#count += 1 - other.#count;
+    this.addAt(encoded, offset + 8);
+    this.#count += readSeqBe(encoded, offset) - 1;
   }
 
   /** The sum without the count: 32 bytes, little-endian. */

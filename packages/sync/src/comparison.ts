@@ -9,12 +9,17 @@ import { equalBytes, LatticeError, type Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
-import { RECONCILE_BYTES_MAX, RECONCILE_PASSES_MAX, RECONCILE_ROUNDS_MAX } from "./limits.ts";
+import {
+  RECONCILE_BUCKET_COUNT,
+  RECONCILE_BYTES_MAX,
+  RECONCILE_PASSES_MAX,
+  RECONCILE_ROUNDS_MAX,
+} from "./limits.ts";
 import { KnownDifference } from "./known-difference.ts";
 import { Initiator, respond } from "./negentropy/index.ts";
 import type { Outbox } from "./outbox.ts";
 
-const OPTIONS = { frameBytesMax: RECONCILE_BYTES_MAX };
+const OPTIONS = { frameBytesMax: RECONCILE_BYTES_MAX, bucketCount: RECONCILE_BUCKET_COUNT };
 
 /** The first answer that differs may only reflect writes in progress, so a second one has to confirm it. */
 interface Comparing {

@@ -28,7 +28,12 @@ export const FETCH_COUNT_MAX = 4096;
 export const CONTROL_COUNT_MAX = 1024;
 /** Size of one reconciliation message. */
 export const RECONCILE_BYTES_MAX = 64 << 10;
-/** log₁₆ of the largest set that fits on a disk, with room for changes during the reconciliation. */
+/**
+ * Parts into which a range is split. With 100 differences among a million, the usual 16 take twice the bytes to save one of four
+ * round trips.
+ */
+export const RECONCILE_BUCKET_COUNT = 6;
+/** Enough for the largest set that fits on a disk, with room for changes during the reconciliation. */
 export const RECONCILE_ROUNDS_MAX = 64;
 /**
  * Reconciliations in a row if each reaches the limit of rounds. One round finds a few thousand differences.

@@ -4,7 +4,7 @@
  * Invariants
  *  1. An answer covers every id. If there is no room to answer all ranges, one fingerprint covers everything that is left.
  *  2. Ranges are answered in ascending order, and the first one always fits. So each message settles the lowest range that
- *     differs or makes it 16 times smaller (in ids of the side that splits it), and nothing below it comes up again. Settled
+ *     differs or makes it several times smaller (in ids of the side that splits it), and nothing below it comes up again. Settled
  *     ranges above it can come up again if the fingerprint of (1) covers them.
  *  3. The work is limited to `RANGES_MAX` ranges of the message and to what fits into one frame; see `ItemSource`.
  */
@@ -12,7 +12,7 @@ import { assert, equalBytes, type IntentionId } from "@lattice/model";
 import { boundBetween, type Bound } from "./bound.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import type { ItemSource } from "./item-source.ts";
-import { BUCKET_COUNT, LIST_COUNT_BELOW, RANGES_MAX } from "./limits.ts";
+import { RANGES_MAX } from "./limits.ts";
 import { readRanges } from "./message-reader.ts";
 import type { MessageWriter } from "./message-writer.ts";
 
@@ -78,14 +78,15 @@ interface OwnRange {
 /** Lists the ids of a short range. Sends fingerprints of the parts of a long one. */
 export function split(source: ItemSource, range: OwnRange, out: MessageWriter): void {
   const { to, count } = range;
-  if (count < LIST_COUNT_BELOW) {
+  const { bucketCount } = out;
+  if (count < 2 * bucketCount) {
     out.list(to, [...source.ids(range.from, to)]);
     return;
   }
   let { from } = range;
-  for (let bucket = 0; bucket < BUCKET_COUNT; bucket++) {
-    const size = Math.floor(count / BUCKET_COUNT) + (bucket < count % BUCKET_COUNT ? 1 : 0);
-    const end = bucket === BUCKET_COUNT - 1 ? to : boundAfter(source, { from, to, count: size });
+  for (let bucket = 0; bucket < bucketCount; bucket++) {
+    const size = Math.floor(count / bucketCount) + (bucket < count % bucketCount ? 1 : 0);
+    const end = bucket === bucketCount - 1 ? to : boundAfter(source, { from, to, count: size });
     out.fingerprint(end, fingerprintOf(source.sum(from, end)));
     from = end;
   }

@@ -16,16 +16,14 @@ const TIMESTAMP_BYTES = 8;
 export function boundBetween(before: IntentionId, after: IntentionId): IntentionId {
   let shared = 0;
   while (shared < ID_BYTES && before[shared] === after[shared]) shared++;
-  const bound = new Uint8Array(ID_BYTES);
-  bound.set(after.subarray(0, Math.max(TIMESTAMP_BYTES, shared + 1)));
-  return bound as IntentionId;
+  return new Uint8Array(after).fill(0, Math.max(TIMESTAMP_BYTES, shared + 1)) as IntentionId;
 }
 
 /** Returns the hash part of a bound without its trailing zeros, which the reader restores. */
 export function boundPrefix(bound: IntentionId): Uint8Array {
   let end = ID_BYTES;
   while (end > TIMESTAMP_BYTES && bound[end - 1] === 0) end--;
-  return bound.subarray(TIMESTAMP_BYTES, end);
+  return bound.slice(TIMESTAMP_BYTES, end);
 }
 
 export function isBelow(a: Uint8Array, b: Uint8Array): boolean {

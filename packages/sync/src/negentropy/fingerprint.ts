@@ -10,5 +10,5 @@ import { encodeVarint } from "./varint.ts";
  * node accept one.
  */
 export function fingerprintOf(set: SetSum): Uint8Array {
-  return sha256Parts(set.sum(), encodeVarint(set.count)).subarray(0, FINGERPRINT_BYTES);
+  return sha256Parts(set.sum(), encodeVarint(set.count)).slice(0, FINGERPRINT_BYTES);
 }

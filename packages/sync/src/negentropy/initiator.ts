@@ -34,20 +34,20 @@ export interface Reconciled {
  */
 export class Initiator {
   readonly #source: ItemSource;
-  readonly #frameBytesMax: number;
+  readonly #newMessage: () => MessageWriter;
   readonly #haveCountMax: number;
 
   constructor(source: ItemSource, options: InitiatorOptions) {
-    const { frameBytesMax, haveCountMax = HAVE_COUNT_MAX } = options;
+    const { frameBytesMax, bucketCount, haveCountMax = HAVE_COUNT_MAX } = options;
     assert(haveCountMax >= 1, "a round finds something");
     this.#source = source;
-    this.#frameBytesMax = frameBytesMax;
+    this.#newMessage = () => new MessageWriter(frameBytesMax, bucketCount);
     this.#haveCountMax = haveCountMax;
   }
 
   /** Returns the first message. */
   start(): Uint8Array {
-    const out = new MessageWriter(this.#frameBytesMax);
+    const out = this.#newMessage();
     const { count } = this.#source.sum(undefined, undefined);
     split(this.#source, { from: undefined, to: undefined, count }, out);
     return out.finish();
@@ -56,7 +56,7 @@ export class Initiator {
   /** Throws `invalid-argument` if `message` is malformed or of another version, and no other error. */
   receive(message: Uint8Array): Reconciled {
     if (messageVersion(message) !== VERSION) throw malformed("version");
-    const out = new MessageWriter(this.#frameBytesMax);
+    const out = this.#newMessage();
     const differences = new Differences(this.#source, this.#haveCountMax);
     answer(this.#source, differences, message, out);
     const reply = out.finish();

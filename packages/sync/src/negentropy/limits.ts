@@ -2,10 +2,10 @@
 import { FRAME_BYTES_MAX, HASH_BYTES } from "@lattice/model";
 
 /**
- * Number of parts into which a range is split. Each side may choose; other implementations use 16 as well.
+ * The most parts into which a range is split, and the default, as in other implementations.
  */
 export const BUCKET_COUNT = 16;
-/** Ranges with fewer ids than this are listed instead of split. */
+/** A range is listed instead of split if a part would have fewer than two ids. */
 export const LIST_COUNT_BELOW = 2 * BUCKET_COUNT;
 /** Defined by the protocol. */
 export const FINGERPRINT_BYTES = 16;

@@ -79,7 +79,8 @@ class RangeReader {
     const end = this.#at + TIMESTAMP_BYTES_MAX;
     let value = 0n;
     for (let first = true; this.#at < end; first = false) {
-      const byte = this.#take(1)[0]!;
+      const byte = this.#bytes[this.#at++];
+      if (byte === undefined) throw malformed("truncated");
       if (first && byte === 0x80) break;
       value = (value << 7n) | BigInt(byte & 0x7f);
       if (byte < 0x80) {

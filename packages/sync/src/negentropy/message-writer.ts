@@ -33,17 +33,21 @@ const REST_BYTES_MAX = SKIP_BYTES_MAX + FINGERPRINT_RANGE_BYTES_MAX;
 const BYTES_AT_FIRST = 1024;
 
 export class MessageWriter {
+  /** See `ReconcileOptions`. */
+  readonly bucketCount: number;
   readonly #bytesMax: number;
   #bytes = new Uint8Array(BYTES_AT_FIRST);
   #length = 0;
   #timestamp = 0n;
   #skippedTo: Bound;
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, bucketCount = BUCKET_COUNT) {
+    assert(bucketCount >= 2 && bucketCount <= BUCKET_COUNT, "a split fits into the room that is kept for it");
     assert(
       bytesMax >= FRAME_BYTES_MIN && bytesMax <= MESSAGE_BYTES_MAX,
       `a frame has ${FRAME_BYTES_MIN} to ${MESSAGE_BYTES_MAX} bytes`,
     );
+    this.bucketCount = bucketCount;
     this.#bytesMax = bytesMax;
     this.#append(Uint8Array.of(VERSION));
   }

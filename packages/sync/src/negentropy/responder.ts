@@ -8,6 +8,8 @@ import { MessageWriter } from "./message-writer.ts";
 export interface ReconcileOptions {
   /** Longest message to send, in bytes: `FRAME_BYTES_MIN` to `MESSAGE_BYTES_MAX`. */
   readonly frameBytesMax: number;
+  /** Parts into which this side splits a range: 2 to `BUCKET_COUNT`. Fewer take fewer bytes, but more rounds. */
+  readonly bucketCount?: number;
 }
 
 /**
@@ -16,7 +18,7 @@ export interface ReconcileOptions {
  * malformed, and no other error.
  */
 export function respond(source: ItemSource, message: Uint8Array, options: ReconcileOptions): Uint8Array {
-  const out = new MessageWriter(options.frameBytesMax);
+  const out = new MessageWriter(options.frameBytesMax, options.bucketCount);
   if (messageVersion(message) === VERSION) answer(source, new Responder(source), message, out);
   return out.finish();
 }
