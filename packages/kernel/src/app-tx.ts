@@ -10,7 +10,6 @@ export class AppTx implements StateTx {
   readonly #table: (name: string) => Table;
   readonly #sums: PendingSums;
   readonly #type: StoreType;
-  readonly #declared: ReadonlySet<string>;
   readonly #undo: (() => void)[] = [];
   readonly #open = new Map<string, UndoTable>();
 
@@ -18,13 +17,12 @@ export class AppTx implements StateTx {
     this.#table = table;
     this.#sums = sums;
     this.#type = type;
-    this.#declared = new Set(allTables(type));
   }
 
   table(name: string): UndoTable {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
-    assert(this.#declared.has(name), `store type ${this.#type.type} declares table ${name}`);
+    assert(allTables(this.#type).includes(name), `store type ${this.#type.type} declares table ${name}`);
     const full = appTable(name);
     const opened = new UndoTable(this.#table(full), this.#sums.of(full), this.#undo);
     this.#open.set(name, opened);

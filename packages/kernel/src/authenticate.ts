@@ -18,8 +18,9 @@ import {
   type IntentionId,
   type RejectReason,
 } from "@lattice/model";
+import { authorKey } from "./author-key.ts";
 import type { Floating } from "./floating.ts";
-import { Groups, type InBatch } from "./groups.ts";
+import { Groups, type IdKeys, type InBatch } from "./groups.ts";
 import type { IngestContext, Offered } from "./ingest.ts";
 import { count, emptyReport, type IngestReport } from "./ingest-report.ts";
 import { BAD_SIGNATURES_MAX } from "./limits.ts";
@@ -27,7 +28,7 @@ import type { LogWriter } from "./log-writer.ts";
 import type { Authentication } from "./records.ts";
 
 /** An authenticated intention that is judged next. */
-export interface Candidate extends Floating {
+export interface Candidate extends Floating, IdKeys {
   authentication: Authentication;
   /** A signature that was not verified because a voucher made it unnecessary. */
   readonly spare: Uint8Array | undefined;
@@ -51,7 +52,7 @@ export function authenticate(
   const groups = new Groups(batch);
   for (const item of batch.toReversed()) {
     if (item === undefined) continue;
-    const { intention, signature } = item;
+    const { intention, signature, key, prevKey } = item;
     const { author, id } = intention;
     const voucher = groups.voucherOf(item);
     const isForgery = (report.rejectedByReason.get("bad-signature") ?? 0) > BAD_SIGNATURES_MAX;
@@ -74,6 +75,8 @@ export function authenticate(
     }
     candidates.push({
       intention,
+      key,
+      prevKey,
       authentication:
         voucher === undefined
           ? { kind: "signature", signature: signature! }
@@ -95,7 +98,8 @@ function readOffered(
 ): InBatch | undefined {
   const intention = decodeIntention(body);
   const fault = typeof intention === "string" ? intention : staticFault(intention, context);
-  if (typeof intention !== "string" && fault === undefined) return { intention, signature };
+  if (typeof intention !== "string" && fault === undefined)
+    return { intention, signature, key: bytesKey(intention.id), prevKey: bytesKey(intention.storePrev) };
   if (fault !== undefined) count(report.rejectedByReason, fault);
   return undefined;
 }
@@ -126,7 +130,7 @@ const identityKeys = new Set<string>();
 function staticFault(intention: Intention, { storeId }: IngestContext): RejectReason | undefined {
   if (isGenesis(intention)) return "second-genesis";
   if (!equalBytes(intention.storeId, storeId)) return "wrong-store";
-  const author = bytesKey(intention.author);
+  const author = authorKey(intention.author);
   if (!identityKeys.has(author)) {
     if (!isIdentityKey(intention.author)) return "bad-author-key";
     if (identityKeys.size >= 4096) identityKeys.clear();

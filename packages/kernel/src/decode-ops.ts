@@ -2,23 +2,28 @@
 import type { Intention } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { Op, StoreType } from "@lattice/store";
+import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protobuf-ts/runtime";
+
+/** The defaults of protobuf-ts, which would create a decoder for each message. That takes longer than the rest. */
+const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const READING: BinaryReadOptions = {
+  readUnknownField: true,
+  readerFactory: (bytes) => new BinaryReader(bytes, DECODER),
+};
 
 export function decodeOps(intention: Intention): weaver.Ops | undefined {
-  try {
-    return weaver.Ops.fromBinary(intention.ops);
-  } catch {
-    return undefined;
-  }
+  return decodeMessage(weaver.Ops, intention.ops);
 }
 
-export function decodePayload(
-  type: StoreType,
-  intention: Intention,
-  payload: Uint8Array,
-): Op<any> | undefined {
+export function decodePayload(type: StoreType, intention: Intention, bytes: Uint8Array): Op<any> | undefined {
   const { id, hash, author, seq, timestamp } = intention;
+  const payload = decodeMessage<object>(type.payload, bytes);
+  return payload && { id, hash, author, seq, timestamp, payload };
+}
+
+function decodeMessage<T extends object>(type: IMessageType<T>, bytes: Uint8Array): T | undefined {
   try {
-    return { id, hash, author, seq, timestamp, payload: type.payload.fromBinary(payload) };
+    return type.internalBinaryRead(READING.readerFactory(bytes), bytes.length, READING);
   } catch {
     return undefined;
   }

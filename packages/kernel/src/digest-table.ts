@@ -2,12 +2,16 @@
  * A table of the state that maintains a digest of its rows: the sum of SHA-256(key length ‖ key ‖ value
  * length ‖ value) (weaver.md §8). The digest does not depend on the order of writes.
  */
-import { concatBytes, equalBytes, newBytes, sha256, type SetSum, type Hash } from "@lattice/model";
+import { copyBytes, equalBytes, sha256, type Hash, type SetSum } from "@lattice/model";
 import type { StateRange, StateTable } from "@lattice/store";
 import type { Table } from "@lattice/storage";
 
+/** Reused, because every row is hashed. */
+const HASH_INPUT = new Uint8Array(16 << 10);
+
 export function rowHash(key: Uint8Array, value: Uint8Array): Hash {
-  const out = newBytes(8 + key.length + value.length);
+  const length = 8 + key.length + value.length;
+  const out = length <= HASH_INPUT.length ? HASH_INPUT.subarray(0, length) : new Uint8Array(length);
   writeU32be(out, key.length, 0);
   out.set(key, 4);
   writeU32be(out, value.length, 4 + key.length);
@@ -35,8 +39,11 @@ export class DigestTable implements StateTable {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    if (this.#lastKey === undefined || !equalBytes(this.#lastKey, key))
-      this.#remember(key, this.#table.get(key));
+    if (this.#lastKey === undefined || !equalBytes(this.#lastKey, key)) {
+      this.#lastValue = this.#table.get(key);
+      // The caller may reuse its array for the next row.
+      this.#lastKey = copyBytes(key);
+    }
     return this.#lastValue;
   }
 
@@ -59,25 +66,22 @@ export class DigestTable implements StateTable {
     this.#table.put(key, value);
     if (before !== undefined) this.#sum.remove(rowHash(key, before));
     this.#sum.add(rowHash(key, value));
-    this.#remember(key, value);
-    this.onChange(this.#lastKey!, before);
+    this.#noteChange();
   }
 
   delete(key: Uint8Array): boolean {
     const before = this.get(key);
     if (before === undefined) return false;
     this.#sum.remove(rowHash(key, before));
-    this.#remember(key, undefined);
-    this.onChange(this.#lastKey!, before);
+    this.#noteChange();
     return this.#table.delete(key);
   }
 
   /** Called on each change with the previous value. Neither array changes afterwards. */
   protected onChange(_key: Uint8Array, _before: Uint8Array | undefined): void {}
 
-  /** Copies the bytes, because the caller may reuse its arrays for the next row. */
-  #remember(key: Uint8Array, value: Uint8Array | undefined): void {
-    this.#lastKey = concatBytes(key);
-    this.#lastValue = value && concatBytes(value);
+  #noteChange(): void {
+    this.onChange(this.#lastKey!, this.#lastValue);
+    this.#lastKey = undefined;
   }
 }

@@ -6,10 +6,17 @@
  * node until they were too large to send. Merging therefore stops at the size that an author may leave
  * unsigned.
  */
-import { bytesKey, vouchesForPrev, type Intention, type IntentionId } from "@lattice/model";
+import { vouchesForPrev, type Intention, type IntentionId } from "@lattice/model";
+import { authorKey } from "./author-key.ts";
 import { GROUP_BYTES_MAX, GROUP_COUNT_MAX } from "./limits.ts";
 
-export interface InBatch {
+/** The ids of an intention and of its `storePrev` as keys of maps. Each is looked up several times. */
+export interface IdKeys {
+  readonly key: string;
+  readonly prevKey: string;
+}
+
+export interface InBatch extends IdKeys {
   readonly intention: Intention;
   readonly signature: Uint8Array | undefined;
 }
@@ -30,16 +37,15 @@ export class Groups {
   /** For each signed intention: the size of itself and of the unsigned ones that depend on it. */
   readonly #sizes: ReadonlyMap<string, Size>;
   /** Open groups, keyed by the intention that would be next in them. */
-  readonly #open = new Map<string, Group>();
+  readonly #open = new ByAuthor<Group>();
 
   constructor(batch: readonly (InBatch | undefined)[]) {
     this.#sizes = sizesOf(batch);
   }
 
   /** Returns an intention's voucher, undefined if its own signature must be verified, or `none` for neither. */
-  voucherOf({ intention, signature }: InBatch): IntentionId | undefined | "none" {
-    const key = keyOf(intention, intention.id);
-    const group = this.#open.get(key);
+  voucherOf({ intention, signature, key }: InBatch): IntentionId | undefined | "none" {
+    const group = this.#open.of(intention).get(key);
     const size = this.#sizes.get(key) ?? { count: 1, bytes: intention.body.length };
     const isRoom =
       group !== undefined &&
@@ -50,32 +56,39 @@ export class Groups {
   }
 
   /** Adds an authenticated intention, which can vouch for the previous one of its author. */
-  add({ intention }: InBatch, voucher: IntentionId | undefined): void {
-    const open = voucher === undefined ? undefined : this.#open.get(keyOf(intention, intention.id));
-    const group = open ?? { voucher: intention.id, count: 0, bytes: 0 };
+  add({ intention, key, prevKey }: InBatch, voucher: IntentionId | undefined): void {
+    const open = this.#open.of(intention);
+    const group = (voucher && open.get(key)) ?? { voucher: intention.id, count: 0, bytes: 0 };
     group.count += 1;
     group.bytes += intention.body.length;
-    if (vouchesForPrev(intention)) this.#open.set(keyOf(intention, intention.storePrev), group);
+    if (vouchesForPrev(intention)) open.set(prevKey, group);
   }
 }
 
 function sizesOf(batch: readonly (InBatch | undefined)[]): Map<string, Size> {
   const sizes = new Map<string, Size>();
-  const unsigned = new Map<string, Size>();
+  const unsignedBy = new ByAuthor<Size>();
   for (const item of batch) {
     if (item === undefined) continue;
-    const { intention, signature } = item;
-    const below = vouchesForPrev(intention) ? unsigned.get(keyOf(intention, intention.storePrev)) : undefined;
+    const { intention, signature, key, prevKey } = item;
+    const unsigned = unsignedBy.of(intention);
+    const below = vouchesForPrev(intention) ? unsigned.get(prevKey) : undefined;
     const size = {
       count: (below?.count ?? 0) + 1,
       bytes: (below?.bytes ?? 0) + intention.body.length,
     };
-    (signature === undefined ? unsigned : sizes).set(keyOf(intention, intention.id), size);
+    (signature === undefined ? unsigned : sizes).set(key, size);
   }
   return sizes;
 }
 
-/** Includes the author, because nobody can vouch for another author. */
-function keyOf({ author }: Intention, id: IntentionId): string {
-  return bytesKey(author) + bytesKey(id);
+/** A map for each author, because nobody can vouch for another author. */
+class ByAuthor<V> {
+  readonly #maps = new Map<string, Map<string, V>>();
+
+  of({ author }: Intention): Map<string, V> {
+    let map = this.#maps.get(authorKey(author));
+    if (map === undefined) this.#maps.set(authorKey(author), (map = new Map()));
+    return map;
+  }
 }

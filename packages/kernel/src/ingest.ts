@@ -30,6 +30,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { mayWrite, type RoleSource } from "@lattice/systemstore";
+import { authorKey } from "./author-key.ts";
 import type { Floating, FloatingBuffer, Hold } from "./floating.ts";
 import { authenticate, type Candidate } from "./authenticate.ts";
 import { count, emptyReport, type IngestReport } from "./ingest-report.ts";
@@ -117,7 +118,7 @@ function relatedFloating(
   fresh: readonly Candidate[],
 ): Floating[] {
   const table = (name: string) => writer.table(name);
-  const known = new Set(fresh.map(({ intention }) => bytesKey(intention.id)));
+  const known = new Set(fresh.map(({ key }) => key));
   const isHere = (id: IntentionId) => known.has(bytesKey(id)) || writer.table("index").has(id);
   const touching = fresh.flatMap(({ intention }) => {
     const parents = parentsOf(intention);
@@ -129,7 +130,15 @@ function relatedFloating(
 }
 
 function toCandidate(floating: Floating): Candidate {
-  return { ...floating, spare: undefined, floats: true, unsigned: false };
+  const { id, storePrev } = floating.intention;
+  return {
+    ...floating,
+    key: bytesKey(id),
+    prevKey: bytesKey(storePrev),
+    spare: undefined,
+    floats: true,
+    unsigned: false,
+  };
 }
 
 /** Witnesses all intentions that it can, lets the others float, and repeats this with those that become ready. */
@@ -265,15 +274,14 @@ function useSpareSignature(candidate: Candidate): boolean {
 function judgeOnce(writer: LogWriter, context: IngestContext, candidates: readonly Candidate[]): Judged {
   const judged: Judged = { accepted: new Map(), held: new Map(), heldIds: new Set(), rejected: new Map() };
   for (const candidate of candidates) {
-    const { intention } = candidate;
-    const key = bytesKey(intention.id);
+    const { key } = candidate;
     const hold = holdOf(writer, context, candidate, judged.accepted);
     if (hold !== undefined) {
       judged.held.set(candidate, hold);
       judged.heldIds.add(key);
       continue;
     }
-    const fault = chainFault(writer, intention, judged.accepted);
+    const fault = chainFault(writer, candidate, judged.accepted);
     if (fault !== undefined) judged.rejected.set(candidate, fault);
     else judged.accepted.set(key, candidate);
   }
@@ -292,8 +300,8 @@ function holdOf(
   }
   // This comes first, so that a non-member cannot make this node fetch anything.
   if (!isWriter(context, intention.author)) return { reason: "not-a-member", parents: [] };
-  const index = writer.table("index");
-  const parents = parentsOf(intention).filter((id) => !accepted.has(bytesKey(id)) && !index.has(id));
+  const cited = accepted.has(candidate.prevKey) ? intention.condition : parentsOf(intention);
+  const parents = cited.filter((id) => !accepted.has(bytesKey(id)) && !writer.table("index").has(id));
   if (parents.length > 0) return { reason: "parent-missing", parents };
   return candidate.unsigned ? { reason: "unsigned", parents: [] } : undefined;
 }
@@ -304,7 +312,7 @@ function wasHereBefore({ self, citedByOwn }: IngestContext, { author, id }: Inte
 
 /** Looks up each author once per step, since memberships do not change within a step. */
 function isWriter({ roles, writers }: IngestContext, author: PubKey): boolean {
-  const key = bytesKey(author);
+  const key = authorKey(author);
   let known = writers.get(key);
   if (known === undefined) {
     known = mayWrite(roles.roleNow(author));
@@ -316,13 +324,13 @@ function isWriter({ roles, writers }: IngestContext, author: PubKey): boolean {
 /** Checks an intention's position in its author's chain. Its parents are known. */
 function chainFault(
   writer: LogWriter,
-  intention: Intention,
+  { intention, prevKey }: Candidate,
   accepted: ReadonlyMap<string, Candidate>,
 ): RejectReason | undefined {
   const { author, seq, storePrev } = intention;
   const tipSeq = writer.tipSeq(author, storePrev);
   if (tipSeq !== undefined) return seq === tipSeq + 1 ? undefined : "wrong-seq";
-  const prev = accepted.get(bytesKey(storePrev))?.intention ?? writer.intention(storePrev);
+  const prev = accepted.get(prevKey)?.intention ?? writer.intention(storePrev);
   if (!isGenesis(prev) && !equalBytes(prev.author, author)) return "prev-of-another";
   return seq === prev.seq + 1 ? undefined : "wrong-seq";
 }

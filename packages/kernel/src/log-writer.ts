@@ -14,6 +14,7 @@ import {
   type SetSum,
 } from "@lattice/model";
 import type { Table } from "@lattice/storage";
+import { authorKey } from "./author-key.ts";
 import {
   chainHashAfter,
   corrupt,
@@ -79,10 +80,17 @@ export class LogWriter {
     this.#index.put(id, wseq);
     this.#chain.put(chainKey(author, seq, this.#wseq), NOTHING);
     this.#moveTip(intention);
-    for (const parent of [storePrev, ...condition]) this.#removeHead(parent);
+    this.#removeHead(storePrev);
+    for (const parent of condition) this.#removeHead(parent);
     this.#heads.set(bytesKey(id), id);
     this.#setSum.add(hash);
-    this.#appended.set(this.#wseq, { wseq: this.#wseq, ...options, chainHash: this.#chainHash, intention });
+    this.#appended.set(this.#wseq, {
+      wseq: this.#wseq,
+      wallMs,
+      chainHash: this.#chainHash,
+      signature,
+      intention,
+    });
     if (intention.timestamp > this.#maxTimestamp) this.#maxTimestamp = intention.timestamp;
     return { forked };
   }
@@ -143,7 +151,7 @@ export class LogWriter {
   }
 
   #mainTip(author: PubKey): AuthorTip | undefined {
-    const key = bytesKey(author);
+    const key = authorKey(author);
     if (this.#tips.has(key)) return this.#tips.get(key);
     const row = this.#table("tips").get(author);
     const main = row && { tip: decodeTip(author, row), hasBranches: row.length > TIP_BYTES, isNew: false };
@@ -162,10 +170,10 @@ export class LogWriter {
     const tip = { author, seq, id };
     const main = this.#mainTip(author);
     if (main === undefined || equalBytes(main.tip.id, storePrev)) {
-      this.#tips.set(bytesKey(author), { tip, hasBranches: main?.hasBranches ?? false, isNew: true });
+      this.#tips.set(authorKey(author), { tip, hasBranches: main?.hasBranches ?? false, isNew: true });
       return;
     }
-    if (!main.hasBranches) this.#tips.set(bytesKey(author), { ...main, hasBranches: true, isNew: true });
+    if (!main.hasBranches) this.#tips.set(authorKey(author), { ...main, hasBranches: true, isNew: true });
     const before = concatBytes(author, storePrev);
     if (this.#branches.get(bytesKey(before)) !== undefined) this.#branches.delete(bytesKey(before));
     else if (this.#table("tips").has(before)) this.#branches.set(bytesKey(before), undefined);

@@ -201,9 +201,23 @@ export class WitnessLog {
       const child = children.find(({ intention }) => vouchesForPrev(intention));
       if (child === undefined) throw corrupt("witness", u64be(last.wseq), "nobody signed the record (4)");
       chain.push(child);
-      last = child;
+      for (const next of this.#vouchersInOrder(child)) chain.push(next);
+      last = chain.at(-1)!;
     }
     return chain;
+  }
+
+  /** Yields vouchers as long as each is the next row of the chain, as it is unless the author forked. That takes one range. */
+  *#vouchersInOrder(witnessed: Witnessed): Generator<Witnessed> {
+    let last = witnessed;
+    if (last.signature !== undefined) return;
+    for (const { wseq } of this.chain(last.intention.author, last.intention.seq + 1)) {
+      const next = this.at(wseq);
+      if (!vouchesForPrev(next.intention) || !equalBytes(next.intention.storePrev, last.intention.id)) return;
+      yield next;
+      if (next.signature !== undefined) return;
+      last = next;
+    }
   }
 
   forks(): Fork[] {

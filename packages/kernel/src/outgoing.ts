@@ -21,8 +21,11 @@ export interface Batch {
   readonly lastWseq: number;
 }
 
-/** Cuts records, which must be in the order of the log, into batches. */
-export function* toBatches(log: WitnessLog, records: Iterable<Witnessed>): Iterable<Batch> {
+/**
+ * Cuts records, which must be in the order of the log, into batches. A record can be given as its position. It is then not read
+ * again if it went with an earlier group.
+ */
+export function* toBatches(log: WitnessLog, records: Iterable<Witnessed | number>): Iterable<Batch> {
   let items: Offered[] = [];
   let bytes = 0;
   let lastWseq = 0;
@@ -48,12 +51,13 @@ interface Group {
   readonly toWseq: number;
 }
 
-function* wholeGroups(log: WitnessLog, records: Iterable<Witnessed>): Iterable<Group> {
+function* wholeGroups(log: WitnessLog, records: Iterable<Witnessed | number>): Iterable<Group> {
   /** Records that were already sent with an earlier group. */
   const gone = new Set<number>();
   let group: Witnessed[] = [];
-  for (const record of records) {
-    if (gone.delete(record.wseq)) continue;
+  for (const given of records) {
+    if (gone.delete(typeof given === "number" ? given : given.wseq)) continue;
+    const record = typeof given === "number" ? log.at(given) : given;
     // In their author's log, the members of a group are adjacent, so nothing has to be looked up.
     if (group.length > 0 && !vouches(record, group.at(-1)!)) {
       yield complete(log, group, gone);

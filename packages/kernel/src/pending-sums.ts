@@ -22,8 +22,9 @@ export class PendingSums {
     this.#pending.set(name, new SetSum());
   }
 
+  /** Leaves out the sums of tables that were only read. */
   touched(): Iterable<[string, SetSum]> {
-    return this.#pending;
+    return [...this.#pending].filter(([name, sum]) => !sum.equals(this.#kept.get(name)!));
   }
 
   /** Must be called after the transaction. */

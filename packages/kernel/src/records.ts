@@ -141,7 +141,7 @@ const HEAD_BYTES = 8 + 32 + SET_SUM_BYTES + 8;
 const CHECKSUM_BYTES = 8;
 
 export function encodeLogHead(head: LogHead): Uint8Array {
-  const out = new Uint8Array(HEAD_BYTES + CHECKSUM_BYTES);
+  const out = newBytes(HEAD_BYTES + CHECKSUM_BYTES);
   writeU64be(out, head.wseq, 0);
   out.set(head.chainHash, 8);
   out.set(head.setSum.encode(), 40);
@@ -165,7 +165,7 @@ export function decodeLogHead(row: Uint8Array): LogHead | undefined {
 }
 
 function headChecksum(row: Uint8Array): Uint8Array {
-  return sha256(row.subarray(0, HEAD_BYTES)).subarray(0, CHECKSUM_BYTES);
+  return sha256(row.subarray(0, HEAD_BYTES)).slice(0, CHECKSUM_BYTES);
 }
 
 /** Creates the error for a row that differs from what this program wrote. */

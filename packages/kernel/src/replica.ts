@@ -32,6 +32,7 @@ import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { mayWrite, type RoleSource, type SystemState } from "@lattice/systemstore";
 import { checkTail } from "./check-tail.ts";
+import { encodeMessage } from "./encode-message.ts";
 import { FloatingBuffer } from "./floating.ts";
 import { parseGenesis } from "./genesis.ts";
 import { holdReason, whyNotWriter } from "./hold-reasons.ts";
@@ -155,8 +156,7 @@ export class Replica {
       (best, tip) => (best && Buffer.compare(best.id, tip.id) > 0 ? best : tip),
       undefined,
     );
-    const genesis = this.log.at(1).intention;
-    return greatest ?? { author: this.self, seq: 0, id: genesis.id };
+    return greatest ?? { author: this.self, seq: 0, id: this.log.at(1).intention.id };
   }
 
   /**
@@ -229,7 +229,7 @@ export class Replica {
    * before a flush. Throws `permission-denied`, `too-large` or `unavailable`, and then changes nothing.
    */
   submit(ops: weaver.Ops, options: { sign: boolean }): { intention: Intention; outcome: Outcome } {
-    const bytes = weaver.Ops.toBinary(ops);
+    const bytes = encodeMessage(weaver.Ops, ops);
     if (bytes.length > OPS_BYTES_MAX) {
       throw new LatticeError(
         "too-large",

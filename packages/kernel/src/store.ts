@@ -19,6 +19,7 @@ import { agreementOps, assertMayRaiseAlone, type Agreement } from "./agreement.t
 import { Announcer, type StoreListener } from "./announcer.ts";
 import { CatchUp } from "./catch-up.ts";
 import { DiskHealth } from "./disk-health.ts";
+import { encodeMessage } from "./encode-message.ts";
 import type { FingerprintTree } from "./fingerprint-tree.ts";
 import { GroupCommit } from "./group-commit.ts";
 import type { Offered } from "./ingest.ts";
@@ -237,7 +238,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       assertMayRaiseAlone(this.#replica, type.type, schema);
       raising = this.raise({ schema });
     }
-    const app = { schema, payload: type.payload.toBinary(payload) };
+    const app = { schema, payload: encodeMessage(type.payload, payload) };
     const submitting = this.#submit({ op: { oneofKind: "app", app } });
     // One flush writes both, so they are durable together or not at all.
     const [submitted] = await Promise.all([submitting, raising]);

@@ -41,8 +41,8 @@ export function decodeTip(key: Uint8Array, row: Uint8Array): Tip {
   const seq = readSeqBe(row);
   if (!isTip || !Number.isSafeInteger(seq)) throw corrupt("tips", key, "no tip");
   return {
-    author: key.subarray(0, PUBKEY_BYTES) as PubKey,
+    author: key.slice(0, PUBKEY_BYTES) as PubKey,
     seq,
-    id: row.subarray(8, TIP_BYTES) as IntentionId,
+    id: row.slice(8, TIP_BYTES) as IntentionId,
   };
 }

@@ -113,7 +113,7 @@ export class TypeMethods<Client> {
    */
   position(at: Pick<Projected, "wseq" | "chainHash"> = this.#present()): Uint8Array {
     const content = at.chainHash
-      .subarray(0, INSTANCE_BYTES)
+      .slice(0, INSTANCE_BYTES)
       .map((byte, index) => byte ^ this.#options.instance[index]!);
     return concatBytes(content, u64be(at.wseq));
   }

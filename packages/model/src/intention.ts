@@ -10,7 +10,7 @@
  *  2. id = timestamp (big-endian) ‖ SHA-256(body), so ids sort by time.
  *  3. `body` has the original bytes, which are hashed, stored and forwarded.
  */
-import { compareBytes, equalBytes } from "./bytes.ts";
+import { compareBytes, equalBytes, newBytes, readU64be, writeU64be } from "./bytes.ts";
 import { sha256, type Hash } from "./hash.ts";
 import type { Hlc } from "./hlc.ts";
 import { PUBKEY_BYTES, type PubKey } from "./keys.ts";
@@ -63,8 +63,8 @@ export type Malformed =
 
 export function encodeIntention(fields: IntentionFields): Intention {
   const { storeId, author, seq, timestamp, storePrev, condition, ops } = fields;
-  const body = new Uint8Array(BODY_BYTES_MIN + condition.length * ID_BYTES + ops.length);
-  const view = new DataView(body.buffer);
+  const body = newBytes(BODY_BYTES_MIN + condition.length * ID_BYTES + ops.length);
+  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   body[0] = VERSION;
   body.set(storeId, 1);
   body.set(author, 1 + STORE_ID_BYTES);
@@ -80,7 +80,18 @@ export function encodeIntention(fields: IntentionFields): Intention {
   view.setUint32(at, ops.length, true);
   body.set(ops, at + 4);
   const hash = sha256(body);
-  return { ...fields, body, hash, id: makeId(timestamp, hash) };
+  return {
+    storeId,
+    author,
+    seq,
+    timestamp,
+    storePrev,
+    condition,
+    ops,
+    body,
+    hash,
+    id: makeId(timestamp, hash),
+  };
 }
 
 /**
@@ -161,15 +172,15 @@ export function vouchesForPrev({ condition }: IntentionFields): boolean {
 
 export function makeId(timestamp: bigint, hash: Hash): IntentionId {
   const id = new Uint8Array(ID_BYTES);
-  new DataView(id.buffer).setBigUint64(0, timestamp);
+  writeU64be(id, timestamp, 0);
   id.set(hash, 8);
   return id as IntentionId;
 }
 
 export function idTimestamp(id: IntentionId): Hlc {
-  return new DataView(id.buffer, id.byteOffset, ID_BYTES).getBigUint64(0) as Hlc;
+  return readU64be(id) as Hlc;
 }
 
 export function idHash(id: IntentionId): Hash {
-  return id.subarray(8, ID_BYTES) as Hash;
+  return id.slice(8, ID_BYTES) as Hash;
 }

@@ -11,7 +11,7 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "condition-unchecked",
     file: INGEST,
-    find: "const parents = parentsOf(intention).filter(",
+    find: "const parents = cited.filter(",
     replace: "const parents = [intention.storePrev].filter(",
     about: "an intention may cite missing parents outside its own chain",
   },
@@ -68,9 +68,9 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "fork-refused",
     file: INGEST,
-    find: "  const prev = accepted.get(bytesKey(storePrev))?.intention",
+    find: "  const prev = accepted.get(prevKey)?.intention",
     replace:
-      '  if (!accepted.has(bytesKey(storePrev)) && writer.table("tips").has(author)) return "wrong-seq";\n  const prev = accepted.get(bytesKey(storePrev))?.intention',
+      '  if (!accepted.has(bytesKey(storePrev)) && writer.table("tips").has(author)) return "wrong-seq";\n  const prev = accepted.get(prevKey)?.intention',
     about: "only the first branch of a fork is witnessed",
   },
   {

@@ -59,14 +59,14 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "loser-counted-on",
     file: REGISTERS,
-    find: "else if (loserCount > 0 && removeLoser(registers, keyHash, id)) loserCount -= 1;",
-    replace: "else if (loserCount > 0 && removeLoser(registers, keyHash, id)) continue;",
+    find: "else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) loserCount -= 1;",
+    replace: "else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) continue;",
     about: "a key remains in conflict after its losing values are gone",
   },
   {
     name: "grave-not-dug",
     file: REGISTERS,
-    find: "else addToGrave(registers.graves, concatBytes(keyHash, id), 1);",
+    find: "else addToGrave(registers.graves, concatBytes(keyHash(), id), 1);",
     replace: "",
     about: "a write that was superseded before it arrived still becomes a head",
   },

@@ -5,15 +5,15 @@
  * The log grows between two batches, so this keeps positions in the log instead of an open range scan.
  */
 import type { PubKey } from "@lattice/model";
-import type { Witnessed, WitnessLog } from "@lattice/kernel";
+import type { WitnessLog } from "@lattice/kernel";
 import type { Owed } from "./frontier.ts";
 import { DEBT_PLACES_MAX, DEBT_STEP_COUNT } from "./limits.ts";
 
 /**
- * Yields the owed records up to `untilWseq` in log order. A fork's branches may have been witnessed out of
+ * Yields the positions of the owed records up to `untilWseq` in log order. A fork's branches may have been witnessed out of
  * sequence; they are in log order only within each step.
  */
-export function* owedRecords(log: WitnessLog, owed: readonly Owed[], untilWseq: number): Iterable<Witnessed> {
+export function* owedPositions(log: WitnessLog, owed: readonly Owed[], untilWseq: number): Iterable<number> {
   const stepCount = Math.max(1, Math.min(DEBT_STEP_COUNT, Math.floor(DEBT_PLACES_MAX / owed.length)));
   // Sorted in descending order, so that `pop` returns the next one.
   const chains = owed
@@ -21,7 +21,7 @@ export function* owedRecords(log: WitnessLog, owed: readonly Owed[], untilWseq: 
     .filter((chain) => chain.nextWseq !== undefined)
     .toSorted((a, b) => b.nextWseq! - a.nextWseq!);
   for (let chain = chains.pop(); chain !== undefined; chain = chains.pop()) {
-    yield log.at(chain.nextWseq!);
+    yield chain.nextWseq!;
     chain.advance();
     if (chain.nextWseq !== undefined) chains.splice(placeOf(chains, chain.nextWseq), 0, chain);
   }

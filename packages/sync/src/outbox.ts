@@ -7,8 +7,8 @@
  * positions lag.
  */
 import type { IntentionId } from "@lattice/model";
-import { toBatches, type Batch, type Store, type Witnessed } from "@lattice/kernel";
-import { owedRecords } from "./debt.ts";
+import { toBatches, type Batch, type Store } from "@lattice/kernel";
+import { owedPositions } from "./debt.ts";
 import { toBatchFrame, type Frame } from "./frames.ts";
 import type { Owed } from "./frontier.ts";
 import { CONTROL_COUNT_MAX, SERVE_COUNT_MAX, SERVE_STEP_COUNT } from "./limits.ts";
@@ -230,34 +230,34 @@ export class Outbox {
     return { oneofKind: "fingerprint", fingerprint: { fingerprint: replica.offered.setSum.encode(), reply } };
   }
 
-  /** Yields the durable records in this range, except those that the peer sent. */
-  *#fresh(fromWseq: number, untilWseq: number): Iterable<Witnessed> {
+  /** Yields the positions in this range, except those that the peer sent. */
+  *#fresh(fromWseq: number, untilWseq: number): Iterable<number> {
     let runAt = 0;
     for (let wseq = fromWseq; wseq <= untilWseq; wseq++) {
       while (runAt < this.#runs.length && this.#runs[runAt]!.toWseq < wseq) runAt++;
       const run = this.#runs[runAt];
       if (run !== undefined && run.fromWseq <= wseq) wseq = run.toWseq;
-      else yield* this.#offered([this.#store.log.at(wseq)]);
+      else yield* this.#offered([wseq]);
     }
   }
 
   #owedBatches(owed: readonly Owed[], untilWseq: number): Iterator<Batch> {
     const { log } = this.#store;
-    return toBatches(log, this.#offered(owedRecords(log, owed, untilWseq)))[Symbol.iterator]();
+    return toBatches(log, this.#offered(owedPositions(log, owed, untilWseq)))[Symbol.iterator]();
   }
 
   /** Skips records that are withheld at the moment when they would be sent. */
-  *#offered(records: Iterable<Witnessed>): Iterable<Witnessed> {
-    for (const record of records) if (this.#store.replica.offered.isOffered(record)) yield record;
+  *#offered(positions: Iterable<number>): Iterable<number> {
+    for (const wseq of positions) if (this.#store.replica.offered.isOfferedAt(wseq)) yield wseq;
   }
 
-  /** Yields the durable records among `ids`. Looks them up in steps, as they are sent. */
-  *#held(ids: readonly IntentionId[]): Iterable<Witnessed> {
+  /** Yields the positions of the durable records among `ids`. Looks them up in steps, as they are sent. */
+  *#held(ids: readonly IntentionId[]): Iterable<number> {
     const { log } = this.#store;
     for (let at = 0; at < ids.length; at += SERVE_STEP_COUNT) {
       const places = ids.slice(at, at + SERVE_STEP_COUNT).flatMap((id) => log.wseqOf(id) ?? []);
       const wseqs = new Set(places.filter((wseq) => wseq <= this.#store.durableWseq));
-      for (const wseq of [...wseqs].sort((a, b) => a - b)) yield log.at(wseq);
+      yield* [...wseqs].sort((a, b) => a - b);
     }
   }
 

@@ -371,13 +371,13 @@ export class SystemState implements RoleSource {
 
   #member(key: PubKey): weaver.MemberRow | undefined {
     const stored = this.#table.get(concatBytes(MEMBER, key));
-    return stored === undefined ? undefined : parse(weaver.MemberRow, stored);
+    return stored === undefined ? undefined : readMember(stored);
   }
 
   /** All raises of the schema and the level, earliest first; see `agreedAt`. */
   raises(): weaver.SchemaRaise[] {
     const stored = this.#table.get(SCHEMA_KEY);
-    return stored === undefined ? [] : parse(weaver.SchemaRow, stored).raises;
+    return stored === undefined ? [] : [...readSchema(stored).raises];
   }
 
   #rows<Row extends object>(prefix: Uint8Array, type: RowType<Row>) {
@@ -398,6 +398,18 @@ function readOp(read: StateReader, id: IntentionId): weaver.OpRow | undefined {
 interface RowType<Row> {
   readonly typeName: string;
   fromBinary(bytes: Uint8Array): Row;
+}
+
+const readMember = rememberingLast(weaver.MemberRow);
+const readSchema = rememberingLast(weaver.SchemaRow);
+
+/** Returns a decoder for a row that every write reads. Its results must not be changed. */
+function rememberingLast<Row>(type: RowType<Row>): (stored: Uint8Array) => Row {
+  let last: { stored: Uint8Array; row: Row } | undefined;
+  return (stored) => {
+    if (last === undefined || !equalBytes(last.stored, stored)) last = { stored, row: parse(type, stored) };
+    return last.row;
+  };
 }
 
 /** Decodes a stored row. Throws `corrupt` if it is invalid. */

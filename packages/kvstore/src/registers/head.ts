@@ -111,5 +111,6 @@ export function compareHeads(a: Pick<Head, "id" | "author">, b: Pick<Head, "id" 
 }
 
 export function compareTime(a: IntentionId, b: IntentionId): number {
-  return compareBytes(a.subarray(0, HLC_BYTES), b.subarray(0, HLC_BYTES));
+  for (let at = 0; at < HLC_BYTES; at++) if (a[at] !== b[at]) return a[at]! - b[at]!;
+  return 0;
 }

@@ -19,7 +19,11 @@ export function readRegister(registers: RegisterReader, key: Uint8Array): Regist
 
 export function toRegister(losers: LoserReader, key: Uint8Array, row: Row): Register {
   const isSettled = row.winner.value !== undefined || row.loserCount === 0;
-  return { ...row, shown: isSettled ? row.winner : (greatestRival(losers, key) ?? row.winner) };
+  return {
+    winner: row.winner,
+    loserCount: row.loserCount,
+    shown: isSettled ? row.winner : (greatestRival(losers, key) ?? row.winner),
+  };
 }
 
 export interface ShownValue {

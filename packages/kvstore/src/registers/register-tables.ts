@@ -22,20 +22,47 @@ export function registerTables(name: string): readonly string[] {
 }
 
 export function readRegisters(read: StateReader, name: string): RegisterReader {
-  return tablesOf(read, name);
+  return new Tables(read, name);
 }
 
 export function openRegisters(tx: StateTx, name: string): Registers {
-  return { ...tablesOf(tx, name), graves: tx.table(`${name}-graves`) };
+  return new Tables(tx, name);
 }
 
-function tablesOf<Table>(state: { table(name: string): Table }, name: string) {
-  return {
-    rows: state.table(name),
-    losers: state.table(`${name}-losers`),
-    removed: state.table(`${name}-removed`),
-    conflicts: state.table(`${name}-conflicts`),
-    rivals: state.table(`${name}-rivals`),
-    revived: state.table(`${name}-revived`),
-  };
+/** Opens tables when they are used, because most reads and writes need only the first. */
+class Tables<Table> {
+  readonly rows: Table;
+  readonly #state: { table(name: string): Table };
+  readonly #name: string;
+  #graves: Table | undefined;
+
+  constructor(state: { table(name: string): Table }, name: string) {
+    this.rows = state.table(name);
+    this.#state = state;
+    this.#name = name;
+  }
+
+  get losers(): Table {
+    return this.#state.table(`${this.#name}-losers`);
+  }
+
+  get removed(): Table {
+    return this.#state.table(`${this.#name}-removed`);
+  }
+
+  get conflicts(): Table {
+    return this.#state.table(`${this.#name}-conflicts`);
+  }
+
+  get rivals(): Table {
+    return this.#state.table(`${this.#name}-rivals`);
+  }
+
+  get revived(): Table {
+    return this.#state.table(`${this.#name}-revived`);
+  }
+
+  get graves(): Table {
+    return (this.#graves ??= this.#state.table(`${this.#name}-graves`));
+  }
 }

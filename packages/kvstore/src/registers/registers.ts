@@ -51,6 +51,7 @@ import {
   equalBytes,
   ID_BYTES,
   sha256,
+  type Hash,
   type IntentionId,
 } from "@lattice/model";
 import { damagedState, type StateTable } from "@lattice/store";
@@ -86,7 +87,9 @@ export function refusalOfWrite(write: Pick<RegisterWrite, "id" | "supersedes">):
 
 /** `refusalOfWrite` must have accepted the write, and an op must write each key only once. */
 export function applyWrite(registers: Registers, key: Uint8Array, write: RegisterWrite): RegisterChange {
-  const keyHash = sha256(key);
+  // An ordinary write does not need the hash.
+  let hash: Hash | undefined;
+  const keyHash = (): Hash => (hash ??= sha256(key));
   const stored = registers.rows.get(key);
   const before = stored === undefined ? undefined : toRegister(registers, key, decodeRow(stored));
   let winner: Head | undefined = before?.winner;
@@ -94,14 +97,14 @@ export function applyWrite(registers: Registers, key: Uint8Array, write: Registe
 
   for (const id of distinct(write.supersedes)) {
     if (winner !== undefined && equalBytes(winner.id, id)) winner = undefined;
-    else if (loserCount > 0 && removeLoser(registers, keyHash, id)) loserCount -= 1;
-    else addToGrave(registers.graves, concatBytes(keyHash, id), 1);
+    else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) loserCount -= 1;
+    else addToGrave(registers.graves, concatBytes(keyHash(), id), 1);
   }
-  if (!takeFromGrave(registers.graves, concatBytes(keyHash, write.id))) {
+  if (registers.graves.count() === 0 || !takeFromGrave(registers.graves, concatBytes(keyHash(), write.id))) {
     const loser = winner !== undefined && compareHeads(winner, write) > 0 ? write : winner;
     if (loser !== write) winner = write;
     if (loser !== undefined) {
-      addLoser(registers, keyHash, loser);
+      addLoser(registers, keyHash(), loser);
       loserCount += 1;
     }
   }
@@ -110,7 +113,7 @@ export function applyWrite(registers: Registers, key: Uint8Array, write: Registe
   const row = { winner, loserCount };
   registers.rows.put(key, encodeRow(row));
   const change = { before, after: toRegister(registers, key, row) };
-  noteKey(registers.removed, key, change, isRemoved);
+  noteKey(registers, "removed", key, change);
   noteConflict(registers, key, change);
   return change;
 }
@@ -148,8 +151,8 @@ function decodeCount(bytes: Uint8Array): number {
 }
 
 export function noteConflict(registers: Registers, key: Uint8Array, change: RegisterChange): void {
-  noteKey(registers.conflicts, key, change, isConflicted);
-  noteKey(registers.revived, key, change, isRevived);
+  noteKey(registers, "conflicts", key, change);
+  noteKey(registers, "revived", key, change);
 }
 
 function isRemoved(register: Register): boolean {
@@ -160,15 +163,18 @@ function isRevived(register: Register): boolean {
   return isRemoved(register) && register.shown.value !== undefined;
 }
 
-/** Maintains a table of the keys for which `holds` is true. */
+/** Tables of keys, and which keys belong in them. */
+const KEY_TABLES = { removed: isRemoved, conflicts: isConflicted, revived: isRevived };
+
 function noteKey(
-  table: StateTable,
+  registers: Registers,
+  table: keyof typeof KEY_TABLES,
   key: Uint8Array,
   { before, after }: RegisterChange,
-  holds: (register: Register) => boolean,
 ): void {
+  const holds = KEY_TABLES[table];
   const was = before !== undefined && holds(before);
   const is = holds(after);
-  if (is && !was) table.put(key, new Uint8Array());
-  if (was && !is) table.delete(key);
+  if (is && !was) registers[table].put(key, new Uint8Array());
+  if (was && !is) registers[table].delete(key);
 }

@@ -16,7 +16,7 @@ function registersOf(stored: { row?: Uint8Array; loser?: Uint8Array; grave?: Uin
     get: () => value,
     has: () => value !== undefined,
     range: () => (value === undefined ? [] : [[new Uint8Array(72), value] as const]),
-    count: () => 0,
+    count: () => Number(value !== undefined),
     put: () => {},
     delete: () => false,
   });
