@@ -259,6 +259,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lattice/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../packages/etcd-proto
@@ -277,6 +280,9 @@ importers:
       '@lattice/mvcc':
         specifier: workspace:*
         version: link:../packages/mvcc
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../packages/net
       '@lattice/proto':
         specifier: workspace:*
         version: link:../packages/proto
@@ -298,9 +304,9 @@ importers:
       '@lattice/storage':
         specifier: workspace:*
         version: link:../packages/storage
-      '@lattice/systemstore':
+      '@lattice/sync':
         specifier: workspace:*
-        version: link:../packages/systemstore
+        version: link:../packages/sync
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../packages/testkit

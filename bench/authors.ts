@@ -1,7 +1,9 @@
 /** Writes the history of several authors without running several nodes. */
+import { randomInt } from "node:crypto";
 import {
   encodeIntention,
-  hlcFromMs,
+  idTimestamp,
+  newBytes,
   signerFromSeed,
   signIntention,
   utf8,
@@ -9,87 +11,116 @@ import {
   type IntentionId,
   type Signer,
 } from "@lattice/model";
-import type { Offered, Store } from "@lattice/kernel";
+import { admit, type Offered, type Store } from "@lattice/kernel";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { weaver } from "@lattice/proto";
-import { Role } from "@lattice/systemstore";
 
-const BATCH = 4000;
+/** Entries that are taken in at once. Each author signs its last write of them, as when it writes in bulk. */
+const STEP_COUNT = 4000;
 export const KEY_BYTES = 16;
-export const VALUE_BYTES = 100;
+export const VALUE_BYTES = 256;
 
-/** Adds `count` puts by `authorCount` concurrent authors. */
+export interface History {
+  readonly authorCount: number;
+  /** Entries in all. */
+  readonly count: number;
+  /** Entries per write. Default: 1. */
+  readonly batchCount?: number;
+}
+
+interface Chain {
+  readonly signer: Signer;
+  prev: IntentionId;
+  seq: number;
+}
+
+/** Adds puts by concurrent authors. */
 export async function writeHistory(
   store: Store,
-  { authorCount, count }: { authorCount: number; count: number },
+  { authorCount, count, batchCount = 1 }: History,
 ): Promise<void> {
-  const signers = Array.from({ length: authorCount }, (_, index) =>
-    signerFromSeed(new Uint8Array(32).fill(index + 1)),
-  );
-  for (const { publicKey } of signers) {
-    const admit = { member: publicKey, role: Role.WRITER, secretHash: new Uint8Array(0), name: "" };
-    await store.submitSystem({ oneofKind: "admit", admit });
-  }
+  const chains = Array.from({ length: authorCount }, (_, index) => newChain(store, index));
+  for (const { signer } of chains) await admit(store, signer.publicKey);
   // As in a session, which a store with other authors has had.
   await store.releaseAll();
-  const head = store.log.heads()[0]!;
-  let timestamp = hlcFromMs(Date.now() - 60_000);
-  timestamp =
-    timestamp > store.log.head.maxTimestamp ? timestamp : ((store.log.head.maxTimestamp + 1n) as Hlc);
-  const genesis = store.log.at(1).intention.id;
-  const chains = signers.map((signer) => ({ signer, prev: genesis, seq: 0 }));
-  for (let at = 0; at < count; at += BATCH) {
-    const batch: Offered[] = [];
-    for (let index = at; index < Math.min(count, at + BATCH); index++) {
-      const chain = chains[index % authorCount]!;
-      timestamp = (timestamp + 1n) as Hlc;
-      batch.push(writeOne(store, chain, { index, timestamp, condition: chain.seq === 0 ? [head] : [] }));
+  const admitted = store.log.heads();
+  let timestamp = store.log.head.maxTimestamp;
+  for (let at = 0; at < count; at += STEP_COUNT) {
+    const end = Math.min(count, at + STEP_COUNT);
+    const step: Offered[] = [];
+    for (let index = at; index < end; index += batchCount) {
+      const chain = chains[(index / batchCount) % authorCount]!;
+      timestamp += 1n;
+      const keys = Array.from({ length: batchCount }, (_, entry) => `key/${index + entry}`);
+      const isSigned = index + authorCount * batchCount >= end;
+      step.push(
+        writeOne(store, chain, { keys, timestamp, condition: chain.seq === 0 ? admitted : [], isSigned }),
+      );
     }
-    await store.ingest(batch);
+    await ingestAll(store, step);
   }
 }
 
 /**
- * Adds `count` writes at random places of the history: forks of one author right after the genesis. No frontier shows which
- * of them another node lacks.
+ * Adds a branch of an author that begins right after the genesis. No frontier shows that another node lacks the first such
+ * branch. Its writes are dated at random within the author's history, or after everything else.
  */
-export async function writeForks(store: Store, count: number): Promise<void> {
-  const signer = signerFromSeed(new Uint8Array(32).fill(1));
-  const genesis = store.log.at(1).intention.id;
-  const [first] = store.log.chain(signer.publicKey, 1);
-  const { timestamp: start, condition } = store.log.at(first!.wseq).intention;
-  const span = Number(store.log.head.maxTimestamp - start);
-  const forks = Array.from({ length: count }, (_, index) => {
-    const timestamp = (start + BigInt(1 + Math.floor(Math.random() * span))) as Hlc;
-    return writeOne(
-      store,
-      { signer, prev: genesis, seq: 0 },
-      { index, timestamp, condition: [...condition] },
-    );
+export async function writeFork(
+  store: Store,
+  { author, count, when }: { author: number; count: number; when: "random" | "latest" },
+): Promise<void> {
+  const chain = newChain(store, author);
+  const [first] = store.log.chain(chain.signer.publicKey, 1);
+  const start = store.log.at(first!.wseq).intention.timestamp;
+  const span = Number(idTimestamp(store.log.tipsOf(chain.signer.publicKey)[0]!.id) - start);
+  const offsets = Float64Array.from({ length: count }, () => randomInt(span)).sort();
+  const branch = Array.from(offsets, (offset, at) => {
+    const timestamp =
+      (when === "random" ? start + BigInt(offset) : store.log.head.maxTimestamp) + BigInt(at + 1);
+    return writeOne(store, chain, {
+      keys: [`${when}/${at}`],
+      timestamp,
+      condition: [],
+      isSigned: at === count - 1,
+    });
   });
-  const { witnessed } = await store.ingest(forks);
-  if (witnessed.length !== count) throw new Error(`only ${witnessed.length} forks were accepted`);
+  await ingestAll(store, branch);
 }
 
-function writeOne(
-  store: Store,
-  chain: { signer: Signer; prev: IntentionId; seq: number },
-  { index, timestamp, condition }: { index: number; timestamp: Hlc; condition: IntentionId[] },
-): Offered {
-  const key = utf8(`key/${index}`.padEnd(KEY_BYTES, "."));
-  const payload = kvstoreV1.KvOp.toBinary({
-    writes: [{ key, value: new Uint8Array(VALUE_BYTES).fill(index), supersedes: [] }],
-  });
-  chain.seq += 1;
-  const intention = encodeIntention({
+function newChain(store: Store, author: number): Chain {
+  return {
+    signer: signerFromSeed(new Uint8Array(32).fill(author + 1)),
+    prev: store.log.at(1).intention.id,
+    seq: 0,
+  };
+}
+
+async function ingestAll(store: Store, writes: readonly Offered[]): Promise<void> {
+  const { witnessed } = await store.ingest(writes);
+  if (witnessed.length !== writes.length)
+    throw new Error(`only ${witnessed.length} of ${writes.length} writes were accepted`);
+}
+
+interface Write {
+  readonly keys: readonly string[];
+  readonly timestamp: bigint;
+  readonly condition: readonly IntentionId[];
+  readonly isSigned: boolean;
+}
+
+function writeOne(store: Store, chain: Chain, { keys, timestamp, condition, isSigned }: Write): Offered {
+  const value = newBytes(VALUE_BYTES).fill(++chain.seq);
+  const writes = keys.map((key) => ({ key: utf8(key.padEnd(KEY_BYTES, ".")), value, supersedes: [] }));
+  const payload = kvstoreV1.KvOp.toBinary({ writes });
+  const { id, hash, body } = encodeIntention({
     storeId: store.id,
     author: chain.signer.publicKey,
     seq: chain.seq,
-    timestamp,
+    timestamp: timestamp as Hlc,
     storePrev: chain.prev,
     condition,
     ops: weaver.Ops.toBinary({ op: { oneofKind: "app", app: { schema: 1, payload } } }),
   });
-  chain.prev = intention.id;
-  return { body: intention.body, signature: signIntention(chain.signer, intention.hash) };
+  chain.prev = id;
+  return { body, signature: isSigned ? signIntention(chain.signer, hash) : undefined };
 }

@@ -4,8 +4,8 @@
  */
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { openStore, type Store } from "@lattice/kernel";
-import { kvstore, type KvStoreClient } from "@lattice/kvstore";
+import { openStore } from "@lattice/kernel";
+import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { median, perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
@@ -13,6 +13,8 @@ import { withScratch } from "./scratch.ts";
 const ROUNDS = 7;
 const ROUND_MS = 600;
 const IN_FLIGHT = 64;
+const BATCH_COUNT = 100;
+const VALUE = new Uint8Array(256).fill(7);
 
 export function benchDurablePut(): Promise<void> {
   return withScratch(async (directory) => {
@@ -20,10 +22,15 @@ export function benchDurablePut(): Promise<void> {
     const bare: number[] = [];
     const single: number[] = [];
     const flight: number[] = [];
+    const batched: number[] = [];
+    const put = (): Promise<unknown> => store.methods.put(newEntry());
+    const batch = (): Promise<unknown> =>
+      store.methods.batch({ writes: Array.from({ length: BATCH_COUNT }, newEntry) });
     for (let round = 0; round < ROUNDS; round++) {
       bare.push(bareLoop(join(directory, "bare")));
-      single.push(await putLoop(store, 1));
-      flight.push(await putLoop(store, IN_FLIGHT));
+      single.push(await callLoop(put, 1));
+      flight.push(await callLoop(put, IN_FLIGHT));
+      batched.push(BATCH_COUNT * (await callLoop(batch, 4)));
     }
     await store.close();
     const ratio = median(single.map((value, round) => value / bare[round]!));
@@ -31,19 +38,19 @@ export function benchDurablePut(): Promise<void> {
     report(
       "durable signed put, one at a time",
       `${rate(median(single))} = ${ratio.toFixed(2)} ×`,
-      "≥ 0.5 × bare",
+      "≥ 0.7 × bare",
     );
-    report(`durable signed put, ${IN_FLIGHT} in flight`, rate(median(flight)), "≥ 8,000/s");
+    report(`durable signed put, ${IN_FLIGHT} in flight`, rate(median(flight)), "≥ 20,000/s");
+    report(`entries in batches of ${BATCH_COUNT}, 4 in flight`, rate(median(batched)), "≥ 70,000/s");
   });
 }
 
 function bareLoop(path: string): number {
   const file = openSync(path, "w");
-  const bytes = Buffer.alloc(256, 7);
   const start = performance.now();
   let count = 0;
   for (; performance.now() - start < ROUND_MS; count++) {
-    writeSync(file, bytes);
+    writeSync(file, VALUE);
     fdatasyncSync(file);
   }
   const elapsed = performance.now() - start;
@@ -53,13 +60,16 @@ function bareLoop(path: string): number {
 
 let next = 0;
 
-async function putLoop(store: Store<KvStoreClient>, inFlight: number): Promise<number> {
-  const value = new Uint8Array(100).fill(7);
+function newEntry(): { key: Uint8Array; value: Uint8Array } {
+  return { key: utf8(`key/${next++}`), value: VALUE };
+}
+
+async function callLoop(call: () => Promise<unknown>, inFlight: number): Promise<number> {
   const start = performance.now();
   let count = 0;
   const worker = async () => {
     while (performance.now() - start < ROUND_MS) {
-      await store.methods.put({ key: utf8(`key/${next++}`), value });
+      await call();
       count += 1;
     }
   };

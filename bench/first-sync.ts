@@ -1,51 +1,53 @@
-/**
- * Measures how long a new member takes to fetch, verify, apply and store a whole store from another process
- * over loopback.
- */
-import { fork } from "node:child_process";
-import { once } from "node:events";
+/** Measures how a new member's daemon fetches, verifies, applies and stores a whole store from another one over loopback. */
 import { join } from "node:path";
 import { openRuntime } from "@lattice/runtime";
-import { KEY_BYTES, VALUE_BYTES } from "./authors.ts";
+import { KEY_BYTES, VALUE_BYTES, writeHistory } from "./authors.ts";
+import { readNetworkBytes } from "./network-bytes.ts";
 import { perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
+import { WatchedDaemon } from "./watched-daemon.ts";
 
-export const SYNC_COUNT = Number(process.env["BENCH_SYNC_COUNT"] ?? 100_000);
+const SYNC_COUNT = Number(process.env["BENCH_SYNC_COUNT"] ?? 100_000);
+export const STORE = "history";
 
 export function benchFirstSync(): Promise<void> {
-  return withScratch(async (directory) => {
-    const host = fork(new URL("./serve-history.ts", import.meta.url), [
-      join(directory, "host"),
-      String(SYNC_COUNT),
-    ]);
-    try {
-      const [{ token }] = (await once(host, "message")) as [{ token: string }];
-      const guest = await openRuntime({
-        dataDirectory: join(directory, "guest"),
-        listen: [{ host: "127.0.0.1" }],
-        serve: false,
-      });
-      const start = performance.now();
-      let received = 0;
-      for await (const step of guest.node.join(token)) received = step.intentionCount;
-      const elapsed = performance.now() - start;
-      const { poisonCount, projectedCount } = await guest.client.store.status({ store: "history" });
-      if (poisonCount > 0 || projectedCount !== BigInt(received))
-        throw new Error("some of the synced intentions were not projected");
-      await guest.close();
-      report(
-        `first sync of ${received.toLocaleString("en")} intentions by 4 authors`,
-        rate(perSecond(received, elapsed)),
-        "≥ 15,000/s",
-      );
-      const answer = once(host, "message");
-      host.send("bytes");
-      const [{ bytes }] = (await answer) as [{ bytes: number }];
-      const beyond = bytes / received - KEY_BYTES - VALUE_BYTES;
-      report("  bytes per intention, without key and value", `${beyond.toFixed(1)} B`, "≤ 200 B");
-    } finally {
-      host.send("stop");
-      await once(host, "exit");
-    }
-  });
+  return withScratch((directory) => measureFirstSync(directory, { count: SYNC_COUNT, batchCount: 1 }));
+}
+
+/** Leaves the data of both nodes in the directory, as `host` and `guest`. */
+export async function measureFirstSync(
+  directory: string,
+  history: { count: number; batchCount: number },
+): Promise<void> {
+  const { count, batchCount } = history;
+  {
+    await using runtime = await openRuntime({
+      dataDirectory: join(directory, "host"),
+      listen: [{ host: "127.0.0.1" }],
+      serve: false,
+    });
+    const { store } = await runtime.node.createStore({ name: STORE, type: "", parent: undefined });
+    await writeHistory(store!, { authorCount: 10, ...history });
+  }
+  await using host = await WatchedDaemon.start(join(directory, "host"));
+  await using guest = await WatchedDaemon.start(join(directory, "guest"));
+  const { token } = await host.client.store.invite({ store: STORE });
+  await Promise.all([host.peaks(), guest.peaks()]);
+  const before = { ms: performance.now(), bytes: readNetworkBytes() };
+  for await (const _step of guest.client.store.join({ token }));
+  const speed = rate(perSecond(count, performance.now() - before.ms));
+  const bytes = (readNetworkBytes() - before.bytes) / count - KEY_BYTES - VALUE_BYTES;
+  const [sender, receiver] = await Promise.all([host.peaks(), guest.peaks()]);
+  const { poisonCount, projectedCount } = await guest.client.store.status({ store: STORE });
+  if (poisonCount > 0 || projectedCount < count / batchCount) throw new Error("some writes were not applied");
+  const what = `first sync of ${count.toLocaleString("en")}`;
+  if (batchCount === 1) report(`${what} writes by 10 authors`, speed, "≥ 35,000/s");
+  else report(`${what} entries in batches of ${batchCount}`, speed, "≥ 70,000/s");
+  report("  most private memory of the receiver", `${receiver.megabytes} MiB`, "≤ 150 MiB");
+  report(
+    "  longest pause of sender, receiver",
+    `${sender.pauseMs.toFixed(0)}, ${receiver.pauseMs.toFixed(0)} ms`,
+    "≤ 50 ms",
+  );
+  report("  bytes per entry, without key and value", `${bytes.toFixed(0)} B`, "≤ 200 B");
 }
