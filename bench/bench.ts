@@ -9,6 +9,7 @@ import { benchGrpcFront } from "./grpc-front.ts";
 import { benchHelp } from "./help.ts";
 import { benchMvcc } from "./mvcc.ts";
 import { benchOpen } from "./open-large.ts";
+import { benchPeers } from "./peers.ts";
 import { benchRaftCore } from "./raft-core.ts";
 import { benchRaftLog } from "./raft-log.ts";
 import { benchRaftNode } from "./raft-node.ts";
@@ -35,15 +36,22 @@ async function benchRaft(): Promise<void> {
 
 const HELP = `Usage: pnpm bench [NAME ...]
        pnpm bench cluster [options]
+       pnpm bench peers [options]
 
-Measures performance on this machine. Without a name it runs all benchmarks except cluster:
+Measures performance on this machine. Without a name it runs all benchmarks except cluster and peers:
   ${Object.keys(benches).join(", ")}
 
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
   --only PART      load, failover, footprint or lists
   --of NAME,NAME   compare two of etcd, lattice and lattice-native, or the path of another lattice.js
-  --front native   compare lattice-native with lattice`;
+  --front native   compare lattice-native with lattice
+
+peers compares bulk writes and the first sync with other libraries, which it installs with npm on first use:
+  --of NAME,...    some of lattice, hypercore, yjs, automerge-repo and pouchdb (default: all)
+  --count N        entries to write (default: 50000)
+  --seconds N      stop writing early after N seconds (default: 3)
+  --rounds N       take N turns each and print the medians (default: 1)`;
 
 const wanted = process.argv.slice(2);
 if (wanted.includes("--help")) console.log(HELP);
@@ -52,6 +60,7 @@ else await runWanted();
 async function runWanted(): Promise<void> {
   console.log(`${cpus().length} cores, ${cpus()[0]?.model.trim() ?? "unknown"}, Node ${process.version}`);
   if (wanted[0] === "cluster") return benchCluster(wanted.slice(1));
+  if (wanted[0] === "peers") return benchPeers(wanted.slice(1));
   const unknown = wanted.find((name) => benches[name] === undefined);
   if (unknown !== undefined) {
     console.error(`no benchmark named "${unknown}"; see pnpm bench --help`);

@@ -5,9 +5,12 @@ import { expect, it } from "vitest";
 const root = join(import.meta.dirname, "..");
 
 function declared(): Set<string> {
-  const files = globSync(["package.json", "{packages,apps,examples}/*/package.json", "bench/package.json"], {
-    cwd: root,
-  });
+  const files = globSync(
+    ["package.json", "{packages,apps,examples}/*/package.json", "{bench,bench/peers}/package.json"],
+    {
+      cwd: root,
+    },
+  );
   const names = files.flatMap((file) => {
     const manifest = JSON.parse(readFileSync(join(root, file), "utf8")) as Record<
       string,

@@ -1,0 +1,60 @@
+/** Lattice: a key-value store on a complete node. */
+import type { Store } from "@lattice/kernel";
+import type { KvStoreClient } from "@lattice/kvstore";
+import type { Runtime } from "@lattice/runtime";
+import type { Contestant } from "./contestant.ts";
+import { LOOPBACK } from "./loopback.ts";
+
+const NAME = "entries";
+const NONE: Uint8Array = new Uint8Array();
+
+export const lattice: Contestant = {
+  durability: "signed; fdatasync before each write returns, so it survives a power failure",
+
+  async openHost(directory) {
+    const runtime = await open(directory);
+    await runtime.node.createStore({ name: NAME, type: "", parent: undefined });
+    const { methods } = storeOf(runtime);
+    return {
+      write(entries) {
+        const writes = entries.map(({ key, value }) => ({ key: Buffer.from(key), value, delete: false }));
+        return writes.length === 1 ? methods.put(writes[0]!) : methods.batch({ writes });
+      },
+      serve: async () => ({ address: (await runtime.client.store.invite({ store: NAME })).token, id: NAME }),
+    };
+  },
+
+  async openGuest(directory) {
+    const runtime = await open(directory);
+    return {
+      async fetch({ address, count }) {
+        for await (const _step of runtime.node.join(address));
+        const shown = await storeOf(runtime).methods.count({ prefix: NONE });
+        if (Number(shown.count) < count) throw new Error("the join ended before all entries were applied");
+      },
+      close: () => runtime.close(),
+    };
+  },
+
+  async *readBack(directory) {
+    const runtime = await open(directory);
+    const all = { prefix: NONE, from: NONE, to: NONE, limit: 1000, reverse: false };
+    let cursor = NONE;
+    do {
+      const { entries, next } = await storeOf(runtime).methods.list({ ...all, cursor });
+      for (const { key, value } of entries) yield { key: Buffer.from(key).toString(), value };
+      cursor = next;
+    } while (cursor.length > 0);
+    await runtime.close();
+  },
+};
+
+async function open(dataDirectory: string): Promise<Runtime> {
+  // The processes of the other libraries do not load Lattice.
+  const { openRuntime } = await import("@lattice/runtime");
+  return openRuntime({ dataDirectory, listen: [{ host: LOOPBACK }], serve: false });
+}
+
+function storeOf({ node }: Runtime): Store<KvStoreClient> {
+  return node.entries()[0]!.store as Store<KvStoreClient>;
+}
