@@ -20,6 +20,7 @@ import { Announcer, type StoreListener } from "./announcer.ts";
 import { CatchUp } from "./catch-up.ts";
 import { DiskHealth } from "./disk-health.ts";
 import { encodeMessage } from "./encode-message.ts";
+import { durableTips } from "./durable-tips.ts";
 import type { FingerprintTree } from "./fingerprint-tree.ts";
 import { GroupCommit } from "./group-commit.ts";
 import type { Offered } from "./ingest.ts";
@@ -31,6 +32,7 @@ import type { StorePlace } from "./place.ts";
 import type { Projected, TableSum } from "./projection.ts";
 import { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
 import type { LogRows } from "./sound-records.ts";
+import type { Tip } from "./tips.ts";
 import { TypeMethods } from "./type-methods.ts";
 import type { Redating } from "./withheld.ts";
 
@@ -160,6 +162,16 @@ export class Store<Client = unknown> implements AsyncDisposable {
   /** The log is on disk up to here, so sessions may send it. */
   get durableWseq(): number {
     return this.#commits.durableWseq;
+  }
+
+  /** The tips of everything that is on disk and that other nodes may see. */
+  durableTips(): readonly Tip[] {
+    return this.#guard(() => durableTips(this.log, this.#replica.offered.tips(), this.durableWseq));
+  }
+
+  /** Identifies this copy of the log. */
+  get instance(): Uint8Array {
+    return this.#options.instance;
   }
 
   get isDiskFull(): boolean {

@@ -16,6 +16,7 @@ import {
   SyncSession,
   type Frame,
   type PeerSoftware,
+  type ReceiptExchange,
   type SessionEnd,
 } from "@lattice/sync";
 import {
@@ -42,6 +43,7 @@ export interface ConnectorOptions {
   /** Called when a peer tells how far its clock is ahead of this node's. */
   readonly onClock: (store: Store, peer: PubKey, aheadMs: number) => void;
   readonly onSoftware: (store: Store, peer: PubKey, software: PeerSoftware) => void;
+  readonly receiptsOf?: (store: Store) => ReceiptExchange;
 }
 
 interface Link {
@@ -228,6 +230,7 @@ export class Connector {
       channel,
       clock,
       addressBook: () => addressBook(link.store),
+      receipts: this.#options.receiptsOf?.(link.store),
       onAddresses: (peers) => onAddresses(link.store, link.peer, peers),
       onHello: (software) => onSoftware(link.store, link.peer, software),
       onSame: () => onSession(session, "same"),

@@ -6,6 +6,7 @@ export type { JoinStep } from "./joining.ts";
 export { Node, type NodeOptions } from "./node.ts";
 export type { PeerSync, PeerVerdict } from "./peer-sync.ts";
 export { placesIn } from "./places.ts";
+export type { MemberHolding, StoreHoldings } from "./receipts/holdings.ts";
 export type { Entry } from "./store-catalog.ts";
 export type { MemberReadiness, Upgrade } from "./upgrade.ts";
 export type { UpkeepTask } from "./upkeep.ts";

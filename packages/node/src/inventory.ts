@@ -1,10 +1,11 @@
 /**
  * What a node stores besides the stores themselves (`meta.db`): the list of its stores, its name, and its
- * peers' last addresses.
+ * peers' last addresses and receipts.
  */
 import {
   fromHex,
   LatticeError,
+  prefixEnd,
   STORE_ID_BYTES,
   toHex,
   utf8,
@@ -96,6 +97,18 @@ export class Inventory {
     this.#storage.flush().catch(() => undefined);
   }
 
+  /** The rows of `SavedReceipts` for one store. */
+  receipts(store: StoreId): Uint8Array[] {
+    const gte = utf8(receiptsKey(store));
+    return [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })].map(([, row]) => row);
+  }
+
+  async putReceipts(rows: readonly { store: StoreId; member: PubKey; row: Uint8Array }[]): Promise<void> {
+    for (const { store, member, row } of rows)
+      this.#put("settings", utf8(receiptsKey(store) + toHex(member)), row);
+    await this.#storage.flush();
+  }
+
   setting(name: string): string | undefined {
     const row = this.#storage.table("settings").get(utf8(name));
     return row === undefined ? undefined : new TextDecoder().decode(row);
@@ -130,6 +143,10 @@ export class Inventory {
       table(name).put(key, value);
     });
   }
+}
+
+function receiptsKey(store: StoreId): string {
+  return `receipt/${toHex(store)}/`;
 }
 
 function redatingKey(root: Hash): string {

@@ -45,3 +45,13 @@ export const CLOCK_ANSWER_MS = 2_000;
 export const WAIT_MS_MAX = 24 * 3_600_000;
 /** How long a call waits while a rebuild switches the files of its store. */
 export const SWITCH_WAIT_MS = 10_000;
+/** Receipts that arrive within this time are saved together. */
+export const RECEIPTS_SAVE_MS = 5_000;
+/** How long a status waits for the receipts of connected members. */
+export const RECEIPTS_REFRESH_MS = 250;
+/** By default, the stable frontier leaves out members that have been silent for this long. */
+export const AWAY_MS = 30 * 24 * 3_600_000;
+/** Records that are read to compare the parallel branches of an author that forked. */
+export const BRANCH_READS_MAX = 2_048;
+/** After a crash, the time at which a peer was last seen may be too early by this much. */
+export const SEEN_SAVE_MS = 3_600_000;

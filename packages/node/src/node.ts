@@ -27,7 +27,7 @@ import {
 import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { JOIN_PROTOCOL, serveJoin, type SyncSession } from "@lattice/sync";
+import { JOIN_PROTOCOL, serveJoin, type Receipt, type SyncSession } from "@lattice/sync";
 import { decodeInviteToken, type SystemState } from "@lattice/systemstore";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
@@ -38,9 +38,12 @@ import { Inventory } from "./inventory.ts";
 import { createInvite, grantJoin, type MadeInvite, type NewInvite } from "./invites.ts";
 import { joinStore, type JoinStep } from "./joining.ts";
 import { RECONSIDER_MS } from "./limits.ts";
+import { LastSeen } from "./last-seen.ts";
 import { Membership } from "./membership.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
 import { PeerStates } from "./peer-states.ts";
+import { Holdings } from "./receipts/holdings.ts";
+import { Receipts } from "./receipts/receipts.ts";
 import { limitHold } from "./recovery.ts";
 import { SessionTotals } from "./session-totals.ts";
 import { NodeName } from "./node-name.ts";
@@ -77,7 +80,8 @@ export class Node implements AsyncDisposable {
   readonly #connector: Connector;
   readonly #warnings: Warnings;
   readonly #clockRepair: ClockRepair;
-  readonly #seenMsByPeer = new Map<string, number>();
+  readonly #lastSeen: LastSeen;
+  readonly #receipts: Receipts;
   readonly #totals = new SessionTotals();
   readonly #peerStates: PeerStates;
   readonly #upgrades: Upgrades;
@@ -87,12 +91,15 @@ export class Node implements AsyncDisposable {
   #cancelReconsider: (() => void) | undefined;
   #closed: Promise<void> | undefined;
   readonly events: NodeEvents;
+  /** Who holds which writes. */
+  readonly holdings: Holdings;
   readonly startedMs: number;
 
   private constructor(options: NodeOptions) {
     const { clock, transport } = options;
     this.#options = options;
     this.#inventory = new Inventory(options.inventory);
+    this.#lastSeen = new LastSeen(this.#inventory);
     this.#inviteLimiter = new InviteRateLimiter(clock);
     this.startedMs = clock.now();
     this.events = new NodeEvents(() => clock.now());
@@ -103,7 +110,10 @@ export class Node implements AsyncDisposable {
       catalog: this.#catalog,
       clocks: this.#clocks,
       inventory: this.#inventory,
-      letGo: (store) => this.#connector.drop(store),
+      letGo: (store) => {
+        this.#receipts.drop(store);
+        return this.#connector.drop(store);
+      },
       onSystemChanged: (store) => this.#onSystemChanged(store),
       onBegun: () => this.#connector.evaluate(),
       emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
@@ -124,8 +134,10 @@ export class Node implements AsyncDisposable {
       compare: (store, peer) => compareWithPeer(store, peer, { clock, connector: this.#connector }),
       isOutdated: (store, peer) => this.#upgrades.isOutdated(store, peer),
     });
+    this.#receipts = new Receipts({ ...options, inventory: this.#inventory, membership: this.#membership });
     this.#connector = new Connector({
       ...options,
+      receiptsOf: (store) => this.#receipts.exchangeOf(store),
       stores: () => this.#catalog.open(),
       peersOf: (store) => this.#peersToDial(store),
       addressesOf: (peer) => this.#inventory.addresses(peer),
@@ -134,6 +146,14 @@ export class Node implements AsyncDisposable {
       onSession: (session, change) => this.#onSession(session, change),
       onClock: (store, peer, aheadMs) => this.#onClock(store, peer, aheadMs),
       onSoftware: (store, peer, software) => this.#inventory.putSoftware(peer, store.type.type, software),
+    });
+    this.holdings = new Holdings({
+      clock,
+      receipts: this.#receipts,
+      membership: this.#membership,
+      inventory: this.#inventory,
+      connector: this.#connector,
+      seenMs: (peer) => this.seenMs(peer),
     });
     this.#clockRepair = new ClockRepair({
       clock,
@@ -196,18 +216,20 @@ export class Node implements AsyncDisposable {
     return [...peers.values()];
   }
 
-  /** When this node last heard from a peer; 0 if never since its start. */
+  /** When this node last heard from a peer; 0 if never. */
   seenMs(peer: PubKey): number {
     const live = this.#connector.sessions().filter((session) => equalBytes(session.peer, peer));
-    return Math.max(
-      this.#seenMsByPeer.get(bytesKey(peer)) ?? 0,
-      ...live.map(({ lastHeardMs }) => lastHeardMs),
-    );
+    return Math.max(this.#lastSeen.ms(peer), ...live.map(({ lastHeardMs }) => lastHeardMs));
   }
 
   /** Whether a peer is connected and had the same set in the last comparison. */
   isInSync(store: Store, peer: PubKey): boolean {
     return this.#connector.session(store, peer)?.isSame ?? false;
+  }
+
+  /** The latest receipt of a member, which may be this node. */
+  receiptOf(store: Store, member: PubKey): Receipt | undefined {
+    return this.#receipts.of(store, member);
   }
 
   addressesOf(peer: PubKey): readonly string[] {
@@ -398,6 +420,8 @@ export class Node implements AsyncDisposable {
     this.#cancelReconsider?.();
     this.events.close();
     await this.#connector.close();
+    this.#receipts.close();
+    this.#lastSeen.close();
     await this.#options.transport.close();
     try {
       await stopped;
@@ -408,6 +432,8 @@ export class Node implements AsyncDisposable {
   }
 
   async #onSystemChanged(store: Store): Promise<void> {
+    for (const each of this.#catalog.open())
+      if (this.membersOf(each) === store.system) this.#receipts.noteMembersChanged(each);
     await this.#membership.remember(store);
     await this.#stores.adoptChildren(store);
     await this.#stores.reconsiderBelow(store);
@@ -441,7 +467,7 @@ export class Node implements AsyncDisposable {
   #onSession(session: SyncSession, change: "started" | "ended" | "same"): void {
     const { peer, store } = session;
     this.#totals.note(session, change);
-    this.#seenMsByPeer.set(bytesKey(peer), this.#options.clock.now());
+    this.#lastSeen.note(peer, this.#options.clock.now());
     const name = this.membersOf(store).memberName(peer) || toHex(peer).slice(0, 8);
     const about = { storeId: store.id, peer };
     if (change === "started") {

@@ -1,6 +1,7 @@
 import { durabilityMutants } from "./durability.ts";
 import type { Mutant } from "./mutant.ts";
 import { nodeMutants } from "./node.ts";
+import { receiptMutants } from "./receipts.ts";
 import { ruleMutants } from "./rules.ts";
 import { stateMutants } from "./state.ts";
 import { syncMutants } from "./sync.ts";
@@ -11,4 +12,5 @@ export const mutants: readonly Mutant[] = [
   ...stateMutants,
   ...syncMutants,
   ...nodeMutants,
+  ...receiptMutants,
 ];

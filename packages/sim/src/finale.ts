@@ -5,6 +5,7 @@
 import { bytesKey, equalBytes, parentsOf, toHex, type Intention, type PubKey } from "@lattice/model";
 import { verifyStore, type Floating, type Store } from "@lattice/kernel";
 import { mayAdminister, mayWrite, Role } from "@lattice/systemstore";
+import { wrongReceipt } from "./checks/receipts.ts";
 import { checkUnauthorised, naiveRolesEver } from "./checks/unauthorised.ts";
 import type { Machine } from "./machine.ts";
 import { join } from "./plan/deeds.ts";
@@ -35,7 +36,7 @@ export async function finale(world: World): Promise<number> {
     // Writes by clocks that were ahead are accepted only when their time has come.
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
     if (aheadMs > 0) patienceMs = Math.max(patienceMs, world.nowMs - from + aheadMs + ROUNDS_MAX * ROUND_MS);
-    cause = whatDiffers(world);
+    cause = whatDiffers(world) || whichReceiptDiffers(world);
     // Nodes with older software must continue from their state after the update.
     if (cause === "" && !(await settle(world, updateAll(world)))) break;
   }
@@ -195,6 +196,14 @@ function whatDiffers(world: World): string {
     if (floating !== undefined) {
       return `${floating.machine.name} lets ${wronglyFloating(world, floating.store, root)} float in store ${number} without a reason`;
     }
+  }
+  return "";
+}
+
+function whichReceiptDiffers(world: World): string {
+  for (const [number, known] of world.stores) {
+    const wrong = wrongReceipt(copiesOf(world, known));
+    if (wrong !== "") return `${wrong} in store ${number}`;
   }
   return "";
 }

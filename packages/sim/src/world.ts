@@ -7,6 +7,7 @@ import type { Store } from "@lattice/kernel";
 import { Authors } from "./checks/authors.ts";
 import { LogWatch, type Durable } from "./checks/log-watch.ts";
 import { MirrorWatch } from "./checks/mirror-watch.ts";
+import { checkOwnReceipt } from "./checks/receipts.ts";
 import type { DiskImage } from "./disk/sim-disk.ts";
 import { Machine } from "./machine.ts";
 import { SimNetwork } from "./network/sim-network.ts";
@@ -173,7 +174,10 @@ export class World {
   checkMachine(machine: Machine): void {
     if (machine.node === undefined) return;
     if (machine.disk.fault === "failing") machine.hadDiskFault = true;
-    for (const store of machine.stores()) this.logWatch(machine, store).check(store, machine.clock!.now());
+    for (const store of machine.stores()) {
+      this.logWatch(machine, store).check(store, machine.clock!.now());
+      checkOwnReceipt(machine, store);
+    }
   }
 
   logWatch(machine: Machine, store: Store): LogWatch {

@@ -18,6 +18,8 @@ import {
   ADDRESSES_COUNT_MAX,
   FETCH_COUNT_MAX,
   FRAME_FIELD_COUNT_MAX,
+  RECEIPTS_COUNT_MAX,
+  RECEIPTS_WANTED_MAX,
 } from "./limits.ts";
 
 export type Frame = sync.Frame["frame"];
@@ -71,6 +73,12 @@ function isWellFormed(frame: Frame): boolean {
     case "digest":
       return (
         frame.digest.fingerprint.length === SET_SUM_BYTES && frame.digest.stateDigest.length === HASH_BYTES
+      );
+    case "receipts":
+      return (
+        frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
+        frame.receipts.wanted.length <= RECEIPTS_WANTED_MAX &&
+        frame.receipts.wanted.every(({ length }) => length === PUBKEY_BYTES)
       );
     case "drained":
     case "reconcile":

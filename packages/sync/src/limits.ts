@@ -64,3 +64,16 @@ export const OWN_CHAIN_WAIT_MS = 30_000;
  * this node asks at once. No frame is in transit for that long.
  */
 export const CLOCK_SET_MS = 60_000;
+/** Changes within this time share one receipt. */
+export const RECEIPT_DELAY_MS = 1_000;
+/** How long a node skips that delay on request, and how many sessions the request crosses. */
+export const HURRY_MS = 2_000;
+export const HURRY_HOPS_MAX = 3;
+/** Tips in one receipt: per author, and in total. Each takes at most 87 bytes. */
+export const RECEIPT_BRANCHES_MAX = 64;
+export const RECEIPT_TIPS_MAX = 2048;
+export const RECEIPT_BYTES_MAX = 192 << 10;
+/** Receipts in one frame. Each may cost a signature check. */
+export const RECEIPTS_COUNT_MAX = 64;
+/** Members whose receipts a peer may ask for. */
+export const RECEIPTS_WANTED_MAX = 2048;

@@ -28,6 +28,8 @@ import { COMPARE_EVERY_MS, REASON_CHARS_MAX } from "./limits.ts";
 import { Opening } from "./opening.ts";
 import { Outbox } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
+import type { ReceiptExchange } from "./receipts/receipt-exchange.ts";
+import type { ReceiptLink } from "./receipts/receipt-link.ts";
 
 export interface SessionOptions {
   readonly store: Store;
@@ -42,6 +44,8 @@ export interface SessionOptions {
   /** How far the peer's clock is ahead of this node's; negative if it is behind. */
   readonly onClock?: (aheadMs: number) => void;
   readonly compareEveryMs?: number;
+  /** Shared by all sessions of the store. Without it, this node neither sends nor gets receipts. */
+  readonly receipts?: ReceiptExchange | undefined;
 }
 
 export interface SyncResult {
@@ -87,6 +91,8 @@ export class SyncSession {
   readonly #peerClock: PeerClock;
   readonly #stopListening: () => void;
   #end: SessionEnd | undefined;
+  /** Set if both sides exchange receipts. */
+  #receiptLink: ReceiptLink | undefined;
   #syncWaiters: Waiter<SyncResult>[] = [];
   #digestWaiters: Waiter<PeerDigest>[] = [];
   #lastHeardMs: number;
@@ -108,6 +114,7 @@ export class SyncSession {
     this.#opening = new Opening({
       ...parts,
       peer: options.channel.peer,
+      hasReceipts: options.receipts !== undefined,
       ownMs: () => this.#peerClock.ownMs,
       newCount: () => this.#intake.newCount,
       onHello: (hello) => this.#onHello(hello),
@@ -221,6 +228,7 @@ export class SyncSession {
     this.#outbox.close();
     this.#opening.close();
     this.#comparison.close();
+    if (this.#receiptLink !== undefined) this.#options.receipts?.disconnect(this.#receiptLink);
     this.#forgetClaims();
     this.#options.channel.abort();
     for (const waiter of [...this.#syncWaiters, ...this.#digestWaiters]) waiter.reject(goneError());
@@ -241,6 +249,7 @@ export class SyncSession {
       for (let frame = await this.#outbox.next(); frame !== undefined; frame = await this.#outbox.next()) {
         if (frame.oneofKind === "reconciled") this.#comparison.noteReconciled("own");
         if (frame.oneofKind === "fingerprint") this.#stamp(frame.fingerprint);
+        if (frame.oneofKind === "receipts") frame.receipts = this.#receiptLink!.take();
         await this.#options.channel.send(encodeFrame(frame));
         if (frame.oneofKind === "drained") this.#opening.noteDrained();
       }
@@ -291,17 +300,24 @@ export class SyncSession {
         return this.#onDigestRequest();
       case "digest":
         return this.#onDigest(frame.digest);
+      case "receipts":
+        return this.#receiptLink && this.#options.receipts?.receive(this.#receiptLink, frame.receipts);
       case "refused":
         return this.#onRefused(frame.refused);
       case undefined:
     }
   }
 
-  #onHello({ level, schema, timeMs }: sync.Hello): void {
+  #onHello({ level, schema, timeMs, receipts }: sync.Hello): void {
     this.#hearTime(timeMs);
     this.#options.onHello?.({ level, schema });
     const peers = readableAddresses(this.#options.addressBook(), level);
     this.#send({ oneofKind: "addresses", addresses: { peers } });
+    if (receipts !== true || this.isClosed) return;
+    this.#receiptLink = this.#options.receipts?.connect(this.peer, () =>
+      // The writer fills the frame.
+      this.#send({ oneofKind: "receipts", receipts: { receipts: [], wanted: [], hurryHops: 0 } }),
+    );
   }
 
   async #onFingerprint({ fingerprint, reply: isQuestion, timeMs }: sync.Fingerprint): Promise<void> {
@@ -316,6 +332,8 @@ export class SyncSession {
     if (isSame) {
       const fingerprint = this.#options.store.replica.offered.setSum.encode();
       this.#lastSame = { atMs: this.#options.clock.now(), fingerprint };
+      // A program that only syncs once closes the session next.
+      this.#options.receipts?.flush();
       this.#options.onSame?.();
     }
     this.#options.store.indexInBackground();

@@ -91,6 +91,12 @@ export interface Frame {
          */
         refused: Refused;
     } | {
+        oneofKind: "receipts";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Receipts receipts = 13
+         */
+        receipts: Receipts;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -138,6 +144,12 @@ export interface Hello {
      * @generated from protobuf field: optional uint64 time_ms = 6 [jstype = JS_NUMBER]
      */
     timeMs?: number;
+    /**
+     * The sender exchanges receipts. Both sides must say so before either sends one.
+     *
+     * @generated from protobuf field: optional bool receipts = 8
+     */
+    receipts?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -298,6 +310,75 @@ export interface Digest {
     partial: boolean;
 }
 /**
+ * @generated from protobuf message lattice.sync.v1.Receipts
+ */
+export interface Receipts {
+    /**
+     * @generated from protobuf field: repeated lattice.sync.v1.SignedReceipt receipts = 1
+     */
+    receipts: SignedReceipt[];
+    /**
+     * Members that the sender has no session with. It asks the other side to pass on their receipts.
+     *
+     * @generated from protobuf field: repeated bytes wanted = 2
+     */
+    wanted: Uint8Array[];
+    /**
+     * If not 0, somebody waits for receipts. The other side skips its delay, and passes this on with one hop less.
+     *
+     * @generated from protobuf field: uint32 hurry_hops = 3
+     */
+    hurryHops: number;
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.SignedReceipt
+ */
+export interface SignedReceipt {
+    /**
+     * An encoded ReceiptBody.
+     *
+     * @generated from protobuf field: bytes body = 1
+     */
+    body: Uint8Array;
+    /**
+     * Of "lattice/receipt/1" followed by SHA-256 over the genesis hash and the body.
+     *
+     * @generated from protobuf field: bytes signature = 2
+     */
+    signature: Uint8Array;
+}
+/**
+ * The member has these tips and all their ancestors on disk.
+ *
+ * @generated from protobuf message lattice.sync.v1.ReceiptBody
+ */
+export interface ReceiptBody {
+    /**
+     * @generated from protobuf field: bytes member = 1
+     */
+    member: Uint8Array;
+    /**
+     * Identifies the member's copy of the log.
+     *
+     * @generated from protobuf field: bytes copy = 2
+     */
+    copy: Uint8Array;
+    /**
+     * A receipt replaces those of its member with lower numbers, even if it names less.
+     *
+     * @generated from protobuf field: uint64 serial = 3 [jstype = JS_NUMBER]
+     */
+    serial: number;
+    /**
+     * @generated from protobuf field: uint64 time_ms = 4 [jstype = JS_NUMBER]
+     */
+    timeMs: number;
+    /**
+     * @generated from protobuf field: repeated lattice.sync.v1.Tip tips = 5
+     */
+    tips: Tip[];
+}
+/**
  * @generated from protobuf message lattice.sync.v1.Refused
  */
 export interface Refused {
@@ -437,7 +518,8 @@ class Frame$Type extends MessageType<Frame> {
             { no: 9, name: "addresses", kind: "message", oneof: "frame", T: () => Addresses },
             { no: 10, name: "digest_request", kind: "message", oneof: "frame", T: () => DigestRequest },
             { no: 11, name: "digest", kind: "message", oneof: "frame", T: () => Digest },
-            { no: 12, name: "refused", kind: "message", oneof: "frame", T: () => Refused }
+            { no: 12, name: "refused", kind: "message", oneof: "frame", T: () => Refused },
+            { no: 13, name: "receipts", kind: "message", oneof: "frame", T: () => Receipts }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -524,6 +606,12 @@ class Frame$Type extends MessageType<Frame> {
                         refused: Refused.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).refused)
                     };
                     break;
+                case /* lattice.sync.v1.Receipts receipts */ 13:
+                    message.frame = {
+                        oneofKind: "receipts",
+                        receipts: Receipts.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).receipts)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -572,6 +660,9 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Refused refused = 12; */
         if (message.frame.oneofKind === "refused")
             Refused.internalBinaryWrite(message.frame.refused, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Receipts receipts = 13; */
+        if (message.frame.oneofKind === "receipts")
+            Receipts.internalBinaryWrite(message.frame.receipts, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -592,7 +683,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 4, name: "frontier_digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 7, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 6, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ }
+            { no: 6, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 8, name: "receipts", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -633,6 +725,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional uint64 time_ms = 6 [jstype = JS_NUMBER] */ 6:
                     message.timeMs = reader.uint64().toNumber();
                     break;
+                case /* optional bool receipts */ 8:
+                    message.receipts = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -666,6 +761,9 @@ class Hello$Type extends MessageType<Hello> {
         /* uint32 schema = 7; */
         if (message.schema !== 0)
             writer.tag(7, WireType.Varint).uint32(message.schema);
+        /* optional bool receipts = 8; */
+        if (message.receipts !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.receipts);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1292,6 +1390,203 @@ class Digest$Type extends MessageType<Digest> {
  * @generated MessageType for protobuf message lattice.sync.v1.Digest
  */
 export const Digest = /* @__PURE__ */ new Digest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Receipts$Type extends MessageType<Receipts> {
+    constructor() {
+        super("lattice.sync.v1.Receipts", [
+            { no: 1, name: "receipts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedReceipt },
+            { no: 2, name: "wanted", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "hurry_hops", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Receipts>): Receipts {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.receipts = [];
+        message.wanted = [];
+        message.hurryHops = 0;
+        if (value !== undefined)
+            reflectionMergePartial<Receipts>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Receipts): Receipts {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.sync.v1.SignedReceipt receipts */ 1:
+                    message.receipts.push(SignedReceipt.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated bytes wanted */ 2:
+                    message.wanted.push(reader.bytes());
+                    break;
+                case /* uint32 hurry_hops */ 3:
+                    message.hurryHops = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Receipts, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.sync.v1.SignedReceipt receipts = 1; */
+        for (let i = 0; i < message.receipts.length; i++)
+            SignedReceipt.internalBinaryWrite(message.receipts[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated bytes wanted = 2; */
+        for (let i = 0; i < message.wanted.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.wanted[i]);
+        /* uint32 hurry_hops = 3; */
+        if (message.hurryHops !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.hurryHops);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Receipts
+ */
+export const Receipts = /* @__PURE__ */ new Receipts$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SignedReceipt$Type extends MessageType<SignedReceipt> {
+    constructor() {
+        super("lattice.sync.v1.SignedReceipt", [
+            { no: 1, name: "body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SignedReceipt>): SignedReceipt {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.body = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<SignedReceipt>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SignedReceipt): SignedReceipt {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes body */ 1:
+                    message.body = reader.bytes();
+                    break;
+                case /* bytes signature */ 2:
+                    message.signature = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SignedReceipt, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes body = 1; */
+        if (message.body.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.body);
+        /* bytes signature = 2; */
+        if (message.signature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.signature);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.SignedReceipt
+ */
+export const SignedReceipt = /* @__PURE__ */ new SignedReceipt$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReceiptBody$Type extends MessageType<ReceiptBody> {
+    constructor() {
+        super("lattice.sync.v1.ReceiptBody", [
+            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "copy", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "serial", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 4, name: "time_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 5, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip }
+        ]);
+    }
+    create(value?: PartialMessage<ReceiptBody>): ReceiptBody {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.member = new Uint8Array(0);
+        message.copy = new Uint8Array(0);
+        message.serial = 0;
+        message.timeMs = 0;
+        message.tips = [];
+        if (value !== undefined)
+            reflectionMergePartial<ReceiptBody>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReceiptBody): ReceiptBody {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes member */ 1:
+                    message.member = reader.bytes();
+                    break;
+                case /* bytes copy */ 2:
+                    message.copy = reader.bytes();
+                    break;
+                case /* uint64 serial = 3 [jstype = JS_NUMBER] */ 3:
+                    message.serial = reader.uint64().toNumber();
+                    break;
+                case /* uint64 time_ms = 4 [jstype = JS_NUMBER] */ 4:
+                    message.timeMs = reader.uint64().toNumber();
+                    break;
+                case /* repeated lattice.sync.v1.Tip tips */ 5:
+                    message.tips.push(Tip.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ReceiptBody, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes member = 1; */
+        if (message.member.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
+        /* bytes copy = 2; */
+        if (message.copy.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.copy);
+        /* uint64 serial = 3 [jstype = JS_NUMBER]; */
+        if (message.serial !== 0)
+            writer.tag(3, WireType.Varint).uint64(message.serial);
+        /* uint64 time_ms = 4 [jstype = JS_NUMBER]; */
+        if (message.timeMs !== 0)
+            writer.tag(4, WireType.Varint).uint64(message.timeMs);
+        /* repeated lattice.sync.v1.Tip tips = 5; */
+        for (let i = 0; i < message.tips.length; i++)
+            Tip.internalBinaryWrite(message.tips[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.ReceiptBody
+ */
+export const ReceiptBody = /* @__PURE__ */ new ReceiptBody$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Refused$Type extends MessageType<Refused> {
     constructor() {

@@ -1,0 +1,169 @@
+/** Answers who holds which writes of a store, from the receipts of its present members (weaver.md §10). Service. */
+import {
+  equalBytes,
+  hlcFromMs,
+  hlcToMs,
+  idTimestamp,
+  u64be,
+  type Clock,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
+import { durableTips, type Store, type Tip } from "@lattice/kernel";
+import type { Receipt } from "@lattice/sync";
+import { Role, type Member } from "@lattice/systemstore";
+import type { Connector } from "../connector.ts";
+import type { Inventory } from "../inventory.ts";
+import { AWAY_MS, RECEIPTS_REFRESH_MS } from "../limits.ts";
+import type { Membership } from "../membership.ts";
+import { commonFrontier, confirms, lackedCount, unconfirmedCount } from "./receipt-counts.ts";
+import type { Receipts, WaitLimit } from "./receipts.ts";
+
+export interface HoldingsOptions {
+  readonly clock: Clock;
+  readonly receipts: Receipts;
+  readonly membership: Membership;
+  readonly inventory: Inventory;
+  readonly connector: Connector;
+  readonly seenMs: (peer: PubKey) => number;
+}
+
+/** What another member holds of this node's log. */
+export interface MemberHolding extends Member {
+  /** Undefined if the member cannot confirm anything, because there is no receipt from it. */
+  readonly lackedCount: number | undefined;
+  /** It has confirmed all writes of this node. */
+  readonly hasOwnWrites: boolean;
+  /** Its software sends no receipts. */
+  readonly isOutdated: boolean;
+  readonly isOnline: boolean;
+  /** Its last session, receipt or write; 0 if there was none. */
+  readonly activeMs: number;
+  /** It has been silent for so long that the stable frontier leaves it out. */
+  readonly isAway: boolean;
+}
+
+/** Who holds what of one store. */
+export interface StoreHoldings {
+  /** All members except this node. */
+  readonly members: readonly MemberHolding[];
+  /** The number of this node's writes that no other member has confirmed. */
+  readonly unconfirmedCount: number;
+  /** The latest intentions that this node and all members that are not away have on disk. */
+  readonly stableFrontier: readonly Tip[];
+}
+
+export class Holdings {
+  readonly #options: HoldingsOptions;
+
+  constructor(options: HoldingsOptions) {
+    this.#options = options;
+  }
+
+  /** A member is away after `awayMs` of silence. */
+  of(store: Store, { awayMs = AWAY_MS }: { awayMs?: number | undefined } = {}): StoreHoldings {
+    const { log, author, durableWseq } = store;
+    const awayBeforeMs = Math.max(0, this.#options.clock.now() - awayMs);
+    const members = this.#others(store).map((member) => this.#holding(store, member, awayBeforeMs));
+    const receipts = members.flatMap(({ key }) => this.#receipt(store, key) ?? []);
+    const active = members
+      .filter(({ isAway }) => !isAway)
+      .map(({ key }) => this.#receipt(store, key)?.tips ?? []);
+    return {
+      members,
+      unconfirmedCount: unconfirmedCount(log, author, receipts),
+      stableFrontier: commonFrontier(log, [durableTips(log, log.tips(), durableWseq), ...active]),
+    };
+  }
+
+  /** Gives connected members a moment to confirm recent writes, because receipts are usually delayed. */
+  refresh(store: Store): Promise<void> {
+    const { receipts, connector } = this.#options;
+    const peers = connector.sessions(store).map(({ peer }) => peer);
+    const isCurrent = (peer: PubKey): boolean => {
+      const receipt = this.#receipt(store, peer);
+      return receipt === undefined ? this.#isOutdated(store, peer) : lackedCount(store.log, receipt) === 0;
+    };
+    return receipts.until(store, () => peers.every(isCurrent), { timeoutMs: RECEIPTS_REFRESH_MS });
+  }
+
+  /**
+   * Waits until enough members hold all writes that this node has acknowledged so far, or until the time is up. Returns
+   * the members that hold them, with this node first.
+   */
+  async wait(
+    store: Store,
+    isEnough: (holders: readonly PubKey[]) => boolean,
+    limit: WaitLimit,
+  ): Promise<PubKey[]> {
+    const { log, author } = store;
+    // Positions stay the same if withheld writes are redated, but ids do not.
+    const wseqs = ownWrites(store).map(({ id }) => log.wseqOf(id)!);
+    let holders = [author];
+    const isDone = (): boolean => {
+      const writes = wseqs.map((wseq) => log.at(wseq).intention);
+      const others = this.#others(store).map(({ key }) => key);
+      holders = [author, ...others.filter((key) => this.#confirms(store, key, writes))];
+      return isEnough(holders);
+    };
+    const { connector, receipts } = this.#options;
+    if (!isEnough([author, ...connector.sessions(store).map(({ peer }) => peer)])) connector.retryNow(store);
+    await receipts.until(store, isDone, limit);
+    return holders;
+  }
+
+  #holding(store: Store, member: Member, awayBeforeMs: number): MemberHolding {
+    const { connector, membership } = this.#options;
+    const { key } = member;
+    const receipt = this.#receipt(store, key);
+    const isOnline = connector.session(store, key) !== undefined;
+    const activeMs = this.#activeMs(store, key);
+    const awayBefore = u64be(hlcFromMs(awayBeforeMs)) as IntentionId;
+    const isNew = membership.of(store).roleAt(key, awayBefore) === Role.UNSPECIFIED;
+    return {
+      ...member,
+      lackedCount: receipt && lackedCount(store.log, receipt),
+      hasOwnWrites: this.#confirms(store, key, ownWrites(store)),
+      isOutdated: this.#isOutdated(store, key),
+      isOnline,
+      activeMs,
+      isAway: !isOnline && !isNew && activeMs < awayBeforeMs,
+    };
+  }
+
+  #activeMs(store: Store, member: PubKey): number {
+    const { receipts, seenMs, clock } = this.#options;
+    const receipt = receipts.of(store, member);
+    const wroteMs = store.log
+      .tipsOf(member)
+      .reduce((latest, { id }) => Math.max(latest, hlcToMs(idTimestamp(id))), 0);
+    return Math.min(clock.now(), Math.max(seenMs(member), wroteMs, receipt ? receipts.signedMs(receipt) : 0));
+  }
+
+  #confirms(store: Store, member: PubKey, writes: readonly Tip[]): boolean {
+    const receipt = this.#receipt(store, member);
+    return receipt !== undefined && confirms(store.log, receipt, writes);
+  }
+
+  #receipt(store: Store, member: PubKey): Receipt | undefined {
+    return this.#isOutdated(store, member) ? undefined : this.#options.receipts.of(store, member);
+  }
+
+  /** A member that went back to the first release cannot replace its last receipt, so that one does not count. */
+  #isOutdated(store: Store, member: PubKey): boolean {
+    const { inventory, receipts, seenMs } = this.#options;
+    if (inventory.software(member)?.level !== 0) return false;
+    const receipt = receipts.of(store, member);
+    return receipt === undefined || receipts.signedMs(receipt) <= seenMs(member);
+  }
+
+  #others(store: Store): Member[] {
+    const members = this.#options.membership.of(store).members();
+    return members.filter(({ key, role }) => role !== Role.UNSPECIFIED && !equalBytes(key, store.author));
+  }
+}
+
+/** This node's latest durable writes, including withheld ones. Every copy has the genesis, so it is left out. */
+function ownWrites({ log, author, durableWseq }: Store): Tip[] {
+  return durableTips(log, log.tipsOf(author), durableWseq).filter(({ seq }) => seq > 0);
+}

@@ -1,0 +1,105 @@
+/** The receipts of all stores of a node: runs their exchanges, saves them, and lets callers wait for them. Service. */
+import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signer } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { ReceiptExchange, type Receipt } from "@lattice/sync";
+import type { Inventory } from "../inventory.ts";
+import type { Membership } from "../membership.ts";
+import { SavedReceipts } from "./saved-receipts.ts";
+
+export interface ReceiptsOptions {
+  readonly signer: Signer;
+  readonly clock: Clock;
+  readonly inventory: Inventory;
+  readonly membership: Membership;
+}
+
+export interface WaitLimit {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Waiter {
+  readonly store: Store;
+  check(): void;
+  end(): void;
+}
+
+export class Receipts {
+  readonly #options: ReceiptsOptions;
+  readonly #saved: SavedReceipts;
+  readonly #exchanges = new WeakMap<Store, ReceiptExchange>();
+  readonly #waiters = new Set<Waiter>();
+
+  constructor(options: ReceiptsOptions) {
+    this.#options = options;
+    this.#saved = new SavedReceipts(options);
+  }
+
+  exchangeOf(store: Store): ReceiptExchange {
+    const known = this.#exchanges.get(store);
+    if (known !== undefined) return known;
+    const exchange = new ReceiptExchange({
+      ...this.#options,
+      store,
+      saved: this.#saved.load(store.id),
+      members: () => this.#options.membership.peersOf(store),
+      onReceipt: (receipt) => {
+        this.#saved.add(store.id, receipt);
+        for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
+      },
+    });
+    this.#exchanges.set(store, exchange);
+    return exchange;
+  }
+
+  /** The latest receipt of a member, which may be this node. */
+  of(store: Store, member: PubKey): Receipt | undefined {
+    if (equalBytes(member, store.author)) return this.#exchanges.get(store)?.book.own;
+    return this.exchangeOf(store).book.others.get(bytesKey(member));
+  }
+
+  /** See `SavedReceipts.signedMs`. */
+  signedMs(receipt: Receipt): number {
+    return this.#saved.signedMs(receipt);
+  }
+
+  noteMembersChanged(store: Store): void {
+    this.#exchanges.get(store)?.noteMembersChanged();
+  }
+
+  /** Asks for receipts, and calls `isDone` after each one. Also resolves when the time is up or the store closes. */
+  async until(store: Store, isDone: () => boolean, { timeoutMs, signal }: WaitLimit): Promise<void> {
+    if (signal?.aborted === true) throw LatticeError.from(signal.reason);
+    if (isDone()) return;
+    const { promise, resolve: end, reject } = Promise.withResolvers<void>();
+    const check = (): void => {
+      try {
+        if (isDone()) end();
+      } catch (error) {
+        reject(error);
+      }
+    };
+    const waiter = { store, check, end };
+    const abort = (): void => reject(LatticeError.from(signal?.reason));
+    this.exchangeOf(store).hurry();
+    const cancel = this.#options.clock.after(timeoutMs, end);
+    this.#waiters.add(waiter);
+    signal?.addEventListener("abort", abort);
+    await promise.finally(() => {
+      cancel();
+      this.#waiters.delete(waiter);
+      signal?.removeEventListener("abort", abort);
+    });
+  }
+
+  /** Must be called before a store is closed. */
+  drop(store: Store): void {
+    for (const waiter of this.#waiters) if (waiter.store === store) waiter.end();
+  }
+
+  /** Must be called after the sessions have ended, and before the inventory is closed. */
+  close(): void {
+    for (const waiter of this.#waiters) waiter.end();
+    this.#saved.save();
+  }
+}

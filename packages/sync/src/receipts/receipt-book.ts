@@ -1,0 +1,82 @@
+/**
+ * The latest receipt of each member of one store, including this node's own. Core.
+ *
+ * Invariants
+ *  1. This node's receipt names only intentions that are durable in its log.
+ *  2. A receipt is passed on only after its signature was verified. One that comes from its own member needs no check
+ *     before that, because the channel is authenticated.
+ */
+import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signer } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { equalTips, fitTips, isLater, signReceipt, verifyReceipt, type Receipt } from "./receipt.ts";
+
+export interface ReceiptBookOptions {
+  readonly store: Store;
+  readonly signer: Signer;
+  readonly clock: Clock;
+  /** The receipts of other members from before the store was opened. */
+  readonly saved: readonly Receipt[];
+}
+
+export class ReceiptBook {
+  readonly #options: ReceiptBookOptions;
+  readonly #others = new Map<string, Receipt>();
+  readonly #verified = new WeakSet<Receipt>();
+  #own: Receipt | undefined;
+  /** The latest known receipt with this node's key. After a restored backup, it comes from the lost log. */
+  #latestOwn: Receipt | undefined;
+
+  constructor(options: ReceiptBookOptions) {
+    this.#options = options;
+    for (const receipt of options.saved) this.#others.set(bytesKey(receipt.member), receipt);
+  }
+
+  /** Undefined before the first session. */
+  get own(): Receipt | undefined {
+    return this.#own;
+  }
+
+  /** By `bytesKey` of the member. */
+  get others(): ReadonlyMap<string, Receipt> {
+    return this.#others;
+  }
+
+  /** Signs a new receipt unless the latest one describes the log. Throws if the store is closed. */
+  renew(): void {
+    const { store, signer, clock } = this.#options;
+    const tips = fitTips(store.durableTips());
+    const isCurrent = (receipt?: Receipt): boolean => receipt !== undefined && equalTips(receipt.tips, tips);
+    if (isCurrent(this.#own) && isCurrent(this.#latestOwn)) return;
+    const timeMs = Math.max(0, Math.floor(clock.now()));
+    // The time makes the first receipt after a restart or a restored backup the latest one, unless the clock went back.
+    const serial = Math.min(Math.max(timeMs, (this.#latestOwn?.serial ?? 0) + 1), Number.MAX_SAFE_INTEGER);
+    this.#own = signReceipt(signer, store.genesisHash, { copy: store.instance, serial, timeMs, tips });
+    this.#latestOwn = this.#own;
+  }
+
+  /** Returns whether the receipt is the latest of its member. Throws `invalid-argument` if the sender forged it. */
+  add(receipt: Receipt, sender: PubKey): boolean {
+    const key = bytesKey(receipt.member);
+    const isOwn = equalBytes(receipt.member, this.#options.signer.publicKey);
+    if (!isLater(receipt, isOwn ? this.#latestOwn : this.#others.get(key))) return false;
+    if (!equalBytes(receipt.member, sender) && !this.#verify(receipt))
+      throw new LatticeError("invalid-argument", "the peer sent a receipt with an invalid signature");
+    if (isOwn) this.#latestOwn = receipt;
+    else this.#others.set(key, receipt);
+    return true;
+  }
+
+  /** Must be called before one of `others` is passed on. Drops it and returns false if its signature is invalid. */
+  approve(receipt: Receipt): boolean {
+    if (this.#verify(receipt)) return true;
+    this.#others.delete(bytesKey(receipt.member));
+    return false;
+  }
+
+  #verify(receipt: Receipt): boolean {
+    if (!this.#verified.has(receipt) && !verifyReceipt(receipt, this.#options.store.genesisHash))
+      return false;
+    this.#verified.add(receipt);
+    return true;
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Decides which receipts one peer gets. Core. A session has at most one frame of receipts in its queue, and fills it just
+ * before it is sent. So a slow peer skips receipts instead of collecting them.
+ */
+import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import { RECEIPT_BYTES_MAX, RECEIPTS_COUNT_MAX } from "../limits.ts";
+import type { ReceiptBook } from "./receipt-book.ts";
+import { isLater, type Receipt } from "./receipt.ts";
+
+export interface ReceiptLinkOptions {
+  readonly peer: PubKey;
+  readonly book: ReceiptBook;
+  /** Asks the session to call `take` when it can send. */
+  readonly onDue: () => void;
+}
+
+export class ReceiptLink {
+  readonly #options: ReceiptLinkOptions;
+  /** The latest receipt of each other member that went through this session. */
+  readonly #known = new Map<string, { receipt: Receipt; isFromPeer: boolean }>();
+  #ownSent: Receipt | undefined;
+  #wantedByPeer: ReadonlySet<string> = new Set();
+  #wanted: readonly PubKey[] = [];
+  #hurryHops = 0;
+  #isDue = false;
+
+  constructor(options: ReceiptLinkOptions) {
+    this.#options = options;
+  }
+
+  get peer(): PubKey {
+    return this.#options.peer;
+  }
+
+  noteReceived(receipt: Receipt): void {
+    this.#known.set(bytesKey(receipt.member), { receipt, isFromPeer: true });
+  }
+
+  noteWantedByPeer(members: readonly Uint8Array[]): void {
+    this.#wantedByPeer = new Set(members.map(bytesKey));
+  }
+
+  /** Whether the peer needs a receipt of another member. */
+  get hasNews(): boolean {
+    return this.#news().next().done !== true;
+  }
+
+  /** Sends a frame if the peer needs a receipt, or if this node wants those of other members than before. */
+  update(wanted: readonly PubKey[]): void {
+    const before = this.#wanted;
+    this.#wanted = wanted;
+    const isSame = wanted.length === before.length && wanted.every((key, at) => equalBytes(key, before[at]!));
+    if (!isSame || this.#ownSent !== this.#options.book.own || this.hasNews) this.#request();
+  }
+
+  hurry(hops: number): void {
+    this.#hurryHops = Math.max(this.#hurryHops, hops);
+    this.#request();
+  }
+
+  take(): sync.Receipts {
+    const { book } = this.#options;
+    const receipts = book.own === undefined || book.own === this.#ownSent ? [] : [book.own];
+    const hurryHops = this.#hurryHops;
+    this.#ownSent = book.own;
+    this.#hurryHops = 0;
+    this.#isDue = false;
+    let bytes = 0;
+    for (const receipt of this.#news()) {
+      if (bytes > RECEIPT_BYTES_MAX || receipts.length === RECEIPTS_COUNT_MAX) {
+        this.#request();
+        break;
+      }
+      if (!book.approve(receipt)) continue;
+      this.#known.set(bytesKey(receipt.member), { receipt, isFromPeer: false });
+      receipts.push(receipt);
+      bytes += receipt.body.length;
+    }
+    return { receipts, wanted: [...this.#wanted], hurryHops };
+  }
+
+  *#news(): Generator<Receipt> {
+    for (const [key, receipt] of this.#options.book.others) {
+      const known = this.#known.get(key);
+      // The answer to an outdated receipt travels back to its member, which may have lost what the later one names.
+      const isAnswer = known !== undefined && (known.isFromPeer || equalBytes(receipt.member, this.peer));
+      if ((isAnswer || this.#wantedByPeer.has(key)) && isLater(receipt, known?.receipt)) yield receipt;
+    }
+  }
+
+  #request(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#options.onDue();
+  }
+}
