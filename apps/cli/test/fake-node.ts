@@ -157,6 +157,11 @@ export class FakeNode {
           ...(type === "" ? {} : { type }),
           ...(parent === "" ? {} : { parentId: this.#find(parent).info.id }),
         }),
+      pipeline: unimplemented,
+      export: unimplemented,
+      checkImport: unimplemented,
+      import: unimplemented,
+      finishImport: unimplemented,
       copy: async ({ name }: daemon.CopyStoreRequest) => this.create({ name }),
       list: async () => ({ stores: this.stores.map(({ info }) => info) }),
       resolve: async ({ store }: daemon.StoreRequest) => this.#find(store).info,
@@ -271,6 +276,11 @@ export class FakeNode {
       yield { message: next.value };
     }
   }
+}
+
+/** Answers like a node of the first release. */
+function unimplemented(): never {
+  throw new LatticeError("unimplemented", "the server does not implement the method");
 }
 
 function page(intentions: readonly daemon.IntentionInfo[], limit: number) {

@@ -40,6 +40,7 @@ export class GroupCommit {
   /** The storages' rollback counts when the replica last reloaded. */
   readonly #rollbacksSeen: { log: number; state: number };
   #flushing: Promise<void> | undefined;
+  #gathering: Promise<void> | undefined;
   #durableWseq: number;
 
   constructor(options: GroupCommitOptions) {
@@ -63,6 +64,12 @@ export class GroupCommit {
     this.#outcomes.push(outcome);
   }
 
+  /** Delays the next flush, so that all writes until then share it. Resolves when the delay ends. */
+  gather(until: Promise<void>): Promise<void> {
+    this.#gathering ??= until.then(() => (this.#gathering = undefined));
+    return this.#gathering;
+  }
+
   /** Resolves when no flush is in progress. */
   async idle(): Promise<void> {
     await this.#flushing;
@@ -80,6 +87,7 @@ export class GroupCommit {
     // Writes of the same turn share a flush and a signature.
     await Promise.resolve();
     while (this.#waiters.length > 0) {
+      if (this.#gathering !== undefined) await this.#gathering;
       const waiters = this.#waiters.splice(0);
       const outcomes = this.#outcomes.splice(0);
       try {

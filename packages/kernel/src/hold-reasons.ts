@@ -40,7 +40,7 @@ export function whyNotWriter({ roles, self, withheld, floating }: Replica, nowMs
   const ahead = [...floating.all()].map(({ intention }) => hlcToMs(intention.timestamp) - nowMs);
   const aheadMs = ahead.reduce((least, ms) => Math.min(least, ms), Infinity);
   if (aheadMs === Infinity || aheadMs <= FUTURE_MS_MAX)
-    return "this node has not received its membership yet: it arrives with the first sync";
+    return "this node has not received its membership yet: it arrives with the first sync; if you imported the store, join it with an invite";
   const wait = durationText(aheadMs - FUTURE_MS_MAX);
   return `this node is let into the store in ${wait}, since what says so is dated ${durationText(aheadMs)} ahead of its clock: if the clock is behind, correct it`;
 }

@@ -21,6 +21,7 @@ export type { OfferedLog } from "./offered-log.ts";
 export { openStore, openStoreAt, type OpenStoreAtOptions, type OpenStoreOptions } from "./open-store.ts";
 export { toBatches, type Batch } from "./outgoing.ts";
 export type { DraftState, StorePlace } from "./place.ts";
+export type { Pipelined, PipelinedCall } from "./pipeline.ts";
 export { decodeOps } from "./decode-ops.ts";
 export type { Projected, TableSum } from "./projection.ts";
 export { rebuildStore, type RebuildOptions, type RebuiltLog } from "./rebuild.ts";

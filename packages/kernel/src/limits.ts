@@ -32,6 +32,9 @@ export const INDEX_STEP_COUNT = 1024;
 export const INDEX_STEP_BYTES = 2 << 20;
 /** The delay before a rebuild that found the disk full is retried. */
 export const REBUILD_RETRY_MS = 5_000;
+/** Calls of a pipeline that share one flush, and how long they may run before other work gets a turn. */
+export const PIPELINE_STEP_COUNT = 128;
+export const PIPELINE_STEP_MS = 10;
 /** How far raises of the schema or level are dated ahead. Most writes reach the others within this time. */
 export const RAISE_AHEAD_MS = 5_000;
 /** Records at the end of the log that are checked whenever the store is opened. */

@@ -26,6 +26,7 @@ import { WitnessLog } from "./log.ts";
 import { begin } from "./open-store.ts";
 import { decodeFloating, decodeWitness } from "./records.ts";
 import { SoundRecords, type LogRows } from "./sound-records.ts";
+import { copyExportNote } from "./withheld.ts";
 
 const LOST_LINES_MAX = 1000;
 /** Accepts every timestamp, because this node already accepted it once. */
@@ -98,6 +99,7 @@ export class LogCopy {
       lost.push(`${counted(this.#droppedCount, "intention depends", "intentions depend")} on lost parents`);
     if (count > 0) lost.push(`${counted(count, "intention waits", "intentions wait")} for lost parents`);
     copyFloating(old, this.#target, lost);
+    copyExportNote(old.table("meta"), this.#target);
     return lost;
   }
 

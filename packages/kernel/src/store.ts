@@ -29,6 +29,7 @@ import { CHANGES_PENDING_MAX, RAISE_AHEAD_MS } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
 import { Pacer } from "./pacer.ts";
 import type { StorePlace } from "./place.ts";
+import { runPipeline, type Pipelined, type PipelinedCall } from "./pipeline.ts";
 import type { Projected, TableSum } from "./projection.ts";
 import { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
 import type { LogRows } from "./sound-records.ts";
@@ -242,7 +243,11 @@ export class Store<Client = unknown> implements AsyncDisposable {
    * Writes one op of the store type and resolves when it is on disk. Throws `failed-precondition` if the
    * members have not agreed on the schema that it needs, because some of them could not read it.
    */
-  async submit(payload: object): Promise<Submitted> {
+  submit(payload: object): Promise<Submitted> {
+    return this.#submitPayload(payload);
+  }
+
+  async #submitPayload(payload: object, onWritten?: (written: Submitted) => void): Promise<Submitted> {
     const { type } = this.#options;
     const schema = type.schemaOf?.(payload) ?? type.schema;
     let raising: Promise<void> | undefined;
@@ -251,7 +256,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       raising = this.raise({ schema });
     }
     const app = { schema, payload: encodeMessage(type.payload, payload) };
-    const submitting = this.#submit({ op: { oneofKind: "app", app } });
+    const submitting = this.#submit({ op: { oneofKind: "app", app } }, onWritten);
     // One flush writes both, so they are durable together or not at all.
     const [submitted] = await Promise.all([submitting, raising]);
     return submitted;
@@ -306,6 +311,12 @@ export class Store<Client = unknown> implements AsyncDisposable {
     await this.#commits.commit();
   }
 
+  /** See `Withheld.noteExported`. */
+  async noteExported(): Promise<void> {
+    this.#guard(() => this.#replica.withheld.noteExported());
+    await this.#commits.commit();
+  }
+
   /** See `Withheld.redate`. Memory is up to date when this returns, and the disk when it resolves. */
   async redate(redating: Redating): Promise<void> {
     const { projected } = this.#guard(() => this.#noteOutcome(this.#replica.redate(redating)));
@@ -349,6 +360,23 @@ export class Store<Client = unknown> implements AsyncDisposable {
   /** Runs a unary method by name. The request and the response are messages of that method. */
   call(name: string, request: object, options: CallOptions = {}): Promise<object> {
     return this.#methods.call(name, request, options);
+  }
+
+  /**
+   * Runs unary methods in order, up to the first error, and lets their writes share flushes. Resolves when the
+   * writes are on disk.
+   */
+  pipeline<Reply>(
+    calls: Iterable<PipelinedCall<Reply>>,
+    options: CallOptions = {},
+  ): Promise<Pipelined<Reply>> {
+    return runPipeline(calls, {
+      call: ({ name, request }, submit) => this.#methods.call(name, request, { ...options, submit }),
+      submit: (payload, onWritten) => this.#submitPayload(payload, onWritten),
+      has: (id) => this.#guard(() => this.log.has(id)),
+      gather: () => this.#commits.gather(this.turn()),
+      clock: this.#options.clock,
+    });
   }
 
   /** Runs a streaming method by name. */
@@ -403,13 +431,15 @@ export class Store<Client = unknown> implements AsyncDisposable {
     }
   }
 
-  async #submit(ops: weaver.Ops): Promise<Submitted> {
+  async #submit(ops: weaver.Ops, onWritten?: (written: Submitted) => void): Promise<Submitted> {
     const { intention, outcome } = this.#guard(() =>
       this.#replica.submit(ops, { sign: this.#commits.waitingCount === 0 }),
     );
     this.#commits.note(outcome);
+    const submitted = { id: intention.id, hash: intention.hash };
+    onWritten?.(submitted);
     await this.#commits.commit();
-    return { id: intention.id, hash: intention.hash };
+    return submitted;
   }
 
   #noteOutcome(outcome: Outcome): Outcome {

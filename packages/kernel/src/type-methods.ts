@@ -49,6 +49,11 @@ export interface TypeMethodsOptions<Client> {
   readonly whenReadable: (options: CallOptions) => Promise<void> | undefined;
 }
 
+interface UnaryOptions extends CallOptions {
+  /** Replaces the store's own `submit` for this call. */
+  readonly submit?: CommandContext<unknown>["submit"];
+}
+
 export class TypeMethods<Client> {
   readonly #options: TypeMethodsOptions<Client>;
   readonly #replica: Replica;
@@ -71,7 +76,7 @@ export class TypeMethods<Client> {
   }
 
   /** Runs a unary method by name. The request and the response are messages of that method. */
-  async call(name: string, request: object, options: CallOptions = {}): Promise<object> {
+  async call(name: string, request: object, options: UnaryOptions = {}): Promise<object> {
     options.signal?.throwIfAborted();
     const method = this.#method(name);
     if (method.kind === "stream") {
@@ -83,7 +88,7 @@ export class TypeMethods<Client> {
     const message = toMessage(method.info.I, request);
     const reply =
       method.kind === "command"
-        ? method.run(this.#commandContext, message)
+        ? method.run(this.#commandContextOf(options), message)
         : method.run(this.#queryContext, message);
     // Most queries answer synchronously, and need not wait for a turn.
     return toMessage(method.info.O, reply instanceof Promise ? await reply : reply);
@@ -116,6 +121,10 @@ export class TypeMethods<Client> {
       .slice(0, INSTANCE_BYTES)
       .map((byte, index) => byte ^ this.#options.instance[index]!);
     return concatBytes(content, u64be(at.wseq));
+  }
+
+  #commandContextOf({ submit }: UnaryOptions): CommandContext<unknown> {
+    return submit === undefined ? this.#commandContext : { ...this.#commandContext, submit };
   }
 
   #present(): Pick<Projected, "wseq" | "chainHash"> {

@@ -14,11 +14,12 @@ import {
   idTimestamp,
   SetSum,
   signIntention,
+  utf8,
   type Clock,
   type HybridClock,
   type Signer,
 } from "@lattice/model";
-import type { Storage } from "@lattice/storage";
+import type { Storage, TableReader } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
 import { latestAccepted, type Offered } from "./ingest.ts";
@@ -28,6 +29,9 @@ import { OfferedLog, type Unoffered } from "./offered-log.ts";
 import { Redater } from "./redater.ts";
 import { replaceInLog, type Replaced } from "./replace-in-log.ts";
 import { matchSent, ownAmong } from "./sent-by-copy.ts";
+
+/** A row of `meta` that exists once an export file has part of the log. */
+const EXPORTED_KEY = utf8("exported");
 
 export interface WithheldOptions {
   readonly storage: Storage;
@@ -100,8 +104,8 @@ export class Withheld {
     const isAhead = hlc.last > latest || hlcFromMs(clock.now()) > latest;
     if (this.#sessionCount > 0 && !isAhead) return undefined;
     const { head } = this.#log;
-    // If this node is the only member, nothing was ever sent, whichever version wrote it.
-    const isAlone = roles().memberCount?.() === 1 && head.wseq === seq;
+    // If this node is the only member and has no exports, nothing was ever sent, whichever version wrote it.
+    const isAlone = roles().memberCount?.() === 1 && head.wseq === seq && !this.#isExported;
     if (!isAlone) return { wseq: head.wseq + 1, seq, sumBefore: head.setSum };
     const sumBefore = new SetSum();
     sumBefore.add(this.#log.at(1).intention.hash);
@@ -127,6 +131,16 @@ export class Withheld {
    */
   releaseAll(): void {
     if (this.offered.unoffered !== undefined) this.#releaseUpTo(undefined);
+  }
+
+  /** Notes that a file has part of this log, so that being the only member no longer means that nobody has it. */
+  noteExported(): void {
+    if (!this.#isExported)
+      this.#log.write((writer) => writer.table("meta").put(EXPORTED_KEY, Uint8Array.of(1)));
+  }
+
+  get #isExported(): boolean {
+    return this.#options.storage.table("meta").has(EXPORTED_KEY);
   }
 
   /** Describes the unoffered writes with a timestamp greater than `after`; undefined if there are none. */
@@ -214,4 +228,10 @@ export class Withheld {
     for (const id of this.#log.idsBackwards()) if (isAmong(this.#log.get(id)!)) return idTimestamp(id);
     return 0n;
   }
+}
+
+/** Carries the note of `noteExported` over to a rebuilt log. */
+export function copyExportNote(oldMeta: TableReader, target: Storage): void {
+  const row = oldMeta.get(EXPORTED_KEY);
+  if (row !== undefined) target.transaction((table) => table("meta").put(EXPORTED_KEY, row));
 }

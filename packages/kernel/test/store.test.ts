@@ -4,8 +4,15 @@ import { MemoryStorage } from "@lattice/storage";
 import type { StoreType, StreamContext } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
-import { LOG_TABLES, stateTables, Store, toBatches, type StoreListener } from "../src/index.ts";
-import { OWN_CHAIN_PATIENCE_MS } from "../src/limits.ts";
+import {
+  LOG_TABLES,
+  stateTables,
+  Store,
+  toBatches,
+  type PipelinedCall,
+  type StoreListener,
+} from "../src/index.ts";
+import { OWN_CHAIN_PATIENCE_MS, PIPELINE_STEP_COUNT } from "../src/limits.ts";
 import { begin } from "../src/open-store.ts";
 import { kvstore3 } from "./oracle.ts";
 import {
@@ -549,5 +556,40 @@ describe("a store", () => {
     await store.ingest([{ body: new Uint8Array(3), signature: undefined }]);
     await store.ingest([{ body: world.forge(owner, first).body, signature: undefined }]);
     expect(Object.fromEntries(store.rejectedByReason)).toEqual({ length: 1, "batch-rule": 1 });
+  });
+});
+
+describe("a pipeline", () => {
+  const putCall = (value: string, conditions: string[] = []): PipelinedCall<string> => ({
+    name: "put",
+    request: { key, value: utf8(value), if: conditions },
+    toReply: () => value,
+  });
+
+  it("shares one flush, and stops at the first error", async () => {
+    const { store, logDisk } = await open();
+    const before = logDisk.flushes;
+    const { replies, error } = await store.pipeline([
+      putCall("1"),
+      putCall("2"),
+      putCall("3", ["none"]),
+      putCall("4"),
+    ]);
+    expect([replies, error?.code, await valueOf(store)]).toEqual([["1", "2"], "conflict", "2"]);
+    expect(logDisk.flushes - before).toBe(1);
+    expect(store.durableWseq).toBe(store.log.head.wseq);
+  });
+
+  it("confirms and keeps nothing from the first write that the disk refuses", async () => {
+    const { store, logDisk } = await open();
+    function* calls(): Iterable<PipelinedCall<string>> {
+      for (let count = 1; count <= 3 * PIPELINE_STEP_COUNT; count++) {
+        if (count === PIPELINE_STEP_COUNT + 2) Object.assign(logDisk, { fault: full, failsOnce: true });
+        yield putCall(String(count));
+      }
+    }
+    const { replies, error } = await store.pipeline(calls());
+    expect([replies.length, error?.code]).toEqual([PIPELINE_STEP_COUNT, "disk-full"]);
+    expect(await valueOf(store)).toBe(replies.at(-1));
   });
 });

@@ -55,3 +55,8 @@ export const AWAY_MS = 30 * 24 * 3_600_000;
 export const BRANCH_READS_MAX = 2_048;
 /** After a crash, the time at which a peer was last seen may be too early by this much. */
 export const SEEN_SAVE_MS = 3_600_000;
+/** Bytes of the log that one step searches for the content of an incremental export. */
+export const EXPORT_STEP_BYTES = 32 << 10;
+/** A step of an import ends at the first signature after this many intentions or bytes. */
+export const IMPORT_STEP_COUNT = 100;
+export const IMPORT_STEP_BYTES = 16 << 10;

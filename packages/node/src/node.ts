@@ -31,6 +31,8 @@ import { JOIN_PROTOCOL, serveJoin, type Receipt, type SyncSession } from "@latti
 import { decodeInviteToken, type SystemState } from "@lattice/systemstore";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
+import { Exporter } from "./exporter.ts";
+import { Importer } from "./importer.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { NodeEvents } from "./events.ts";
 import { nodeFigures, type NodeFigures } from "./figures.ts";
@@ -94,6 +96,8 @@ export class Node implements AsyncDisposable {
   /** Who holds which writes. */
   readonly holdings: Holdings;
   readonly startedMs: number;
+  readonly exporter: Exporter;
+  readonly importer: Importer;
 
   private constructor(options: NodeOptions) {
     const { clock, transport } = options;
@@ -168,6 +172,17 @@ export class Node implements AsyncDisposable {
       membership: this.#membership,
       peerStates: this.#peerStates,
       clockRepair: this.#clockRepair,
+    });
+    this.exporter = new Exporter({
+      ...options,
+      catalog: this.#catalog,
+      addressBook: (store) => this.#addressBook(store),
+    });
+    this.importer = new Importer({
+      catalog: this.#catalog,
+      stores: this.#stores,
+      membership: this.#membership,
+      connector: this.#connector,
     });
     this.#factory = new StoreFactory({
       ...options,

@@ -23,7 +23,7 @@ export interface Submitted {
 export interface CommandContext<Payload> extends QueryContext<Payload> {
   /** This node's key, which signs the operation. */
   readonly author: PubKey;
-  /** Events of operations that are now on disk. */
+  /** Resolves when the operation is on disk. In a pipeline, it resolves at once and the reply waits for the disk. */
   readonly submit: (payload: Payload) => Promise<Submitted>;
 }
 

@@ -1,5 +1,5 @@
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
-export { decodeFrame, encodeFrame, toBatchFrame, type Frame } from "./frames.ts";
+export { decodeFrame, encodeFrame, isAddressBook, toBatchFrame, type Frame } from "./frames.ts";
 export { acceptSession, type AcceptOptions } from "./accept.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
 export { decodeReceipt, mayOmitTips, type Receipt } from "./receipts/receipt.ts";

@@ -58,7 +58,7 @@ async function* subscribe(
   }
 }
 
-function methodOf(store: Store, name: string): StoreMethod {
+export function methodOf(store: Store, name: string): StoreMethod {
   const method = [...store.type.methods.values()].find(
     ({ info }) => info.name === name || info.localName === name,
   );
@@ -67,7 +67,7 @@ function methodOf(store: Store, name: string): StoreMethod {
   throw new LatticeError("unimplemented", `a ${store.type.type} has no method ${name}; it has ${known}`);
 }
 
-function decode(type: StoreMethod["info"]["I"], message: Uint8Array, method: string): object {
+export function decode(type: StoreMethod["info"]["I"], message: Uint8Array, method: string): object {
   try {
     return type.fromBinary(message);
   } catch (cause) {

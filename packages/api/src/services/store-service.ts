@@ -25,8 +25,10 @@ import {
   roleName,
 } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers } from "../handlers.ts";
+import { backupHandlers } from "./backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
+import { pipeline } from "./pipeline.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
 
@@ -47,6 +49,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       checkName(name);
       return toStore(node, await node.copyStore(node.open(store), { name, signal }));
     },
+    pipeline: (request, { signal }) => pipeline(node, request, signal),
+    ...backupHandlers(node),
     list: async (wish) => {
       const { items, next } = pageOf(node.entries(), ({ row }) => row.id, wish);
       return { stores: items.map((entry) => toStore(node, entry)), next };

@@ -461,6 +461,215 @@ export interface CreateStoreRequest {
     parent: string;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.ExportRequest
+ */
+export interface ExportRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The header of an earlier export. The file then contains only what is new.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ExportHeader since = 2
+     */
+    since?: ExportHeader;
+    /**
+     * Also export if this node has unsent writes that are dated ahead. Their time can then no longer be corrected.
+     *
+     * @generated from protobuf field: bool accept_ahead = 3
+     */
+    acceptAhead: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportPart
+ */
+export interface ExportPart {
+    /**
+     * The next bytes of the file.
+     *
+     * @generated from protobuf field: bytes data = 1
+     */
+    data: Uint8Array;
+    /**
+     * Intentions so far, and in the whole file.
+     *
+     * @generated from protobuf field: uint64 intention_count = 2
+     */
+    intentionCount: bigint;
+    /**
+     * @generated from protobuf field: uint64 total_count = 3
+     */
+    totalCount: bigint;
+    /**
+     * @generated from protobuf field: repeated string warnings = 4
+     */
+    warnings: string[];
+}
+/**
+ * The first frame of an export file.
+ *
+ * @generated from protobuf message lattice.daemon.v1.ExportHeader
+ */
+export interface ExportHeader {
+    /**
+     * Public key of the node that signed the file.
+     *
+     * @generated from protobuf field: bytes exporter = 1
+     */
+    exporter: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 created_ms = 2
+     */
+    createdMs: bigint;
+    /**
+     * Parents before their children.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ExportedStore stores = 3
+     */
+    stores: ExportedStore[];
+    /**
+     * Lets a restored node find the other members.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ExportedPeer peers = 4
+     */
+    peers: ExportedPeer[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportedStore
+ */
+export interface ExportedStore {
+    /**
+     * @generated from protobuf field: bytes genesis = 1
+     */
+    genesis: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes genesis_signature = 2
+     */
+    genesisSignature: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 3
+     */
+    name: string;
+    /**
+     * The last intentions of each author at the time of the export.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ExportedTip tips = 4
+     */
+    tips: ExportedTip[];
+    /**
+     * Ids of intentions that the file leaves out, together with the earlier ones of their authors.
+     *
+     * @generated from protobuf field: repeated bytes base = 5
+     */
+    base: Uint8Array[];
+    /**
+     * Intentions in the file, without the genesis.
+     *
+     * @generated from protobuf field: uint64 intention_count = 6
+     */
+    intentionCount: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportedTip
+ */
+export interface ExportedTip {
+    /**
+     * @generated from protobuf field: bytes author = 1
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 seq = 2
+     */
+    seq: bigint;
+    /**
+     * @generated from protobuf field: bytes id = 3
+     */
+    id: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportedPeer
+ */
+export interface ExportedPeer {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: repeated string addresses = 2
+     */
+    addresses: string[];
+}
+/**
+ * A frame of an export file: intentions in causal order.
+ *
+ * @generated from protobuf message lattice.daemon.v1.ExportBatch
+ */
+export interface ExportBatch {
+    /**
+     * Index into `stores` of the header.
+     *
+     * @generated from protobuf field: uint32 store_index = 1
+     */
+    storeIndex: number;
+    /**
+     * @generated from protobuf field: repeated bytes bodies = 2
+     */
+    bodies: Uint8Array[];
+    /**
+     * One per body: 64 bytes, or empty if a later signature in the batch covers it.
+     *
+     * @generated from protobuf field: repeated bytes signatures = 3
+     */
+    signatures: Uint8Array[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.CheckImportReply
+ */
+export interface CheckImportReply {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ImportRequest
+ */
+export interface ImportRequest {
+    /**
+     * The batch's store, from the header.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ExportedStore target = 1
+     */
+    target?: ExportedStore;
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.ExportBatch batch = 2
+     */
+    batch?: ExportBatch;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ImportReply
+ */
+export interface ImportReply {
+    /**
+     * Intentions that this node did not have. They are on disk.
+     *
+     * @generated from protobuf field: uint64 new_count = 1
+     */
+    newCount: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FinishImportReply
+ */
+export interface FinishImportReply {
+    /**
+     * The first store of the file.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.Store store = 1
+     */
+    store?: Store;
+    /**
+     * @generated from protobuf field: repeated string warnings = 2
+     */
+    warnings: string[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.CopyStoreRequest
  */
 export interface CopyStoreRequest {
@@ -1474,6 +1683,70 @@ export enum Method_Kind {
      * @generated from protobuf enum value: KIND_STREAM = 3;
      */
     STREAM = 3
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PipelineRequest
+ */
+export interface PipelineRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Each call sees the writes of the calls before it. They are not a transaction.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.PipelineCall calls = 2
+     */
+    calls: PipelineCall[];
+    /**
+     * As in CallRequest.
+     *
+     * @generated from protobuf field: bool stale = 3
+     */
+    stale: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PipelineCall
+ */
+export interface PipelineCall {
+    /**
+     * @generated from protobuf field: string method = 1
+     */
+    method: string;
+    /**
+     * The method's own message, encoded.
+     *
+     * @generated from protobuf field: bytes message = 2
+     */
+    message: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PipelineReply
+ */
+export interface PipelineReply {
+    /**
+     * The replies of the calls that succeeded. Their writes are on disk. If replies are large, the node stops
+     * early without an error: send the remaining calls again.
+     *
+     * @generated from protobuf field: repeated bytes messages = 1
+     */
+    messages: Uint8Array[];
+    /**
+     * The error of the next call, such as "not-found"; empty if there was none. Later calls had no effect.
+     *
+     * @generated from protobuf field: string error_code = 2
+     */
+    errorCode: string;
+    /**
+     * @generated from protobuf field: string error_message = 3
+     */
+    errorMessage: string;
+    /**
+     * As in CallReply.
+     *
+     * @generated from protobuf field: repeated string warnings = 4
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CallRequest
@@ -2663,6 +2936,670 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.CreateStoreRequest
  */
 export const CreateStoreRequest = /* @__PURE__ */ new CreateStoreRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportRequest$Type extends MessageType<ExportRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ExportRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "since", kind: "message", T: () => ExportHeader },
+            { no: 3, name: "accept_ahead", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportRequest>): ExportRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.acceptAhead = false;
+        if (value !== undefined)
+            reflectionMergePartial<ExportRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportRequest): ExportRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* lattice.daemon.v1.ExportHeader since */ 2:
+                    message.since = ExportHeader.internalBinaryRead(reader, reader.uint32(), options, message.since);
+                    break;
+                case /* bool accept_ahead */ 3:
+                    message.acceptAhead = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* lattice.daemon.v1.ExportHeader since = 2; */
+        if (message.since)
+            ExportHeader.internalBinaryWrite(message.since, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* bool accept_ahead = 3; */
+        if (message.acceptAhead !== false)
+            writer.tag(3, WireType.Varint).bool(message.acceptAhead);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportRequest
+ */
+export const ExportRequest = /* @__PURE__ */ new ExportRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportPart$Type extends MessageType<ExportPart> {
+    constructor() {
+        super("lattice.daemon.v1.ExportPart", [
+            { no: 1, name: "data", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "total_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportPart>): ExportPart {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.data = new Uint8Array(0);
+        message.intentionCount = 0n;
+        message.totalCount = 0n;
+        message.warnings = [];
+        if (value !== undefined)
+            reflectionMergePartial<ExportPart>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportPart): ExportPart {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes data */ 1:
+                    message.data = reader.bytes();
+                    break;
+                case /* uint64 intention_count */ 2:
+                    message.intentionCount = reader.uint64().toBigInt();
+                    break;
+                case /* uint64 total_count */ 3:
+                    message.totalCount = reader.uint64().toBigInt();
+                    break;
+                case /* repeated string warnings */ 4:
+                    message.warnings.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportPart, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes data = 1; */
+        if (message.data.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.data);
+        /* uint64 intention_count = 2; */
+        if (message.intentionCount !== 0n)
+            writer.tag(2, WireType.Varint).uint64(message.intentionCount);
+        /* uint64 total_count = 3; */
+        if (message.totalCount !== 0n)
+            writer.tag(3, WireType.Varint).uint64(message.totalCount);
+        /* repeated string warnings = 4; */
+        for (let i = 0; i < message.warnings.length; i++)
+            writer.tag(4, WireType.LengthDelimited).string(message.warnings[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportPart
+ */
+export const ExportPart = /* @__PURE__ */ new ExportPart$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportHeader$Type extends MessageType<ExportHeader> {
+    constructor() {
+        super("lattice.daemon.v1.ExportHeader", [
+            { no: 1, name: "exporter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "created_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedStore },
+            { no: 4, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedPeer }
+        ]);
+    }
+    create(value?: PartialMessage<ExportHeader>): ExportHeader {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.exporter = new Uint8Array(0);
+        message.createdMs = 0n;
+        message.stores = [];
+        message.peers = [];
+        if (value !== undefined)
+            reflectionMergePartial<ExportHeader>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportHeader): ExportHeader {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes exporter */ 1:
+                    message.exporter = reader.bytes();
+                    break;
+                case /* uint64 created_ms */ 2:
+                    message.createdMs = reader.uint64().toBigInt();
+                    break;
+                case /* repeated lattice.daemon.v1.ExportedStore stores */ 3:
+                    message.stores.push(ExportedStore.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.daemon.v1.ExportedPeer peers */ 4:
+                    message.peers.push(ExportedPeer.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportHeader, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes exporter = 1; */
+        if (message.exporter.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.exporter);
+        /* uint64 created_ms = 2; */
+        if (message.createdMs !== 0n)
+            writer.tag(2, WireType.Varint).uint64(message.createdMs);
+        /* repeated lattice.daemon.v1.ExportedStore stores = 3; */
+        for (let i = 0; i < message.stores.length; i++)
+            ExportedStore.internalBinaryWrite(message.stores[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.daemon.v1.ExportedPeer peers = 4; */
+        for (let i = 0; i < message.peers.length; i++)
+            ExportedPeer.internalBinaryWrite(message.peers[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportHeader
+ */
+export const ExportHeader = /* @__PURE__ */ new ExportHeader$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportedStore$Type extends MessageType<ExportedStore> {
+    constructor() {
+        super("lattice.daemon.v1.ExportedStore", [
+            { no: 1, name: "genesis", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedTip },
+            { no: 5, name: "base", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportedStore>): ExportedStore {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.genesis = new Uint8Array(0);
+        message.genesisSignature = new Uint8Array(0);
+        message.name = "";
+        message.tips = [];
+        message.base = [];
+        message.intentionCount = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<ExportedStore>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedStore): ExportedStore {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes genesis */ 1:
+                    message.genesis = reader.bytes();
+                    break;
+                case /* bytes genesis_signature */ 2:
+                    message.genesisSignature = reader.bytes();
+                    break;
+                case /* string name */ 3:
+                    message.name = reader.string();
+                    break;
+                case /* repeated lattice.daemon.v1.ExportedTip tips */ 4:
+                    message.tips.push(ExportedTip.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated bytes base */ 5:
+                    message.base.push(reader.bytes());
+                    break;
+                case /* uint64 intention_count */ 6:
+                    message.intentionCount = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportedStore, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes genesis = 1; */
+        if (message.genesis.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.genesis);
+        /* bytes genesis_signature = 2; */
+        if (message.genesisSignature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.genesisSignature);
+        /* string name = 3; */
+        if (message.name !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.name);
+        /* repeated lattice.daemon.v1.ExportedTip tips = 4; */
+        for (let i = 0; i < message.tips.length; i++)
+            ExportedTip.internalBinaryWrite(message.tips[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        /* repeated bytes base = 5; */
+        for (let i = 0; i < message.base.length; i++)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.base[i]);
+        /* uint64 intention_count = 6; */
+        if (message.intentionCount !== 0n)
+            writer.tag(6, WireType.Varint).uint64(message.intentionCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportedStore
+ */
+export const ExportedStore = /* @__PURE__ */ new ExportedStore$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportedTip$Type extends MessageType<ExportedTip> {
+    constructor() {
+        super("lattice.daemon.v1.ExportedTip", [
+            { no: 1, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportedTip>): ExportedTip {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.author = new Uint8Array(0);
+        message.seq = 0n;
+        message.id = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<ExportedTip>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedTip): ExportedTip {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes author */ 1:
+                    message.author = reader.bytes();
+                    break;
+                case /* uint64 seq */ 2:
+                    message.seq = reader.uint64().toBigInt();
+                    break;
+                case /* bytes id */ 3:
+                    message.id = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportedTip, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes author = 1; */
+        if (message.author.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
+        /* uint64 seq = 2; */
+        if (message.seq !== 0n)
+            writer.tag(2, WireType.Varint).uint64(message.seq);
+        /* bytes id = 3; */
+        if (message.id.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.id);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportedTip
+ */
+export const ExportedTip = /* @__PURE__ */ new ExportedTip$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportedPeer$Type extends MessageType<ExportedPeer> {
+    constructor() {
+        super("lattice.daemon.v1.ExportedPeer", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportedPeer>): ExportedPeer {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.addresses = [];
+        if (value !== undefined)
+            reflectionMergePartial<ExportedPeer>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedPeer): ExportedPeer {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* repeated string addresses */ 2:
+                    message.addresses.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportedPeer, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* repeated string addresses = 2; */
+        for (let i = 0; i < message.addresses.length; i++)
+            writer.tag(2, WireType.LengthDelimited).string(message.addresses[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportedPeer
+ */
+export const ExportedPeer = /* @__PURE__ */ new ExportedPeer$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportBatch$Type extends MessageType<ExportBatch> {
+    constructor() {
+        super("lattice.daemon.v1.ExportBatch", [
+            { no: 1, name: "store_index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "bodies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "signatures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ExportBatch>): ExportBatch {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.storeIndex = 0;
+        message.bodies = [];
+        message.signatures = [];
+        if (value !== undefined)
+            reflectionMergePartial<ExportBatch>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportBatch): ExportBatch {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 store_index */ 1:
+                    message.storeIndex = reader.uint32();
+                    break;
+                case /* repeated bytes bodies */ 2:
+                    message.bodies.push(reader.bytes());
+                    break;
+                case /* repeated bytes signatures */ 3:
+                    message.signatures.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ExportBatch, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 store_index = 1; */
+        if (message.storeIndex !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.storeIndex);
+        /* repeated bytes bodies = 2; */
+        for (let i = 0; i < message.bodies.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.bodies[i]);
+        /* repeated bytes signatures = 3; */
+        for (let i = 0; i < message.signatures.length; i++)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.signatures[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportBatch
+ */
+export const ExportBatch = /* @__PURE__ */ new ExportBatch$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CheckImportReply$Type extends MessageType<CheckImportReply> {
+    constructor() {
+        super("lattice.daemon.v1.CheckImportReply", []);
+    }
+    create(value?: PartialMessage<CheckImportReply>): CheckImportReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<CheckImportReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CheckImportReply): CheckImportReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: CheckImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CheckImportReply
+ */
+export const CheckImportReply = /* @__PURE__ */ new CheckImportReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ImportRequest$Type extends MessageType<ImportRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ImportRequest", [
+            { no: 1, name: "target", kind: "message", T: () => ExportedStore },
+            { no: 2, name: "batch", kind: "message", T: () => ExportBatch }
+        ]);
+    }
+    create(value?: PartialMessage<ImportRequest>): ImportRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<ImportRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ImportRequest): ImportRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.daemon.v1.ExportedStore target */ 1:
+                    message.target = ExportedStore.internalBinaryRead(reader, reader.uint32(), options, message.target);
+                    break;
+                case /* lattice.daemon.v1.ExportBatch batch */ 2:
+                    message.batch = ExportBatch.internalBinaryRead(reader, reader.uint32(), options, message.batch);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ImportRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.daemon.v1.ExportedStore target = 1; */
+        if (message.target)
+            ExportedStore.internalBinaryWrite(message.target, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.daemon.v1.ExportBatch batch = 2; */
+        if (message.batch)
+            ExportBatch.internalBinaryWrite(message.batch, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ImportRequest
+ */
+export const ImportRequest = /* @__PURE__ */ new ImportRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ImportReply$Type extends MessageType<ImportReply> {
+    constructor() {
+        super("lattice.daemon.v1.ImportReply", [
+            { no: 1, name: "new_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ImportReply>): ImportReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.newCount = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<ImportReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ImportReply): ImportReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint64 new_count */ 1:
+                    message.newCount = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint64 new_count = 1; */
+        if (message.newCount !== 0n)
+            writer.tag(1, WireType.Varint).uint64(message.newCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ImportReply
+ */
+export const ImportReply = /* @__PURE__ */ new ImportReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FinishImportReply$Type extends MessageType<FinishImportReply> {
+    constructor() {
+        super("lattice.daemon.v1.FinishImportReply", [
+            { no: 1, name: "store", kind: "message", T: () => Store },
+            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<FinishImportReply>): FinishImportReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.warnings = [];
+        if (value !== undefined)
+            reflectionMergePartial<FinishImportReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FinishImportReply): FinishImportReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.daemon.v1.Store store */ 1:
+                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
+                    break;
+                case /* repeated string warnings */ 2:
+                    message.warnings.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: FinishImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.daemon.v1.Store store = 1; */
+        if (message.store)
+            Store.internalBinaryWrite(message.store, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated string warnings = 2; */
+        for (let i = 0; i < message.warnings.length; i++)
+            writer.tag(2, WireType.LengthDelimited).string(message.warnings[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FinishImportReply
+ */
+export const FinishImportReply = /* @__PURE__ */ new FinishImportReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
     constructor() {
@@ -5492,6 +6429,195 @@ class Method$Type extends MessageType<Method> {
  */
 export const Method = /* @__PURE__ */ new Method$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class PipelineRequest$Type extends MessageType<PipelineRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PipelineRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "calls", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PipelineCall },
+            { no: 3, name: "stale", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PipelineRequest>): PipelineRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.calls = [];
+        message.stale = false;
+        if (value !== undefined)
+            reflectionMergePartial<PipelineRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineRequest): PipelineRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* repeated lattice.daemon.v1.PipelineCall calls */ 2:
+                    message.calls.push(PipelineCall.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* bool stale */ 3:
+                    message.stale = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PipelineRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* repeated lattice.daemon.v1.PipelineCall calls = 2; */
+        for (let i = 0; i < message.calls.length; i++)
+            PipelineCall.internalBinaryWrite(message.calls[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* bool stale = 3; */
+        if (message.stale !== false)
+            writer.tag(3, WireType.Varint).bool(message.stale);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PipelineRequest
+ */
+export const PipelineRequest = /* @__PURE__ */ new PipelineRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PipelineCall$Type extends MessageType<PipelineCall> {
+    constructor() {
+        super("lattice.daemon.v1.PipelineCall", [
+            { no: 1, name: "method", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "message", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PipelineCall>): PipelineCall {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.method = "";
+        message.message = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<PipelineCall>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineCall): PipelineCall {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string method */ 1:
+                    message.method = reader.string();
+                    break;
+                case /* bytes message */ 2:
+                    message.message = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PipelineCall, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string method = 1; */
+        if (message.method !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.method);
+        /* bytes message = 2; */
+        if (message.message.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.message);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PipelineCall
+ */
+export const PipelineCall = /* @__PURE__ */ new PipelineCall$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PipelineReply$Type extends MessageType<PipelineReply> {
+    constructor() {
+        super("lattice.daemon.v1.PipelineReply", [
+            { no: 1, name: "messages", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "error_code", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "error_message", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PipelineReply>): PipelineReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.messages = [];
+        message.errorCode = "";
+        message.errorMessage = "";
+        message.warnings = [];
+        if (value !== undefined)
+            reflectionMergePartial<PipelineReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineReply): PipelineReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes messages */ 1:
+                    message.messages.push(reader.bytes());
+                    break;
+                case /* string error_code */ 2:
+                    message.errorCode = reader.string();
+                    break;
+                case /* string error_message */ 3:
+                    message.errorMessage = reader.string();
+                    break;
+                case /* repeated string warnings */ 4:
+                    message.warnings.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PipelineReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes messages = 1; */
+        for (let i = 0; i < message.messages.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.messages[i]);
+        /* string error_code = 2; */
+        if (message.errorCode !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.errorCode);
+        /* string error_message = 3; */
+        if (message.errorMessage !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.errorMessage);
+        /* repeated string warnings = 4; */
+        for (let i = 0; i < message.warnings.length; i++)
+            writer.tag(4, WireType.LengthDelimited).string(message.warnings[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PipelineReply
+ */
+export const PipelineReply = /* @__PURE__ */ new PipelineReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class CallRequest$Type extends MessageType<CallRequest> {
     constructor() {
         super("lattice.daemon.v1.CallRequest", [
@@ -5658,6 +6784,11 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log and the state, and compare them with other members" }, I: StoreRequest, O: VerifyReply },
     { name: "Rebuild", options: { "lattice.options.v1.summary": "Rebuild a store from the intact part of its log" }, I: StoreRequest, O: RebuildReply },
     { name: "Copy", options: { "lattice.options.v1.summary": "Write what a store and those below it hold into a new root store, as this node's, dated now" }, I: CopyStoreRequest, O: Store },
+    { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error" }, I: PipelineRequest, O: PipelineReply },
+    { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file" }, I: ExportRequest, O: ExportPart },
+    { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header" }, I: ExportHeader, O: CheckImportReply },
+    { name: "Import", options: { "lattice.options.v1.summary": "Import one batch of an export file, and add the store if this node lacks it" }, I: ImportRequest, O: ImportReply },
+    { name: "FinishImport", options: { "lattice.options.v1.summary": "Confirm that this node has everything in the export file with this header" }, I: ExportHeader, O: FinishImportReply },
     { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
     { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions, latest first" }, I: PageRequest, O: IntentionPage },
     { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },

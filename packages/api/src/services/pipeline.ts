@@ -1,0 +1,41 @@
+/** Implements `StoreService.Pipeline`. */
+import type { PipelinedCall, Store } from "@lattice/kernel";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { PIPELINE_REPLY_BYTES } from "../limits.ts";
+import { decode, methodOf } from "./dynamic-service.ts";
+
+export async function pipeline(
+  node: Node,
+  { store, calls, stale }: daemon.PipelineRequest,
+  signal: AbortSignal,
+): Promise<daemon.PipelineReply> {
+  const opened = node.open(store);
+  await node.noticeClock();
+  const { replies, error } = await opened.pipeline(decodeCalls(opened, calls), { signal, stale });
+  await node.settleTimes(opened).catch(() => undefined);
+  return {
+    messages: replies,
+    errorCode: error?.code ?? "",
+    errorMessage: error?.message ?? "",
+    warnings: node.storeWarnings(opened),
+  };
+}
+
+/** Decodes each call when its turn comes, so that an invalid one fails after the calls before it have run. */
+function* decodeCalls(
+  store: Store,
+  calls: readonly daemon.PipelineCall[],
+): Iterable<PipelinedCall<Uint8Array>> {
+  let replyBytes = 0;
+  for (const { method, message } of calls) {
+    if (replyBytes > PIPELINE_REPLY_BYTES) return;
+    const { info } = methodOf(store, method);
+    const toReply = (reply: object): Uint8Array => {
+      const bytes = info.O.toBinary(reply);
+      replyBytes += bytes.length;
+      return bytes;
+    };
+    yield { name: info.localName, request: decode(info.I, message, method), toReply };
+  }
+}

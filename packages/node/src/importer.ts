@@ -1,0 +1,223 @@
+/**
+ * Takes in the content of export files (docs/backup.md). Service.
+ *
+ * A file is trusted no more than a peer: its intentions get the same verdicts. But no later sync brings back what
+ * a store drops, so an import fails as soon as one intention is not accepted. Each call can be repeated.
+ */
+import {
+  decodeIntention,
+  equalBytes,
+  formatStoreId,
+  ID_BYTES,
+  LatticeError,
+  sha256,
+  SIGNATURE_BYTES,
+  storeIdOf,
+  type Hash,
+  type Intention,
+  type IntentionId,
+} from "@lattice/model";
+import { parseGenesis, verifyGenesis, type Offered, type Store } from "@lattice/kernel";
+import type { daemon, weaver } from "@lattice/proto";
+import { isAddressBook } from "@lattice/sync";
+import { mayWrite, Role } from "@lattice/systemstore";
+import type { Connector } from "./connector.ts";
+import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "./limits.ts";
+import type { Membership } from "./membership.ts";
+import type { Entry, StoreCatalog } from "./store-catalog.ts";
+import type { Stores } from "./stores.ts";
+
+interface ImporterOptions {
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly membership: Membership;
+  readonly connector: Connector;
+}
+
+export class Importer {
+  readonly #options: ImporterOptions;
+
+  constructor(options: ImporterOptions) {
+    this.#options = options;
+  }
+
+  /** Throws if this node lacks something that the file builds on. Changes nothing. */
+  check(header: daemon.ExportHeader): void {
+    const top = topOf(header);
+    this.#parentOf(top);
+    for (const target of header.stores) {
+      this.#options.stores.type(genesisOf(target).storeType);
+      const store = this.#find(sha256(target.genesis));
+      if (target.base.every((id) => store !== undefined && holds(store, id))) continue;
+      throw new LatticeError(
+        "failed-precondition",
+        `it continues an earlier export of ${labelOf(top)} that this node lacks: import that one first, or give all files in one command`,
+      );
+    }
+  }
+
+  /** Returns how many intentions were new. They are on disk. */
+  async add(target: daemon.ExportedStore, batch: daemon.ExportBatch, signal: AbortSignal): Promise<number> {
+    const store = await this.#open(target);
+    await store.noteExported();
+    // A write before the rest of this node's own chain has arrived would fork it.
+    store.replica.noteOwnSeqElsewhere(store.author, ownSeqIn(target, store));
+    let newCount = 0;
+    for (const step of stepsOf(batch)) {
+      await store.turn();
+      signal.throwIfAborted();
+      newCount += await ingestAll(store, step);
+    }
+    return newCount;
+  }
+
+  /** Throws unless this node has everything that the exporter had. */
+  async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: string[] }> {
+    const { catalog, membership, connector } = this.#options;
+    const top = await this.#open(topOf(header));
+    const isMember = membership.of(top).roleNow(top.author) !== Role.UNSPECIFIED;
+    // With this node as the teller, addresses from the file never replace known ones.
+    if (isMember) membership.learnAddresses(top, top.author, header.peers.filter(isAddressBook));
+    for (const target of header.stores) {
+      const store = await this.#open(target);
+      store.replica.forgetPeer(store.author);
+      if (!target.tips.every(({ id }) => holds(store, id)))
+        throw invalid(`some writes of ${labelOf(target)} are missing`);
+      connector.retryNow(store);
+    }
+    return { entry: catalog.entryOf(top)!, warnings: this.#warningsAfter(header, top) };
+  }
+
+  #warningsAfter({ exporter }: daemon.ExportHeader, store: Store): string[] {
+    const { membership, connector } = this.#options;
+    const role = membership.of(store).roleNow(store.author);
+    if (role === Role.UNSPECIFIED)
+      return [
+        'this node is not a member, so it can only read the store: join with an invite, or make your own with "store copy NAME"',
+      ];
+    const isCutOff = membership.peersOf(store).length > 0 && connector.sessions(store).length === 0;
+    if (!isCutOff || !mayWrite(role) || !equalBytes(exporter, store.author)) return [];
+    return ['other members may have later writes of this node: run "store sync" before you write'];
+  }
+
+  /** Adds the store if this node lacks it. A child is added only if its parent lists it. */
+  async #open(target: daemon.ExportedStore): Promise<Store> {
+    const { stores } = this.#options;
+    const hash = sha256(target.genesis);
+    if (this.#find(hash) === undefined) {
+      stores.type(genesisOf(target).storeType);
+      const parent = this.#parentOf(target);
+      await parent?.rebuilt();
+      if (parent !== undefined) await stores.adoptChildren(parent);
+      else await stores.begin(offeredGenesis(target), { inviter: undefined });
+    }
+    const store = this.#find(hash);
+    if (store !== undefined) return store;
+    throw new LatticeError(
+      "failed-precondition",
+      `the parent store does not list ${labelOf(target)} yet: import an export of the root store`,
+    );
+  }
+
+  /** Returns undefined for a root store. */
+  #parentOf(target: daemon.ExportedStore): Store | undefined {
+    const { parent } = genesisOf(target);
+    if (parent.length === 0) return undefined;
+    const store = this.#find(parent as Hash);
+    if (store !== undefined) return store;
+    throw new LatticeError(
+      "failed-precondition",
+      `${labelOf(target)} is a child of a store that this node lacks: import an export of the root store`,
+    );
+  }
+
+  #find(genesisHash: Hash): Store | undefined {
+    const entry = this.#options.catalog.byGenesis(genesisHash);
+    if (entry === undefined || entry.store !== undefined) return entry?.store;
+    throw new LatticeError("failed-precondition", `the store is not open: ${entry.problem}`);
+  }
+}
+
+/** Cuts a batch after signatures, so that each step proves itself. */
+function* stepsOf({ bodies, signatures }: daemon.ExportBatch): Iterable<Offered[]> {
+  let step: Offered[] = [];
+  let bytes = 0;
+  for (const [at, body] of bodies.entries()) {
+    const signature = signatures[at]?.length === SIGNATURE_BYTES ? signatures[at] : undefined;
+    step.push({ body, signature });
+    bytes += body.length;
+    if (signature === undefined || (step.length < IMPORT_STEP_COUNT && bytes < IMPORT_STEP_BYTES)) continue;
+    yield step;
+    step = [];
+    bytes = 0;
+  }
+  if (step.length > 0) yield step;
+}
+
+async function ingestAll(store: Store, offered: readonly Offered[]): Promise<number> {
+  const { log, replica } = store;
+  const intentions = offered.map(decodeOffered);
+  const isMissing = ({ id }: Intention): boolean => !log.has(id);
+  // This log is an older copy of the one that made the file.
+  if (
+    replica.offered.unoffered !== undefined &&
+    intentions.some(({ id }) => log.has(id) && !replica.offered.has(id))
+  )
+    await store.releaseAll();
+  const fresh = intentions.filter(isMissing);
+  if (fresh.length === 0) return 0;
+  const [rejection] = (await store.ingest(offered)).rejectedByReason.keys();
+  if (rejection !== undefined) throw invalid(`a write is invalid (${rejection})`);
+  if (!fresh.some(isMissing)) return fresh.length;
+  // The admission of an author may not be applied yet.
+  await store.rebuilt();
+  await store.reconsider();
+  const held = fresh.filter(isMissing);
+  if (held.length === 0) return fresh.length;
+  // The others of its group only wait for the signed one.
+  const signed = intentions.find((each, at) => offered[at]!.signature !== undefined && isMissing(each));
+  throw new LatticeError(
+    "failed-precondition",
+    `the import stopped at a write that this node holds back: ${replica.holdReason(signed ?? held[0]!)}; correct the clock or sync the root store, then import again`,
+  );
+}
+
+function decodeOffered({ body }: Offered): Intention {
+  const intention = decodeIntention(body);
+  if (typeof intention === "string") throw invalid(`a write is invalid (${intention})`);
+  return intention;
+}
+
+function topOf({ stores: [top] }: daemon.ExportHeader): daemon.ExportedStore {
+  if (top === undefined) throw invalid("the header lists no store");
+  return top;
+}
+
+function genesisOf(target: daemon.ExportedStore): weaver.Genesis {
+  try {
+    return parseGenesis(verifyGenesis(offeredGenesis(target), sha256(target.genesis)));
+  } catch {
+    throw invalid("the genesis of a store is invalid");
+  }
+}
+
+function offeredGenesis({ genesis, genesisSignature }: daemon.ExportedStore): Offered {
+  return { body: genesis, signature: genesisSignature };
+}
+
+function ownSeqIn({ tips }: daemon.ExportedStore, store: Store): number {
+  const own = tips.filter(({ author }) => equalBytes(author, store.author));
+  return own.reduce((greatest, { seq }) => Math.max(greatest, Number(seq)), 0);
+}
+
+function holds({ log }: Store, id: Uint8Array): boolean {
+  return id.length === ID_BYTES && log.has(id as IntentionId);
+}
+
+function labelOf({ name, genesis }: daemon.ExportedStore): string {
+  return name === "" ? `store ${formatStoreId(storeIdOf(sha256(genesis)))}` : `"${name}"`;
+}
+
+function invalid(what: string): LatticeError {
+  return new LatticeError("invalid-argument", `${what}: export the store again`);
+}
