@@ -207,7 +207,15 @@ async function call(context: Context, { method, given, label }: Call): Promise<v
     return;
   }
   const { output, signal } = context;
-  const answer = await client.dynamic.call(request, { signal });
+  showAnswer(output, method, await client.dynamic.call(request, { signal }));
+}
+
+/** Throws `not-found` if a query has found nothing. */
+export function showAnswer(
+  output: Output,
+  method: StoreMethod,
+  answer: Pick<daemon.CallReply, "message" | "warnings">,
+): void {
   const reply = method.reply.fromBinary(answer.message);
   for (const text of answer.warnings) output.warn(text);
   if (output.isRaw) output.raw(method.reply, reply);

@@ -11,7 +11,7 @@ import type { StateFiles } from "./state-files.ts";
 import { storeHex, storeKey } from "./store-key.ts";
 import { describeMethods, type StoreMethod } from "./store-methods.ts";
 import { Subscriptions } from "./subscriptions.ts";
-import type { Environment } from "./world.ts";
+import type { Environment, World } from "./world.ts";
 
 export interface SessionOptions {
   readonly mode: "repl" | "script" | "one-shot";
@@ -23,6 +23,8 @@ export interface SessionOptions {
   readonly stale: boolean;
   /** Reads the whole standard input. Undefined if commands come from there. */
   readonly readInput?: () => Promise<Uint8Array>;
+  /** Standard input and output, for data of any size. Undefined at the prompt and in scripts. */
+  readonly streams?: Pick<World, "input" | "output">;
   /** Asks for passwords. Undefined without a terminal. */
   readonly ask?: (prompts: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
   readonly dataDirectory: string;
@@ -95,6 +97,11 @@ export class Session {
     if (store !== undefined) return store;
     const { stores } = await (await this.client()).store.list({}, { signal });
     throw new LatticeError("failed-precondition", this.#noStoreText(stores.length));
+  }
+
+  /** The methods of the selected store, if an earlier command has loaded them. */
+  get knownMethods(): ReadonlyMap<string, StoreMethod> | undefined {
+    return this.#current && this.#methodsByType.get(this.#current.type);
   }
 
   async methodsOf(store: daemon.Store, signal: AbortSignal): Promise<ReadonlyMap<string, StoreMethod>> {

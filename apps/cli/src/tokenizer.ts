@@ -13,6 +13,8 @@ export interface Split {
 }
 
 const BLANK = /\s/;
+/** Lines without these characters need no scan, which matters in long scripts. */
+const QUOTING = /['"\\]/;
 
 /** Never throws, so it also works while a line is being typed. */
 export function splitWords(line: string): Split {
@@ -52,7 +54,7 @@ export function splitWords(line: string): Split {
 
 /** Whether the next line belongs to this one, because a quote is open or a backslash is at the end. */
 export function isUnfinished(text: string): boolean {
-  return !isComment(text) && splitWords(text).open !== undefined;
+  return QUOTING.test(text) && !isComment(text) && splitWords(text).open !== undefined;
 }
 
 /** Appends a line to an unfinished one. A backslash at the end removes itself and the line break. */
@@ -68,6 +70,7 @@ export function isComment(text: string): boolean {
 /** Returns the words of a complete line; none for a comment. */
 export function tokenize(line: string): readonly string[] {
   if (isComment(line)) return [];
+  if (!QUOTING.test(line)) return line.match(/\S+/g) ?? [];
   const { words, open } = splitWords(line);
   if (open === "\\") throw new UsageError("the line ends in a backslash");
   if (open !== undefined) throw new UsageError(`a quote (${open}) is not closed`);

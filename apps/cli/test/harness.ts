@@ -39,6 +39,8 @@ export class Input extends PassThrough {
 
 export interface RunOptions {
   readonly node?: FakeNode;
+  /** Replaces the access to the fake node. */
+  readonly access?: World["node"];
   readonly env?: World["env"];
   /** The whole standard input. */
   readonly input?: string | Uint8Array;
@@ -92,7 +94,7 @@ export function start(argv: readonly string[], options: RunOptions = {}): Run {
     errors,
     unread: unread.signal,
     outliveReader: () => {},
-    node: node.access,
+    node: options.access ?? node.access,
     onSignal: (name, handler) => {
       const own = handlers.get(name) ?? new Set();
       handlers.set(name, own.add(handler));

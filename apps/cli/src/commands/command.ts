@@ -17,6 +17,8 @@ export interface Positional {
   readonly optional?: boolean;
   /** Takes all remaining words. */
   readonly rest?: boolean;
+  /** The remaining words are plain values, so unknown flags among them are errors. */
+  readonly plain?: boolean;
   readonly completes?: Completes;
 }
 

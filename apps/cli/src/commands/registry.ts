@@ -13,12 +13,14 @@ import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
+import { transferCommands } from "./transfer.ts";
 
 export const COMMANDS: readonly Command[] = [
   ...nodeCommands,
   ...identityCommands,
   doctorCommand,
   ...storeCommands,
+  ...transferCommands,
   explainCommand,
   ...peerCommands,
   joinCommand,
@@ -83,7 +85,9 @@ export function parseCommand(
   const flags = [...lineFlagsOf(command), ...(command.flags ?? [])];
   const given = takeFlags(words.slice(command.path.length), flags);
   if (given.switches.has("help")) return { args: emptyArguments(), given };
-  const rest = (command.positionals ?? []).some((positional) => positional.rest === true);
+  const rest = (command.positionals ?? []).some(
+    (positional) => positional.rest === true && positional.plain !== true,
+  );
   const stray = given.words.find((word) => word.startsWith("--"));
   if (stray !== undefined && !rest) {
     const names = flags.map((flag) => flag.name);

@@ -12,7 +12,6 @@ import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 import { runOneShot } from "./one-shot.ts";
 import { runRepl } from "./repl.ts";
-import { runScript } from "./script.ts";
 import { ReplConsole } from "./repl-console.ts";
 
 export interface CommandInvocation extends Invocation {
@@ -39,7 +38,11 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
     bytes: invocation.bytes,
     raw: invocation.raw,
     stale: invocation.stale,
-    ...(invocation.mode === "one-shot" && { readInput: () => readAll(world), ...asking(world) }),
+    ...(invocation.mode === "one-shot" && {
+      readInput: () => readAll(world),
+      streams: world,
+      ...asking(world),
+    }),
     dataDirectory: invocation.dataDirectory,
     typedBefore: invocation.mode === "one-shot" ? typedBefore(invocation) : [],
     env: world.env,
@@ -51,7 +54,7 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
   });
   try {
     if (console instanceof ReplConsole) return await runRepl(world, session, console);
-    if (invocation.mode === "script") return await runScript(world, session);
+    if (invocation.mode === "script") return await (await import("./script.ts")).runScript(world, session);
     return await runOneShot(world, session, invocation.words);
   } finally {
     await session.close();

@@ -9,25 +9,27 @@ export interface ScriptLine {
   readonly number: number;
 }
 
-/** Joins lines that end within a quote or with a backslash. */
+/** Yields the commands that have arrived together. Joins lines that end within a quote or with a backslash. */
 export async function* scriptLines(
   input: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
-): AsyncGenerator<ScriptLine> {
+): AsyncGenerator<readonly ScriptLine[]> {
   let count = 0;
   let begun: ScriptLine | undefined;
   for await (const lines of untilAborted(linesOf(decodeTextParts(input)), signal)) {
+    const complete: ScriptLine[] = [];
     for (const line of lines) {
       count++;
       begun = { text: joinLines(begun?.text, line), number: begun?.number ?? count };
       // Quotes in invalid text have no meaning.
       if (isText(begun.text) && isUnfinished(begun.text)) continue;
-      yield begun;
+      complete.push(begun);
       begun = undefined;
-      if (signal.aborted) return;
     }
+    yield complete;
+    if (signal.aborted) return;
   }
-  if (begun !== undefined) yield begun;
+  if (begun !== undefined) yield [begun];
 }
 
 /** Yields the complete lines of each part. Lines end with a line feed, a carriage return or both. */

@@ -10,6 +10,7 @@ import { aborted, stopOnSignal } from "../signals.ts";
 import { isComment, tokenize } from "../tokenizer.ts";
 import type { World } from "../world.ts";
 import { scriptLines, type ScriptLine } from "./script-lines.ts";
+import { ScriptPipeline } from "./script-pipeline.ts";
 
 export async function runScript(world: World, session: Session): Promise<number> {
   using stopping = stopOnSignal(world);
@@ -18,9 +19,18 @@ export async function runScript(world: World, session: Session): Promise<number>
 }
 
 async function runLines(world: World, session: Session, signal: AbortSignal): Promise<number> {
-  for await (const line of scriptLines(world.input, signal)) {
-    if (!(await runLine(session, { ...line, signal }))) return EXIT_FAILURE;
-    if (session.hasQuit) return 0;
+  const pipeline = new ScriptPipeline(session, signal);
+  for await (const lines of scriptLines(world.input, signal)) {
+    for (let at = 0; at < lines.length && !signal.aborted;) {
+      const { doneCount, error } = await pipeline.run(lines, at);
+      at += doneCount;
+      if (error !== undefined) {
+        printError(session, error, { json: session.options.json, line: lines[at]!.number });
+        return EXIT_FAILURE;
+      }
+      if (doneCount === 0 && !(await runLine(session, { ...lines[at++]!, signal }))) return EXIT_FAILURE;
+      if (session.hasQuit) return 0;
+    }
   }
   // The script was interrupted.
   if (signal.aborted) return EXIT_FAILURE;
@@ -45,9 +55,15 @@ async function runLine(
     await runWords(session, words, signal);
     return true;
   } catch (error) {
-    const { console } = session.options;
-    const json = asksForJson(session, words);
-    console.err(formatError(error, { json, line: number, paint: console.paintError }));
+    printError(session, error, { json: asksForJson(session, words), line: number });
     return false;
   }
+}
+
+function printError(
+  { options: { console } }: Session,
+  error: unknown,
+  form: { json: boolean; line: number },
+): void {
+  console.err(formatError(error, { ...form, paint: console.paintError }));
 }

@@ -1,0 +1,54 @@
+/** Commands that move the data of a store to and from files. */
+import type { Flag } from "../flags.ts";
+import type { Command } from "./command.ts";
+
+const FORMAT: Flag = {
+  name: "format",
+  value: "FORMAT",
+  help: "lattice, jsonl, csv or tsv; by default, the file decides",
+};
+
+export const transferCommands: readonly Command[] = [
+  {
+    path: ["store", "export"],
+    json: { text: '{"file", "format", "total_count", "bytes"}' },
+    group: "store",
+    summary: "Save the store and its child stores as a signed file, or its keys as .jsonl or .csv",
+    positionals: [{ name: "file" }],
+    flags: [
+      FORMAT,
+      { name: "since", value: "FILE", help: "signed: only what is new since this earlier export" },
+      { name: "accept-ahead", help: "signed: export even if unsent writes are dated ahead" },
+      { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
+      { name: "force", help: "replace FILE if it exists" },
+    ],
+    run: async (context, args) => (await import("../transfer/export.ts")).exportStore(context, args),
+  },
+  {
+    path: ["store", "import"],
+    json: {
+      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}',
+    },
+    group: "store",
+    summary: "Import signed exports, or keys from .jsonl or .csv files",
+    positionals: [{ name: "file", rest: true, plain: true }],
+    flags: [
+      FORMAT,
+      { name: "dry-run", help: "only check the files" },
+      { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys" },
+      { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },
+      { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },
+      { name: "encoding", value: "NAME", help: "JSON Lines, CSV: text encoding, such as shift_jis" },
+      { name: "skip-invalid", help: "JSON Lines, CSV: report invalid lines and import the others" },
+      { name: "restart", help: "JSON Lines, CSV: do not resume an interrupted import" },
+      { name: "delimiter", value: "CHAR", help: "CSV: the character between cells, or tab" },
+      { name: "header", value: "LINE", help: "CSV: the line with the column names; 0 if there is none" },
+      {
+        name: "decimal",
+        value: "MODE",
+        help: "CSV: comma turns 1,5 into 1.5; keep leaves numbers as written",
+      },
+    ],
+    run: async (context, args) => (await import("../transfer/import.ts")).importFiles(context, args),
+  },
+];

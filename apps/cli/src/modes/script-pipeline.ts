@@ -1,0 +1,147 @@
+/**
+ * Sends consecutive lines of a script to the node in one request, with the same effects and output as one by one.
+ *
+ * It takes only plain calls of the selected store's methods. All other lines, including invalid ones, run alone
+ * after the lines before them have finished.
+ */
+import { isErrorCode, isText, LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { firstWords } from "../commands/registry.ts";
+import { Output } from "../output.ts";
+import { Progress } from "../progress.ts";
+import { showAnswer } from "../run-line.ts";
+import type { Session } from "../session.ts";
+import { storeKey } from "../store-key.ts";
+import { encodeRequest, type StoreMethod } from "../store-methods.ts";
+import { tokenize } from "../tokenizer.ts";
+import type { ScriptLine } from "./script-lines.ts";
+
+const CALL_COUNT_MAX = 512;
+const REQUEST_BYTES_MAX = 1 << 20;
+/** After a signal, the lines that were sent get this long to finish, so that the script knows where it stopped. */
+const GRACE_MS = 1_000;
+/** A flag can change how a line runs, and a file may depend on the lines before it. */
+const FLAG_OR_FILE = /^--|(^|=)@/;
+
+interface Call {
+  readonly method: StoreMethod;
+  readonly message: Uint8Array;
+  /** The number of lines before it in this request, including empty ones. */
+  readonly offset: number;
+}
+
+interface Outcome {
+  /** Lines that succeeded. If this is 0 and there is no error, the next line must run alone. */
+  readonly doneCount: number;
+  /** The error of the line after them. */
+  readonly error?: unknown;
+}
+
+export class ScriptPipeline {
+  readonly #session: Session;
+  readonly #signal: AbortSignal;
+  readonly #commandWords: ReadonlySet<string> = new Set(firstWords());
+  /** Starts small, so that a script stops early if nobody reads its output. */
+  #callCountMax = 2;
+  #isSupported = true;
+
+  constructor(session: Session, signal: AbortSignal) {
+    this.#session = session;
+    this.#signal = signal;
+  }
+
+  /** Runs as many lines from the index `from` on as fit into one request, and prints their output. */
+  async run(lines: readonly ScriptLine[], from: number): Promise<Outcome> {
+    const calls = this.#isUsable ? this.#collect(lines, from) : [];
+    if (calls.length < 2) return { doneCount: 0 };
+    let reply: daemon.PipelineReply;
+    try {
+      using _progress = new Progress(this.#session.options.console, calls[0]!.method.name);
+      reply = await this.#send(calls);
+    } catch (error) {
+      // Nodes of the first release lack the method.
+      this.#isSupported = LatticeError.from(error).code !== "unimplemented";
+      return this.#isSupported ? { doneCount: calls[0]!.offset, error } : { doneCount: 0 };
+    }
+    this.#callCountMax = Math.min(CALL_COUNT_MAX, 2 * this.#callCountMax);
+    const outcome = this.#show(calls, reply);
+    if (outcome.error !== undefined || !this.#signal.aborted) return outcome;
+    const doneCount = Math.min(outcome.doneCount, lines.length - from - 1);
+    return { doneCount, error: new LatticeError("cancelled", "the call was cancelled") };
+  }
+
+  /** The events of streams appear between the lines that cause them, so those lines run one by one. */
+  get #isUsable(): boolean {
+    const { options, subscriptions } = this.#session;
+    return this.#isSupported && !options.unread.aborted && subscriptions.list().length === 0;
+  }
+
+  #collect(lines: readonly ScriptLine[], from: number): Call[] {
+    const calls: Call[] = [];
+    let bytes = 0;
+    for (let at = from; at < lines.length && calls.length < this.#callCountMax; at++) {
+      const call = this.#parse(lines[at]!.text);
+      if (call === "empty" && calls.length > 0) continue;
+      if (typeof call === "string") break;
+      // A query that finds nothing stops the script, but is not an error for the node.
+      if (call.method.kind === "command" && calls.at(-1)?.method.kind === "query") break;
+      bytes += call.message.length;
+      if (bytes > REQUEST_BYTES_MAX) break;
+      calls.push({ ...call, offset: at - from });
+    }
+    return calls;
+  }
+
+  #parse(text: string): Omit<Call, "offset"> | "empty" | "alone" {
+    try {
+      const [name, ...words] = tokenize(text);
+      if (name === undefined) return "empty";
+      const method = this.#commandWords.has(name) ? undefined : this.#session.knownMethods?.get(name);
+      if (method === undefined || method.kind === "stream") return "alone";
+      if (!isText(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";
+      return { method, message: encodeRequest(method, { words }) };
+    } catch {
+      return "alone";
+    }
+  }
+
+  async #send(calls: readonly Call[]): Promise<daemon.PipelineReply> {
+    const { current, options } = this.#session;
+    const request = {
+      store: storeKey(current!),
+      stale: options.stale,
+      calls: calls.map(({ method, message }) => ({ method: method.rpc, message })),
+    };
+    const late = new AbortController();
+    let timer: NodeJS.Timeout | undefined;
+    const onAbort = (): void => void (timer = setTimeout(() => late.abort(), GRACE_MS));
+    this.#signal.addEventListener("abort", onAbort, { once: true });
+    try {
+      return await (await this.#session.client()).store.pipeline(request, { signal: late.signal });
+    } finally {
+      this.#signal.removeEventListener("abort", onAbort);
+      clearTimeout(timer);
+    }
+  }
+
+  #show(
+    calls: readonly Call[],
+    { messages, warnings, errorCode, errorMessage }: daemon.PipelineReply,
+  ): Outcome {
+    const { options } = this.#session;
+    for (const [at, message] of messages.entries()) {
+      const { method, offset } = calls[at]!;
+      try {
+        showAnswer(new Output(options.console, options), method, { message, warnings });
+      } catch (error) {
+        return { doneCount: offset, error };
+      }
+    }
+    const doneCount = calls[messages.length]?.offset ?? calls.at(-1)!.offset + 1;
+    if (errorCode === "") return { doneCount };
+    return {
+      doneCount,
+      error: new LatticeError(isErrorCode(errorCode) ? errorCode : "internal", errorMessage),
+    };
+  }
+}

@@ -1,0 +1,41 @@
+/** Finds the columns whose numbers have decimal commas, and gives them points. */
+import type { CsvRecord } from "./records.ts";
+
+const COMMA_NUMBER = /^[-+]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
+/** `1,234` is a little more than one in Germany, and more than a thousand in England. */
+const AMBIGUOUS = /^[-+]?[1-9]\d{0,2},\d{3}$/;
+
+export interface CommaColumn {
+  readonly index: number;
+  /** A cell with a comma, and its line. */
+  readonly example: string;
+  readonly line: number;
+  /** Whether one of its commas cannot separate thousands. */
+  readonly isCertain: boolean;
+}
+
+/** Returns those of `columns` that have commas, and no digits outside of such numbers. */
+export async function findCommaColumns(
+  records: AsyncIterable<readonly CsvRecord[]>,
+  columns: readonly number[],
+): Promise<CommaColumn[]> {
+  const numeric = new Map<number, CommaColumn | undefined>(columns.map((index) => [index, undefined]));
+  for await (const some of records) {
+    for (const { line, cells } of some) {
+      for (const [index, found] of numeric) {
+        const cell = cells[index]?.trim() ?? "";
+        if (!/\d/.test(cell)) continue;
+        if (!COMMA_NUMBER.test(cell)) numeric.delete(index);
+        else if (cell.includes(",") && found?.isCertain !== true)
+          numeric.set(index, { index, example: cell, line, isCertain: !AMBIGUOUS.test(cell) });
+      }
+    }
+    if (numeric.size === 0) break;
+  }
+  return [...numeric.values()].filter((found) => found !== undefined);
+}
+
+/** Turns `1.234,50` into `1234.50`. Leaves cells that are not numbers unchanged. */
+export function withDecimalPoint(cell: string): string {
+  return COMMA_NUMBER.test(cell.trim()) ? cell.replace(/[.'\s]/g, "").replace(",", ".") : cell;
+}

@@ -1,0 +1,60 @@
+/** Splits CSV text into records and numbers their lines. */
+import { Parser, type CsvError, type Options } from "csv-parse";
+import { parse } from "csv-parse/sync";
+import { LatticeError } from "@lattice/model";
+import { RECORD_LENGTH_MAX } from "../text-file.ts";
+
+export interface Dialect {
+  readonly delimiter: string;
+  /** Whether spaces around cells are only padding. */
+  readonly trim: boolean;
+}
+
+export interface CsvRecord {
+  /** The number of its first line. */
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+const LINE_BREAKS = /\r\n|\n|\r/g;
+const OPEN_QUOTE = 'a quote (") is not closed: close it, and write quotes inside a cell twice';
+
+/** Yields the records of each part, without empty ones. Throws if it is unclear where a record ends. */
+export async function* csvRecords(
+  parts: AsyncIterable<string> | Iterable<string>,
+  dialect: Dialect,
+): AsyncGenerator<CsvRecord[]> {
+  const strict: Options = { ...dialect, record_delimiter: ["\r\n", "\n", "\r"], relax_column_count: true };
+  const records: CsvRecord[] = [];
+  let line = 1;
+  const take = ({ record: cells, raw }: { record: string[]; raw: string }): void => {
+    const breakCount = cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAKS)?.length ?? 0), 0);
+    // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows.
+    if (breakCount > 0 && cells.some((cell) => cell.startsWith('"'))) parse(raw, strict);
+    if (cells.some((cell) => cell.trim() !== "") || /"\s+"/.test(raw)) records.push({ line, cells });
+    line += 1 + breakCount;
+  };
+  const relaxed = { relax_quotes: true, raw: true, max_record_size: RECORD_LENGTH_MAX };
+  const parser = new Parser({ ...strict, ...relaxed, on_record: take as never });
+  // The callbacks below get the same error.
+  parser.on("error", () => {}).resume();
+  let error: unknown;
+  for await (const part of parts) {
+    error = await new Promise((resolve) => parser.write(part, resolve));
+    if (error) break;
+    yield records.splice(0);
+  }
+  error ??= await new Promise((resolve) => parser.end(resolve as () => void));
+  yield records;
+  if (!error) return;
+  const problem =
+    (error as CsvError).code === "CSV_MAX_RECORD_SIZE"
+      ? `the row is longer than 4 MiB, or ${OPEN_QUOTE}`
+      : OPEN_QUOTE;
+  throw new LatticeError("invalid-argument", `line ${line}: ${problem}`, { cause: error });
+}
+
+/** The number of cells up to the last one that is not empty. */
+export function extentOf({ cells }: CsvRecord): number {
+  return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+}

@@ -1,0 +1,107 @@
+/** Implements `store export`. */
+import { existsSync, realpathSync } from "node:fs";
+import { verifyExport } from "@lattice/api/backup";
+import { counted, utf8 } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
+import { escapeText } from "../print/text.ts";
+import { storeKey } from "../store-key.ts";
+import { csvHeader, csvLine } from "./csv/write-csv.ts";
+import { toFields } from "./entry-fields.ts";
+import { checkFlags, namedFormat, type Format, type PlainFormat } from "./format.ts";
+import { InputFile } from "./input-file.ts";
+import { KeyValueStore, type Entry } from "./key-value-store.ts";
+import { explainOldNode } from "./old-node.ts";
+import { writeOutput } from "./write-output.ts";
+
+interface Part {
+  readonly data: Uint8Array;
+  /** Intentions or keys so far. */
+  readonly count: number;
+}
+
+export async function exportStore(context: Context, args: CommandArguments): Promise<void> {
+  const { output } = context;
+  const path = args.text("file");
+  const format = formatOf(context, args);
+  checkFlags(format, args);
+  const parts = format === "lattice" ? signedParts(context, args) : plainParts(context, args, format);
+  const total = { count: 0, bytes: 0 };
+  async function* counting(): AsyncGenerator<Uint8Array> {
+    for await (const { data, count } of parts) {
+      total.count = count;
+      total.bytes += data.length;
+      yield data;
+    }
+  }
+  await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch(explainOldNode);
+  const content = counted(total.count, format === "lattice" ? "intention" : "key");
+  if (output.json) output.document({ file: path, format, total_count: total.count, bytes: total.bytes });
+  else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
+}
+
+function formatOf({ session }: Context, args: CommandArguments): Format {
+  const path = args.text("file");
+  const named = namedFormat(path, args);
+  if (named === undefined && /\.(json|txt|xlsx?|ods)$/i.test(path))
+    throw new UsageError(
+      `cannot tell the format of ${path}: end its name with .lattice, .jsonl or .csv, or add --format`,
+    );
+  const format = named ?? "lattice";
+  if (format === "lattice" && path === "-" && session.options.console.isTerminal)
+    throw new UsageError("a signed export is not text: name a file, or add --format jsonl");
+  return format;
+}
+
+async function* signedParts(context: Context, args: CommandArguments): AsyncGenerator<Part> {
+  const { output, signal } = context;
+  const store = storeKey(await context.store());
+  const since = await earlierHeader(context, args);
+  const request = { store, acceptAhead: args.has("accept-ahead"), ...(since && { since }) };
+  for await (const part of (await context.client()).store.export(request, { signal })) {
+    for (const text of part.warnings) output.warn(text);
+    context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "intention")}`);
+    yield { data: part.data, count: Number(part.intentionCount) };
+  }
+}
+
+/** Verifies all of the earlier file, because the new one is useless without it. */
+async function earlierHeader(
+  context: Context,
+  args: CommandArguments,
+): Promise<daemon.ExportHeader | undefined> {
+  const [path, since] = [args.text("file"), args.value("since")];
+  if (since === undefined) return undefined;
+  if (existsSync(path) && existsSync(since) && realpathSync(path) === realpathSync(since))
+    throw new UsageError(`the new export needs ${since} and cannot replace it: choose another file`);
+  await using file = await InputFile.open(context, since);
+  return await file.named(verifyExport(file.chunks("checking")));
+}
+
+async function* plainParts(
+  context: Context,
+  args: CommandArguments,
+  format: PlainFormat,
+): AsyncGenerator<Part> {
+  const store = await KeyValueStore.open(context);
+  const delimiter = format === "tsv" ? "\t" : ",";
+  const lineOf = (entry: Entry): string =>
+    format === "jsonl" ? `${JSON.stringify(toFields(entry))}\n` : csvLine(toFields(entry), delimiter);
+  let count = 0;
+  let conflictCount = 0;
+  // Without a byte order mark, Excel does not read a file as UTF-8.
+  const mark = args.text("file") === "-" ? "" : "\ufeff";
+  if (format !== "jsonl") yield { data: utf8(mark + csvHeader(delimiter)), count };
+  for await (const entries of store.pages(utf8(args.value("prefix") ?? ""))) {
+    count += entries.length;
+    conflictCount += entries.filter(({ conflicted }) => conflicted).length;
+    context.progress(`store export: ${counted(count, "key")}`);
+    yield { data: utf8(entries.map(lineOf).join("")), count };
+  }
+  if (conflictCount > 0)
+    context.output.warn(
+      `${counted(conflictCount, "key has", "keys have")} several versions; the file contains only the one that the store shows`,
+    );
+}

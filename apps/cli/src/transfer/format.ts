@@ -1,0 +1,44 @@
+/** Chooses the format of a file, and checks that the given flags apply to it. */
+import { extname } from "node:path";
+import type { CommandArguments } from "../commands/command.ts";
+import { UsageError } from "../errors.ts";
+
+const FORMATS = ["lattice", "jsonl", "csv", "tsv"] as const;
+
+export type Format = (typeof FORMATS)[number];
+export type PlainFormat = Exclude<Format, "lattice">;
+
+const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
+  ".lattice": "lattice",
+  ".jsonl": "jsonl",
+  ".ndjson": "jsonl",
+  ".csv": "csv",
+  ".tsv": "tsv",
+};
+
+const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
+  { flags: ["since", "accept-ahead"], formats: ["lattice"], text: "signed exports" },
+  {
+    flags: ["key", "value", "prefix", "encoding", "skip-invalid", "restart"],
+    formats: ["jsonl", "csv", "tsv"],
+    text: "JSON Lines and CSV",
+  },
+  { flags: ["delimiter", "header", "decimal"], formats: ["csv", "tsv"], text: "CSV" },
+];
+
+/** Returns the format that `--format` or the extension names. */
+export function namedFormat(path: string, args: CommandArguments): Format | undefined {
+  const word = args.value("format");
+  if (word === undefined) return FORMAT_BY_EXTENSION[extname(path).toLowerCase()];
+  const format = FORMATS.find((each) => each === word.toLowerCase());
+  if (format === undefined) throw new UsageError(`--format: "${word}" is not one of: ${FORMATS.join(", ")}`);
+  return format;
+}
+
+export function checkFlags(format: Format, args: CommandArguments): void {
+  for (const { flags, formats, text } of SPECIAL_FLAGS) {
+    const given = flags.find((flag) => args.has(flag) || args.value(flag) !== undefined);
+    if (given !== undefined && !formats.includes(format))
+      throw new UsageError(`--${given} works only for ${text}`);
+  }
+}

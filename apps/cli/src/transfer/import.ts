@@ -1,0 +1,38 @@
+/** Implements `store import`. Signed exports come first, then the other files in the given order. */
+import { EXPORT_MAGIC } from "@lattice/api/backup";
+import { equalBytes, LatticeError } from "@lattice/model";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Context } from "../context.ts";
+import { checkFlags, namedFormat, type Format } from "./format.ts";
+import { InputFile } from "./input-file.ts";
+import { PlainImport } from "./plain-import.ts";
+import { describeSigned, importSigned } from "./signed-import.ts";
+
+export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
+  const files: InputFile[] = [];
+  try {
+    for (const path of args.list("file")) files.push(await InputFile.open(context, path));
+    const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
+    for (const format of formats) checkFlags(format, args);
+    const signed = files.filter((_, at) => formats[at] === "lattice");
+    await (args.has("dry-run") ? describeSigned : importSigned)(context, signed);
+    for (const [at, format] of formats.entries())
+      if (format !== "lattice") await new PlainImport(context, args, files[at]!).run(format);
+  } finally {
+    for (const file of files) await file[Symbol.asyncDispose]();
+  }
+}
+
+/** Almost any text can be read as CSV, so that format is never guessed. */
+async function formatOf(file: InputFile, args: CommandArguments): Promise<Format> {
+  const named = namedFormat(file.path, args);
+  const start = await file.start();
+  if (equalBytes(start.subarray(0, EXPORT_MAGIC.length), EXPORT_MAGIC)) return "lattice";
+  if (named !== undefined) return named;
+  if (start.length === 0) throw new LatticeError("invalid-argument", "the file is empty");
+  if (/^\s*[{[]/.test(start.toString())) return "jsonl";
+  const remedy = /\.(xlsx?|ods|numbers)$/i.test(file.path)
+    ? "save the sheet as CSV"
+    : "unpack it if it is compressed; for text, add --format csv or --format jsonl";
+  throw new LatticeError("invalid-argument", `not a Lattice export: ${remedy}`);
+}

@@ -1,0 +1,116 @@
+/** A file that can be read several times. Pipes are first copied to a temporary file that has no name. */
+import { randomUUID } from "node:crypto";
+import { open, rm, type FileHandle } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LatticeError, systemErrorName } from "@lattice/model";
+import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
+import { writeError } from "../written-files.ts";
+
+const CHUNK_BYTES = 64 << 10;
+const REASONS: Readonly<Record<string, string>> = {
+  ENOENT: "no such file",
+  EISDIR: "it is a directory",
+  EACCES: "permission denied",
+};
+
+export class InputFile implements AsyncDisposable {
+  readonly path: string;
+  readonly #context: Context;
+  readonly #handle: FileHandle;
+  readonly #size: number;
+
+  private constructor(context: Context, file: { path: string; handle: FileHandle; size: number }) {
+    this.#context = context;
+    this.path = file.path;
+    this.#handle = file.handle;
+    this.#size = file.size;
+  }
+
+  static async open(context: Context, path: string): Promise<InputFile> {
+    try {
+      const handle = await (path === "-" ? spool(standardInput(context)) : openSeekable(path));
+      return new InputFile(context, { path, handle, size: (await handle.stat()).size });
+    } catch (error) {
+      const code = systemErrorName(error);
+      if (code === undefined || error instanceof LatticeError) throw error;
+      throw new LatticeError(
+        code === "ENOENT" ? "not-found" : "failed-precondition",
+        `cannot read ${path}: ${REASONS[code] ?? `error ${code}`}`,
+        { cause: error },
+      );
+    }
+  }
+
+  /** The name in messages. */
+  get name(): string {
+    return this.path === "-" ? "standard input" : this.path;
+  }
+
+  /** Returns the first chunk. */
+  start(): Promise<Buffer> {
+    return this.#read(0);
+  }
+
+  /** Reads the file from its start, and shows `activity` with a percentage. */
+  async *chunks(activity: string): AsyncGenerator<Buffer> {
+    for (let offset = 0; offset < this.#size;) {
+      this.#context.signal.throwIfAborted();
+      this.#context.progress(`${activity} ${this.name}: ${Math.floor((100 * offset) / this.#size)} %`);
+      const chunk = await this.#read(offset);
+      if (chunk.length === 0)
+        throw new LatticeError("conflict", "the file changed while it was read: try again");
+      offset += chunk.length;
+      yield chunk;
+    }
+  }
+
+  /** Adds the file's name to the error of `work`. */
+  async named<T>(work: Promise<T>): Promise<T> {
+    try {
+      return await work;
+    } catch (cause) {
+      if (cause instanceof UsageError) throw cause;
+      const { code, message } = LatticeError.from(cause);
+      throw new LatticeError(code, `${this.name}: ${message}`, { cause });
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#handle.close();
+  }
+
+  async #read(position: number): Promise<Buffer> {
+    const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#size - position));
+    const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, position);
+    return buffer.subarray(0, bytesRead);
+  }
+}
+
+function standardInput({ session }: Context): AsyncIterable<Uint8Array> {
+  const { streams } = session.options;
+  if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
+  return streams.input;
+}
+
+async function openSeekable(path: string): Promise<FileHandle> {
+  const handle = await open(path);
+  return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream());
+}
+
+async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
+  const path = join(tmpdir(), `lattice-import-${randomUUID()}`);
+  const fail = (error: unknown): never => {
+    throw writeError(path, error);
+  };
+  const handle = await open(path, "wx+", 0o600).catch(fail);
+  try {
+    await rm(path);
+    for await (const chunk of chunks) await handle.writeFile(chunk).catch(fail);
+    return handle;
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+}

@@ -1,0 +1,134 @@
+/** Imports one JSON Lines or CSV file. It checks all lines before it writes the first one. */
+import { counted, LatticeError } from "@lattice/model";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Context } from "../context.ts";
+import { escapeText } from "../print/text.ts";
+import { BatchWriter } from "./batch-writer.ts";
+import { readCsv } from "./csv/read-csv.ts";
+import type { PlainFormat } from "./format.ts";
+import type { InputFile } from "./input-file.ts";
+import { KeyValueStore } from "./key-value-store.ts";
+import { readJsonLines } from "./read-json-lines.ts";
+import { RepeatedKeys } from "./repeated-keys.ts";
+import { ResumePoint } from "./resume-point.ts";
+import type { RowSource } from "./row-source.ts";
+import { openText } from "./text-file.ts";
+
+/** Invalid lines that a failing import lists. With `--skip-invalid`, all are listed. */
+const LISTED_COUNT_MAX = 20;
+/** With other values of these flags, it is another import. */
+const READING_FLAGS = ["key", "value", "prefix", "encoding", "delimiter", "header", "decimal"];
+
+export class PlainImport {
+  readonly #context: Context;
+  readonly #args: CommandArguments;
+  readonly #file: InputFile;
+  #validCount = 0;
+  #invalidCount = 0;
+
+  constructor(context: Context, args: CommandArguments, file: InputFile) {
+    this.#context = context;
+    this.#args = args;
+    this.#file = file;
+  }
+
+  async run(format: PlainFormat): Promise<void> {
+    const { output } = this.#context;
+    const store = await KeyValueStore.open(this.#context);
+    const writtenCount = await this.#file.named(this.#import(store, format));
+    const counts = {
+      total_count: this.#validCount,
+      written_count: writtenCount,
+      invalid_count: this.#invalidCount,
+    };
+    if (output.json) return output.document({ file: this.#file.path, format, store: store.id, ...counts });
+    const verb = this.#args.has("dry-run") ? "would import" : "imported";
+    const skipped =
+      this.#invalidCount === 0 ? "" : `, without ${counted(this.#invalidCount, "invalid line")}`;
+    output.line(
+      `${verb} ${counted(this.#validCount, "entry", "entries")} from ${escapeText(this.#file.name)}${skipped}`,
+    );
+  }
+
+  /** Returns the number of entries that it wrote. */
+  async #import(store: KeyValueStore, format: PlainFormat): Promise<number> {
+    const args = this.#args;
+    const text = await openText(this.#file, args.value("encoding"));
+    const source = format === "jsonl" ? readJsonLines(text, args) : await readCsv(text, args);
+    for (const note of [...text.notes, ...source.notes]) this.#note(note);
+    await this.#check(source);
+    if (args.has("dry-run")) return 0;
+    const identity = [store.id, text.digest, format, ...READING_FLAGS.map((flag) => args.value(flag))];
+    return this.#write(source, store, new ResumePoint(this.#context.session.options.dataDirectory, identity));
+  }
+
+  async #check(source: RowSource): Promise<void> {
+    const keys = new RepeatedKeys();
+    for await (const rows of source.rows("checking")) {
+      for (const row of rows) {
+        if ("problem" in row) this.#reportInvalid(row.line, row.problem);
+        else {
+          keys.add(row.entry.key);
+          this.#validCount++;
+        }
+      }
+    }
+    if (this.#invalidCount > 0 && (this.#validCount === 0 || !this.#args.has("skip-invalid"))) {
+      const remedy = this.#validCount === 0 ? "check the format" : "correct the file, or add --skip-invalid";
+      throw new LatticeError(
+        "invalid-argument",
+        `${counted(this.#invalidCount, "invalid line")}, so nothing was imported: ${remedy}`,
+      );
+    }
+    const lines = await keys.example(source.rows("checking"));
+    if (lines === undefined) return;
+    const place = `as in lines ${lines.join(" and ")}`;
+    if (source.guessedKey === undefined)
+      return this.#warn(`keys repeat, ${place}; the last line of each key counts`);
+    throw new LatticeError(
+      "invalid-argument",
+      `the column "${source.guessedKey}" has duplicates, ${place}: choose the column of the keys with --key`,
+    );
+  }
+
+  async #write(source: RowSource, store: KeyValueStore, resume: ResumePoint): Promise<number> {
+    const doneLine = this.#args.has("restart") ? 0 : resume.read();
+    if (doneLine > 0) this.#note(`resuming after line ${doneLine}; --restart imports all lines again`);
+    const writer = new BatchWriter(store, {
+      written: (line) => resume.write(line),
+      refused: (line, error) => this.#onRefused(line, error),
+    });
+    for await (const rows of source.rows("importing"))
+      await writer.add(rows.filter((row) => "entry" in row).filter(({ line }) => line > doneLine));
+    await writer.finish();
+    resume.remove();
+    return writer.writtenCount;
+  }
+
+  #onRefused(line: number, { code, message }: LatticeError): void {
+    if (!this.#args.has("skip-invalid"))
+      throw new LatticeError(
+        code,
+        `line ${line}: ${message}; earlier lines are imported: correct it, or add --skip-invalid`,
+      );
+    this.#validCount--;
+    this.#reportInvalid(line, message);
+  }
+
+  #reportInvalid(line: number, problem: string): void {
+    this.#invalidCount++;
+    if (this.#invalidCount <= LISTED_COUNT_MAX || this.#args.has("skip-invalid"))
+      this.#warn(`line ${line}: ${problem}`);
+  }
+
+  /** Programs need to know about guesses too, and `--json` hides notes. */
+  #note(text: string): void {
+    const { output } = this.#context;
+    if (output.json) this.#warn(text);
+    else output.note(escapeText(`${this.#file.name}: ${text}`));
+  }
+
+  #warn(text: string): void {
+    this.#context.output.warn(`${this.#file.name}: ${text}`);
+  }
+}

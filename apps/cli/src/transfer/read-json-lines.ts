@@ -1,0 +1,71 @@
+/** Reads entries from JSON Lines: one object per line. */
+import { LatticeError } from "@lattice/model";
+import type { CommandArguments } from "../commands/command.ts";
+import { findKeyName, findName, toRow, type Fields, type Row } from "./entry-fields.ts";
+import type { RowSource } from "./row-source.ts";
+import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
+
+/** Node has these functions, but TypeScript does not declare them yet. */
+const { rawJSON, isRawJSON } = JSON as unknown as {
+  rawJSON: (text: string) => object;
+  isRawJSON: (value: unknown) => boolean;
+};
+
+export function readJsonLines(file: TextFile, args: CommandArguments): RowSource {
+  return { notes: [], rows: (activity) => rowsOf(file, args, activity) };
+}
+
+async function* rowsOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Row[]> {
+  let line = 0;
+  const read = (text: string): Row | [] => {
+    line++;
+    if (text.trim() === "") return [];
+    const fields = file.problemOf(text) ?? parseObject(text.trim());
+    return typeof fields === "string" ? { line, problem: fields } : rowOf(line, fields, args);
+  };
+  let rest = "";
+  for await (const part of file.parts(activity)) {
+    // A carriage return at the end of a part may be followed by a line feed in the next one.
+    const lines = (rest + part).split(/\r\n|\n|\r(?!$)/);
+    rest = lines.pop()!;
+    yield lines.flatMap(read);
+    if (rest.length > RECORD_LENGTH_MAX)
+      throw new LatticeError(
+        "too-large",
+        `line ${line + 1} is longer than 4 MiB: write one JSON object per line`,
+      );
+  }
+  yield [rest].flatMap(read);
+}
+
+/** Returns a problem as text. */
+function parseObject(text: string): Fields | string {
+  if (text.startsWith("[")) return "expected one JSON object per line; convert an array with: jq -c '.[]'";
+  if (!text.startsWith("{") || text === "{") return "expected one JSON object per line";
+  try {
+    const fields = JSON.parse(text) as Fields;
+    return Object.values(fields).every((value) => typeof value === "string")
+      ? fields
+      : (JSON.parse(text, keepDigits) as Fields);
+  } catch (error) {
+    return `invalid JSON: ${(error as Error).message.replace(/ \(line \d+ column \d+\)$/, "")}`;
+  }
+}
+
+/** A double would round long numbers, such as 64-bit ids. */
+function keepDigits(_name: string, value: unknown, context?: { source: string }): unknown {
+  return typeof value === "number" ? rawJSON(context!.source) : value;
+}
+
+function rowOf(line: number, fields: Fields, args: CommandArguments): Row {
+  const names = Object.keys(fields);
+  const key = args.value("key") ?? findKeyName(names);
+  if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
+  const given = fields[`${key}_base64`] ?? fields[key];
+  if (given !== undefined && typeof given !== "string" && !isRawJSON(given))
+    return { line, problem: `the key ("${key}") must be text or a number` };
+  const named = findName(names, "value") ?? "value";
+  const isPair = names.every((name) => [key, `${key}_base64`, named, "value_base64"].includes(name));
+  const value = args.value("value") ?? (isPair ? named : undefined);
+  return toRow(line, fields, { key, value, prefix: args.value("prefix") ?? "" });
+}

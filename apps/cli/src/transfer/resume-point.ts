@@ -1,0 +1,47 @@
+/**
+ * Remembers the last imported line in the data directory, as `imports/<hash>`, until the import is complete.
+ *
+ * It is written after the entries are on disk, so it is never ahead of the store. Errors are ignored: without
+ * it, an import only starts earlier than necessary.
+ */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { sha256, toHex, utf8 } from "@lattice/model";
+
+/** With a fixed width, the file is overwritten in place and is never empty in between. */
+const DIGIT_COUNT = 15;
+
+export class ResumePoint {
+  readonly #path: string;
+
+  /** `identity` is everything that decides what the import writes, and where. */
+  constructor(dataDirectory: string, identity: readonly unknown[]) {
+    this.#path = join(dataDirectory, "imports", toHex(sha256(utf8(JSON.stringify(identity)))));
+  }
+
+  /** Returns 0 if no such import was interrupted. */
+  read(): number {
+    const text = attempt(() => readFileSync(this.#path, "utf8")) ?? "";
+    return text.length === DIGIT_COUNT && /^\d+$/.test(text) ? Number(text) : 0;
+  }
+
+  write(line: number): void {
+    attempt(() => {
+      const flag = existsSync(this.#path) ? "r+" : "w";
+      if (flag === "w") mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+      writeFileSync(this.#path, String(line).padStart(DIGIT_COUNT, "0"), { flag, mode: 0o600 });
+    });
+  }
+
+  remove(): void {
+    attempt(() => rmSync(this.#path));
+  }
+}
+
+function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,118 @@
+/** Imports signed exports in an order in which each finds what it builds on. It verifies all files first. */
+import { importExport, verifyExport } from "@lattice/api/backup";
+import { counted, formatStoreId, LatticeError, sha256, storeIdOf, toHex } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Context } from "../context.ts";
+import { escapeText } from "../print/text.ts";
+import { storeKey } from "../store-key.ts";
+import type { InputFile } from "./input-file.ts";
+import { explainOldNode } from "./old-node.ts";
+
+interface Verified {
+  readonly file: InputFile;
+  readonly header: daemon.ExportHeader;
+}
+
+export async function importSigned(context: Context, files: readonly InputFile[]): Promise<void> {
+  const waiting = await verifyAll(context, files);
+  const warnings = new Map<string, readonly string[]>();
+  while (waiting.length > 0) {
+    const next = await takeImportable(context, waiting);
+    // Only the last warnings of a store count, because a later file can admit this node.
+    warnings.set(idOf(next.header.stores[0]!), await importOne(context, next));
+  }
+  for (const text of [...warnings.values()].flat()) context.output.warn(text);
+}
+
+/** Says what each file contains. */
+export async function describeSigned(context: Context, files: readonly InputFile[]): Promise<void> {
+  for (const verified of await verifyAll(context, files)) {
+    const { stores, exporter, createdMs } = verified.header;
+    const kind = stores.some(({ base }) => base.length > 0) ? "incremental" : "full";
+    const origin = `signed by ${toHex(exporter).slice(0, 8)} at ${new Date(Number(createdMs)).toJSON()}`;
+    const text = `${verified.file.name} is intact: ${kind} export, ${contentOf(verified.header)}, ${origin}`;
+    show(context, verified, { text, newCount: 0 });
+  }
+}
+
+/** Returns the oldest first. */
+async function verifyAll(context: Context, files: readonly InputFile[]): Promise<Verified[]> {
+  const verified: Verified[] = [];
+  for (const file of files) {
+    const header = await file.named(verifyExport(file.chunks("checking")));
+    await file.named(assertWantedStore(context, header));
+    verified.push({ file, header });
+  }
+  return verified.sort((a, b) => Number(a.header.createdMs - b.header.createdMs));
+}
+
+/** A file names its own store. `--store` must agree, but LATTICE_STORE is only a default for other commands. */
+async function assertWantedStore(context: Context, { stores }: daemon.ExportHeader): Promise<void> {
+  const { store, env, mode } = context.session.options;
+  const query =
+    context.storeQuery ?? (mode === "one-shot" && store !== env["LATTICE_STORE"] ? store : undefined);
+  if (query === undefined) return;
+  const wanted = await context.store().catch((error: unknown) => {
+    if (LatticeError.from(error).code !== "not-found") throw error;
+  });
+  const isWanted = (each: daemon.ExportedStore): boolean =>
+    wanted ? idOf(each) === storeKey(wanted) : each.name === query || idOf(each).startsWith(query);
+  if (stores.some(isWanted)) return;
+  throw new LatticeError(
+    "invalid-argument",
+    `it is an export of another store, "${stores[0]!.name}" (${idOf(stores[0]!)}): leave out --store to import that store`,
+  );
+}
+
+/** Files from different nodes may have been made with different clocks, so their times are only a hint. */
+async function takeImportable({ client, signal }: Context, waiting: Verified[]): Promise<Verified> {
+  const { store } = await client();
+  let firstError: unknown;
+  for (const [at, { file, header }] of waiting.entries()) {
+    try {
+      await file.named(store.checkImport(header, { signal }));
+      return waiting.splice(at, 1)[0]!;
+    } catch (error) {
+      firstError ??= error;
+    }
+  }
+  return explainOldNode(firstError);
+}
+
+/** Returns the node's warnings. */
+async function importOne(context: Context, verified: Verified): Promise<readonly string[]> {
+  const { session, signal } = context;
+  const { file, header } = verified;
+  const importing = importExport(await context.client(), file.chunks("importing"), { signal });
+  const { store, newCount, warnings } = await file.named(importing);
+  if ((await session.seekStore(signal).catch(() => undefined)) === undefined) session.select(store);
+  show(context, verified, {
+    text: `imported ${contentOf(header)} from ${file.name}, ${newCount} new`,
+    newCount,
+  });
+  return warnings;
+}
+
+function show(
+  { output }: Context,
+  { file, header }: Verified,
+  result: { text: string; newCount: number },
+): void {
+  if (!output.json) return output.line(escapeText(result.text));
+  const counts = { total_count: countOf(header), written_count: result.newCount, invalid_count: 0 };
+  output.document({ file: file.path, format: "lattice", store: idOf(header.stores[0]!), ...counts });
+}
+
+function contentOf(header: daemon.ExportHeader): string {
+  const [top, ...children] = header.stores;
+  const below = children.length === 0 ? "" : ` and ${counted(children.length, "child store")}`;
+  return `${counted(countOf(header), "intention")} of ${top!.name || idOf(top!)}${below}`;
+}
+
+function countOf({ stores }: daemon.ExportHeader): number {
+  return stores.reduce((sum, { intentionCount }) => sum + Number(intentionCount), 0);
+}
+
+function idOf({ genesis }: daemon.ExportedStore): string {
+  return formatStoreId(storeIdOf(sha256(genesis)));
+}

@@ -1,0 +1,76 @@
+/** Writes an export to a file or to standard output. A file gets its name only when it is complete and on disk. */
+import { randomBytes } from "node:crypto";
+import { realpathSync, renameSync, rmSync, statSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { dirname } from "node:path";
+import { LatticeError } from "@lattice/model";
+import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
+import { syncDirectory, writeError } from "../written-files.ts";
+
+interface Target {
+  readonly path: string;
+  readonly mayReplace: boolean;
+}
+
+export async function writeOutput(
+  context: Context,
+  target: Target,
+  parts: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  if (target.path === "-") return writeStandardOutput(context, parts);
+  try {
+    await writeFile(target, parts, context.signal);
+  } catch (error) {
+    throw error instanceof LatticeError || context.signal.aborted ? error : writeError(target.path, error);
+  }
+}
+
+async function writeFile(
+  target: Target,
+  parts: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<void> {
+  const partial = `${finalPath(target)}.${randomBytes(4).toString("hex")}.partial`;
+  const discard = (): void => rmSync(partial, { force: true });
+  await using file = await open(partial, "wx", 0o600);
+  // After a signal, the process may end before this function does.
+  signal.addEventListener("abort", discard);
+  try {
+    for await (const part of parts) await file.writeFile(part);
+    await file.sync();
+    signal.throwIfAborted();
+    renameSync(partial, finalPath(target));
+    syncDirectory(dirname(partial));
+  } finally {
+    signal.removeEventListener("abort", discard);
+    discard();
+  }
+}
+
+/** Follows links. Throws if something is in the way. */
+function finalPath({ path, mayReplace }: Target): string {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return path;
+  if (!found.isFile())
+    throw new LatticeError(
+      "failed-precondition",
+      `${path} is not a regular file: name a file, or - for standard output`,
+    );
+  if (mayReplace) return realpathSync(path);
+  throw new LatticeError("already-exists", `${path} already exists: choose another file, or add --force`);
+}
+
+async function writeStandardOutput(
+  { session, output }: Context,
+  parts: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const { streams, console } = session.options;
+  if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
+  if (output.json) throw new UsageError("use either --json or -, not both: both write to standard output");
+  for await (const part of parts) {
+    if (console.isTerminal) console.progress(undefined);
+    const error = await new Promise((resolve) => streams.output.write(part, resolve));
+    if (error) throw new LatticeError("cancelled", "the output was closed: the export is incomplete");
+  }
+}
