@@ -1,6 +1,7 @@
 /** Runs `main` with the streams, signals and exit code of this process. */
 import { constants } from "node:os";
 import process from "node:process";
+import { keepHeapSmall } from "./keep-heap-small.ts";
 import { settleServerMemory } from "./server-memory.ts";
 import type { SignalName } from "./world.ts";
 
@@ -32,6 +33,7 @@ export async function start(): Promise<void> {
     outliveReader: () => {
       outlivesReader = true;
     },
+    keepHeapSmall,
     node: systemNodeAccess,
     onSignal: (name, handler) => listen(name, handler),
     interrupt: () => void process.kill(0, "SIGINT"),

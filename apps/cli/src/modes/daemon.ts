@@ -24,6 +24,7 @@ export async function runDaemon(world: World, invocation: Invocation): Promise<n
     // The node keeps running if the reader stops after the first line, as in `| head -1`.
     world.outliveReader();
     for (const line of lines) streamConsole(world).out(line);
+    world.keepHeapSmall?.();
     await aborted(stopping.signal);
   } finally {
     await node.close();

@@ -1,0 +1,20 @@
+import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+
+/**
+ * For servers, which create much garbage and keep little. After many writes, V8 enlarges its space for young objects to over
+ * 100 MiB, and lets old ones pile up to four times what is in use. With less room it collects more often, at about the same
+ * total cost. Call this after loading, because cached code does not fit other flags.
+ */
+export function keepHeapSmall(): void {
+  setFlagsFromString("--heap-growing-percent=30");
+  // Objects of a batch would be taken for long-lived ones.
+  setFlagsFromString("--no-allocation-site-pretenuring");
+  stopYoungGrowth();
+  // V8 resets this flag whenever it sets up a thread.
+  process.on("worker", (worker) => worker.once("online", stopYoungGrowth));
+}
+
+function stopYoungGrowth(): void {
+  setFlagsFromString("--semi-space-growth-factor=1");
+}
