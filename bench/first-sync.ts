@@ -34,7 +34,7 @@ export async function measureFirstSync(
   const { token } = await host.client.store.invite({ store: STORE });
   await Promise.all([host.peaks(), guest.peaks()]);
   const before = { ms: performance.now(), bytes: readNetworkBytes() };
-  for await (const _step of guest.client.store.join({ token }));
+  for await (const _step of guest.client.node.join({ token }));
   const speed = rate(perSecond(count, performance.now() - before.ms));
   const bytes = (readNetworkBytes() - before.bytes) / count - KEY_BYTES - VALUE_BYTES;
   const [sender, receiver] = await Promise.all([host.peaks(), guest.peaks()]);

@@ -40,9 +40,15 @@ export const RAISE_AHEAD_MS = 5_000;
 /** Records at the end of the log that are checked whenever the store is opened. */
 export const TAIL_CHECK_COUNT = 16;
 /** What one signature of this node may vouch for. Such a group is always sent as a whole (weaver.md §6). */
-export const UNSIGNED_COUNT_MAX = 1024;
-export const UNSIGNED_BYTES_MAX = 512 << 10;
-/** What one signature may vouch for in a received batch: the limits above plus one op and overhead. */
+export const UNSIGNED_COUNT_MAX = 512;
+export const UNSIGNED_BYTES_MAX = 256 << 10;
+
+/** Batches that this node sends are smaller than the protocol allows, because a receiver applies each without a pause. */
+export const SENT_COUNT_MAX = 512;
+export const SENT_BYTES_MAX = 384 << 10;
+/** Writes that come in the same batch as their author's admission float first, which costs several times as much. */
+export const AFTER_ADMISSION_COUNT_MAX = 64;
+/** What one signature may vouch for in a received batch. The first release makes groups of this size. */
 export const GROUP_COUNT_MAX = 1024;
 export const GROUP_BYTES_MAX = 2 << 20;
 /**

@@ -820,6 +820,13 @@ describe("a batch that a node sends", () => {
     expect(picture(other)).toEqual(picture(made));
   });
 
+  it("ends after an admission if many writes follow, so that they need not float", () => {
+    const made = replica();
+    made.ingest(chain(alice, first, 100));
+    const batches = [...toBatches(made.log, made.log.records({ from: 2 }))];
+    expect(batches.map(({ items }) => items.length)).toEqual([2, 100]);
+  });
+
   it("has groups that do not grow when other nodes forward them", () => {
     let items: readonly Offered[] = chain(alice, first, 3 * GROUP_COUNT_MAX);
     for (let hop = 0; hop < 3; hop++) {

@@ -2,6 +2,7 @@ import { equalBytes, hlcFromMs, HybridClock, SetSum, toHex, utf8, type Intention
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Replica } from "../src/index.ts";
+import { INDEX_STEP_BYTES, INDEX_STEP_COUNT } from "../src/limits.ts";
 import { ann, ben, Desk, HOUR_MS, MINUTE_MS } from "./desk.ts";
 import { FakeClock, memoryLog, memoryState, put, signerNamed, World } from "./world.ts";
 import { weaver } from "@lattice/proto";
@@ -162,6 +163,40 @@ describe("the offered part of a log", () => {
       }),
       fuzzRuns(150),
     );
+  });
+});
+
+describe("the fingerprint tree", () => {
+  function countSteps({ offeredIds }: Replica): number {
+    let count = 1;
+    while (offeredIds.advance() === undefined) count += 1;
+    return count;
+  }
+
+  it("takes several steps over many withheld writes, and again when they are released", () => {
+    const desk = new Desk();
+    for (let at = 0; at <= INDEX_STEP_COUNT; at++) desk.write(`${at}`);
+    expect(countSteps(desk.replica)).toBe(2);
+    desk.connect();
+    expect(countSteps(desk.replica)).toBe(2);
+    expect(indexed(desk.replica)).toHaveLength(desk.replica.log.head.wseq);
+  });
+
+  it("takes several steps over a few large writes", () => {
+    const desk = new Desk();
+    desk.connect();
+    indexed(desk.replica);
+    for (let at = 0; at < 5; at++) desk.write("large", "x".repeat(INDEX_STEP_BYTES / 4));
+    expect(countSteps(desk.replica)).toBe(2);
+  });
+
+  it("is built again if it is damaged", () => {
+    const desk = new Desk();
+    indexed(desk.replica);
+    desk.log.transaction((table) =>
+      table("fingerprints").put(new Uint8Array(41), new Uint8Array(50).fill(7)),
+    );
+    expect(indexed(desk.replica)).toEqual(desk.offered);
   });
 });
 
