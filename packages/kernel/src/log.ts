@@ -134,13 +134,22 @@ export class WitnessLog {
 
   /** Returns at most `limit` ids that start with `prefix`, or whose hash does. */
   findByPrefix(prefix: Uint8Array, limit: number): IntentionId[] {
+    return this.searchByPrefix(prefix, { from: undefined, count: Infinity }).found.slice(0, limit);
+  }
+
+  /** Like `findByPrefix`, but looks at only `count` ids. The search continues from `next`. */
+  searchByPrefix(
+    prefix: Uint8Array,
+    { from, count }: { from: IntentionId | undefined; count: number },
+  ): { found: IntentionId[]; next?: IntentionId } {
     const found: IntentionId[] = [];
-    for (const id of this.ids()) {
-      const matches = [idHash(id), id].some((bytes) => equalBytes(bytes.subarray(0, prefix.length), prefix));
-      if (matches) found.push(id);
-      if (found.length === limit) break;
+    const isMatch = (bytes: Uint8Array): boolean => prefix.every((byte, at) => bytes[at] === byte);
+    let left = count;
+    for (const id of this.ids(from)) {
+      if (left-- === 0) return { found, next: id };
+      if (isMatch(idHash(id)) || isMatch(id)) found.push(id);
     }
-    return found;
+    return { found };
   }
 
   heads(): IntentionId[] {

@@ -362,9 +362,9 @@ export class Node implements AsyncDisposable {
     );
   }
 
-  /** The running verifications and rebuilds of one store, or of all. */
-  tasks(storeId?: StoreId): UpkeepTask[] {
-    return this.#upkeep.tasks(storeId);
+  /** The running verifications and rebuilds. */
+  tasks(): UpkeepTask[] {
+    return this.#upkeep.tasks();
   }
 
   /** See `Stores.whenSwitched`. */

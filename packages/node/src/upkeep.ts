@@ -1,5 +1,5 @@
 /** Knows the verifications and rebuilds that run on a node: how far they are, and how to stop them. */
-import { equalBytes, LatticeError, type StoreId } from "@lattice/model";
+import { LatticeError, type StoreId } from "@lattice/model";
 import type { UpkeepOptions, UpkeepProgress } from "@lattice/kernel";
 
 /** A running verification or rebuild. */
@@ -13,10 +13,8 @@ export class Upkeep {
   readonly #running = new Set<Promise<unknown>>();
   readonly #closing = new AbortController();
 
-  tasks(storeId?: StoreId): UpkeepTask[] {
-    return [...this.#tasks.values()].filter(
-      (task) => storeId === undefined || equalBytes(task.storeId, storeId),
-    );
+  tasks(): UpkeepTask[] {
+    return [...this.#tasks.values()];
   }
 
   async run<T>(

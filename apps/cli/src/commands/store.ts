@@ -106,6 +106,7 @@ export const storeCommands: readonly Command[] = [
     summary: "Rebuild the state from the log",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
+      using _telling = tellTask(context, { ...request, kind: "rebuild" });
       const reply = await (await context.client()).store.rebuild(request, { signal: context.signal });
       context.output.show("RebuildReply", reply);
     },
@@ -156,6 +157,15 @@ export const storeCommands: readonly Command[] = [
   },
 ];
 
+function tellTask(context: Context, { store, kind }: { store: string; kind: string }): Disposable {
+  return tellEverySecond(context, async () => {
+    const { tasks } = await (await context.client()).store.listTasks({}, { signal: context.signal });
+    const task = tasks.findLast((each) => each.kind === kind && storeKey({ id: each.storeId }) === store);
+    const { taskText } = await import("../print/task-text.ts");
+    return task === undefined ? `store ${kind}` : taskText(task);
+  });
+}
+
 /** Updates the progress text every second until it is disposed. */
 function tellEverySecond(context: Context, text: () => Promise<string>): Disposable {
   const timer = setInterval(() => void text().then(context.progress, () => undefined), 1_000).unref();
@@ -189,6 +199,7 @@ function selectStore(session: Context["session"], store: daemon.Store): void {
 
 async function verifyStore(context: Context): Promise<void> {
   const request = { store: storeKey(await context.store()) };
+  using _telling = tellTask(context, { ...request, kind: "verify" });
   const reply = await (await context.client()).store.verify(request, { signal: context.signal });
   context.output.show("VerifyReply", reply);
   const { verifyProblem } = await import("../print/store-status.ts");

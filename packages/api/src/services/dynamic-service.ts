@@ -38,7 +38,7 @@ export function dynamicStoreService(node: Node): ServiceHandlers<DynamicStoreSer
       });
       // Otherwise, the reply could include a warning that no longer applies a moment later.
       if (kind === "command") await node.settleTimes(opened).catch(() => undefined);
-      return { message: info.O.toBinary(reply), warnings: node.storeWarnings(opened) };
+      return { message: info.O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
     },
     subscribe: (request, { signal }) => subscribe(node, request, signal),
   });
@@ -49,12 +49,21 @@ async function* subscribe(
   { store, method: name, message, resume, stale }: daemon.CallRequest,
   signal: AbortSignal,
 ) {
-  const opened = node.open(store);
-  const { info } = methodOf(opened, name);
-  const request = decode(info.I, message, name);
-  if (resume.length > 0) setPosition(info.I, request, resume);
-  for await (const event of opened.subscribe(info.localName, request, { signal, stale })) {
-    yield { message: info.O.toBinary(event), resume: positionOf(info.O, event) };
+  for (let position = resume; ;) {
+    await node.whenSwitched(store);
+    const opened = node.open(store);
+    const { info } = methodOf(opened, name);
+    const request = decode(info.I, message, name);
+    if (position.length > 0) setPosition(info.I, request, position);
+    for await (const event of opened.subscribe(info.localName, request, { signal, stale })) {
+      const reply = { message: info.O.toBinary(event), resume: positionOf(info.O, event) };
+      if (reply.resume.length > 0) position = reply.resume;
+      yield reply;
+    }
+    // If a rebuild has closed the store, the stream continues on the new one, as after a lost connection.
+    if (opened.isOpen || position.length === 0 || signal.aborted) return;
+    await node.whenSwitched(store);
+    if (node.resolve(store).store?.isOpen !== true) return;
   }
 }
 

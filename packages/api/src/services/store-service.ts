@@ -35,6 +35,10 @@ import { upgradeStore } from "./upgrade-store.ts";
 const PAGE_COUNT = 100;
 const PAGE_COUNT_MAX = 1000;
 const CANDIDATES_MAX = 8;
+const FOUND_COUNT_MAX = 256;
+const SEARCH_STEP_COUNT = 1024;
+/** A page of the log ends early if its intentions have this size. */
+const PAGE_BYTES_MAX = 4 << 20;
 const SEQ_BYTES = 8;
 const CURSOR_TEXT = "invalid cursor; pass `next` of the previous page";
 
@@ -87,8 +91,11 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       };
     },
     verify: async ({ store }, { signal }) => verify(node, node.open(store), signal),
-    rebuild: async ({ store }) => {
-      const { entry, log } = await node.rebuild(node.resolve(store));
+    listTasks: async () => ({
+      tasks: node.tasks().map((task) => ({ ...task, done: BigInt(task.done), total: BigInt(task.total) })),
+    }),
+    rebuild: async ({ store }, { signal }) => {
+      const { entry, log } = await node.rebuild(node.resolve(store), { signal });
       if (entry.store === undefined) throw new LatticeError("failed-precondition", entry.problem);
       const { log: rebuilt } = entry.store;
       return {
@@ -98,8 +105,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       };
     },
     upgrade: async ({ store, dryRun }) => upgradeStore(node, node.open(store), dryRun),
-    history: async (request) => pageOfLog(node, request, { reverse: true }),
-    log: async (request) => pageOfLog(node, request, { reverse: false }),
+    history: async (request, { signal }) => pageOfLog(node, request, { reverse: true, signal }),
+    log: async (request, { signal }) => pageOfLog(node, request, { reverse: false, signal }),
     floating: async (request) => pageOfFloating(node, request),
     tips: async ({ store, ...wish }) => {
       const opened = node.open(store);
@@ -115,7 +122,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         })),
       };
     },
-    intention: async ({ store, prefix }) => findIntention(node, node.open(store), prefix),
+    intention: async (request, { signal }) => findIntention(node, request, signal),
     forks: async ({ store, ...wish }) => {
       const opened = node.open(store);
       const members = node.membersOf(opened);
@@ -223,23 +230,27 @@ function pageLimit(limit: number): number {
 }
 
 /** The cursor is the log position where the next page starts. */
-function pageOfLog(
+async function pageOfLog(
   node: Node,
   { store: text, limit, cursor }: daemon.PageRequest,
-  { reverse }: { reverse: boolean },
-): daemon.IntentionPage {
+  { reverse, signal }: { reverse: boolean; signal: AbortSignal },
+): Promise<daemon.IntentionPage> {
   const store = node.open(text);
   const count = pageLimit(limit);
   const start = reverse ? store.log.head.wseq : 1;
   const from = cursor.length === 0 ? start : placeInLog(cursor);
-  const records = [...store.log.records({ from, reverse, limit: count })];
-  const last = records.at(-1);
-  const next = last === undefined ? 0 : last.wseq + (reverse ? -1 : 1);
-  const isEnd = records.length < count || next < 1 || next > store.log.head.wseq;
-  return {
-    intentions: records.map((record) => toInfo(node, store, record)),
-    next: isEnd ? new Uint8Array(0) : u64be(next),
-  };
+  const pacer = store.pacer(signal);
+  const intentions: daemon.IntentionInfo[] = [];
+  let next = reverse ? Math.min(from, start) : from;
+  const isEnd = (): boolean => next < 1 || next > store.log.head.wseq;
+  for (let bytes = 0; !isEnd() && intentions.length < count && bytes < PAGE_BYTES_MAX;) {
+    const record = store.log.at(next);
+    intentions.push(toInfo(node, store, record));
+    bytes += record.intention.body.length;
+    next += reverse ? -1 : 1;
+    await pacer.pause();
+  }
+  return { intentions, next: isEnd() ? new Uint8Array(0) : u64be(next) };
 }
 
 function placeInLog(cursor: Uint8Array): number {
@@ -271,7 +282,12 @@ function toInfo(node: Node, store: Store, record: Witnessed): daemon.IntentionIn
   return toIntentionInfo(node, store, record.intention, record);
 }
 
-function findIntention(node: Node, store: Store, text: string): daemon.IntentionInfo {
+async function findIntention(
+  node: Node,
+  { store: name, prefix: text }: { store: string; prefix: string },
+  signal: AbortSignal,
+): Promise<daemon.IntentionInfo> {
+  const store = node.open(name);
   const prefix = text.trim().toLowerCase().replace(/^0x/, "");
   const bytes = fromHex(prefix.length % 2 === 0 ? prefix : prefix.slice(0, -1));
   if (prefix.length < 4 || bytes === undefined) {
@@ -279,7 +295,7 @@ function findIntention(node: Node, store: Store, text: string): daemon.Intention
   }
   const matches = (id: IntentionId) =>
     toHex(id.subarray(8)).startsWith(prefix) || toHex(id).startsWith(prefix);
-  const found = store.log.findByPrefix(bytes, 256).filter(matches);
+  const found = (await findByPrefix(store, bytes, signal)).filter(matches);
   const floating = [...store.replica.floating.all()].filter(({ intention }) => matches(intention.id));
   if (found.length + floating.length > 1) {
     const names = [...found, ...floating.map(({ intention }) => intention.id)].slice(0, CANDIDATES_MAX);
@@ -291,6 +307,20 @@ function findIntention(node: Node, store: Store, text: string): daemon.Intention
   if (found[0] !== undefined) return toInfo(node, store, store.log.get(found[0])!);
   if (floating[0] !== undefined) return toIntentionInfo(node, store, floating[0].intention);
   throw new LatticeError("not-found", `no intention starts with ${text}`);
+}
+
+/** Searches in steps, because no index is sorted by hash. */
+async function findByPrefix(store: Store, prefix: Uint8Array, signal: AbortSignal): Promise<IntentionId[]> {
+  const pacer = store.pacer(signal);
+  const found: IntentionId[] = [];
+  let from: IntentionId | undefined;
+  do {
+    await pacer.pause();
+    const step = store.log.searchByPrefix(prefix, { from, count: SEARCH_STEP_COUNT });
+    found.push(...step.found);
+    from = step.next;
+  } while (from !== undefined && found.length < FOUND_COUNT_MAX);
+  return found;
 }
 
 function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {

@@ -35,6 +35,8 @@ import type { ExportRequest } from "./daemon.ts";
 import type { PipelineReply } from "./daemon.ts";
 import type { PipelineRequest } from "./daemon.ts";
 import type { CopyStoreRequest } from "./daemon.ts";
+import type { ListTasksReply } from "./daemon.ts";
+import type { ListTasksRequest } from "./daemon.ts";
 import type { RebuildReply } from "./daemon.ts";
 import type { VerifyReply } from "./daemon.ts";
 import type { SyncReply } from "./daemon.ts";
@@ -196,6 +198,10 @@ export interface IStoreServiceClient {
      */
     rebuild(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, RebuildReply>;
     /**
+     * @generated from protobuf rpc: ListTasks
+     */
+    listTasks(input: ListTasksRequest, options?: RpcOptions): UnaryCall<ListTasksRequest, ListTasksReply>;
+    /**
      * @generated from protobuf rpc: Copy
      */
     copy(input: CopyStoreRequest, options?: RpcOptions): UnaryCall<CopyStoreRequest, Store>;
@@ -338,136 +344,143 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<StoreRequest, RebuildReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: ListTasks
+     */
+    listTasks(input: ListTasksRequest, options?: RpcOptions): UnaryCall<ListTasksRequest, ListTasksReply> {
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ListTasksRequest, ListTasksReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Copy
      */
     copy(input: CopyStoreRequest, options?: RpcOptions): UnaryCall<CopyStoreRequest, Store> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<CopyStoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Pipeline
      */
     pipeline(input: PipelineRequest, options?: RpcOptions): UnaryCall<PipelineRequest, PipelineReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<PipelineRequest, PipelineReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Export
      */
     export(input: ExportRequest, options?: RpcOptions): ServerStreamingCall<ExportRequest, ExportPart> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportRequest, ExportPart>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: CheckImport
      */
     checkImport(input: ExportHeader, options?: RpcOptions): UnaryCall<ExportHeader, CheckImportReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportHeader, CheckImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Import
      */
     import(input: ImportRequest, options?: RpcOptions): UnaryCall<ImportRequest, ImportReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<ImportRequest, ImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FinishImport
      */
     finishImport(input: ExportHeader, options?: RpcOptions): UnaryCall<ExportHeader, FinishImportReply> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportHeader, FinishImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Upgrade
      */
     upgrade(input: UpgradeStoreRequest, options?: RpcOptions): UnaryCall<UpgradeStoreRequest, UpgradeStoreReply> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<UpgradeStoreRequest, UpgradeStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: History
      */
     history(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Log
      */
     log(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Floating
      */
     floating(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Tips
      */
     tips(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, TipsReply> {
-        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, TipsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Intention
      */
     intention(input: IntentionRequest, options?: RpcOptions): UnaryCall<IntentionRequest, IntentionInfo> {
-        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
         return stackIntercept<IntentionRequest, IntentionInfo>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Forks
      */
     forks(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ForksReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ForksReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Digest
      */
     digest(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, DigestReply> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, DigestReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Explain
      */
     explain(input: ExplainRequest, options?: RpcOptions): UnaryCall<ExplainRequest, ExplainReply> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExplainRequest, ExplainReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListPeers
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

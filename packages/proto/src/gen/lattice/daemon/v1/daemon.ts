@@ -944,6 +944,53 @@ export interface VerifyReply {
     peers: PeerDigest[];
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.ListTasksRequest
+ */
+export interface ListTasksRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListTasksReply
+ */
+export interface ListTasksReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.Task tasks = 1
+     */
+    tasks: Task[];
+}
+/**
+ * A running call of Verify or Rebuild. Cancelling the call stops it.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Task
+ */
+export interface Task {
+    /**
+     * @generated from protobuf field: bytes store_id = 1
+     */
+    storeId: Uint8Array;
+    /**
+     * "verify" or "rebuild".
+     *
+     * @generated from protobuf field: string kind = 2
+     */
+    kind: string;
+    /**
+     * "check-log", "check-state" and then "replay" for a verification; "copy" for a rebuild.
+     *
+     * @generated from protobuf field: string stage = 3
+     */
+    stage: string;
+    /**
+     * Progress of the stage: rows for "check-state", otherwise intentions.
+     *
+     * @generated from protobuf field: uint64 done = 4
+     */
+    done: bigint;
+    /**
+     * @generated from protobuf field: uint64 total = 5
+     */
+    total: bigint;
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.PeerDigest
  */
 export interface PeerDigest {
@@ -4381,6 +4428,170 @@ class VerifyReply$Type extends MessageType<VerifyReply> {
  */
 export const VerifyReply = /* @__PURE__ */ new VerifyReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class ListTasksRequest$Type extends MessageType<ListTasksRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ListTasksRequest", []);
+    }
+    create(value?: PartialMessage<ListTasksRequest>): ListTasksRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<ListTasksRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTasksRequest): ListTasksRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ListTasksRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListTasksRequest
+ */
+export const ListTasksRequest = /* @__PURE__ */ new ListTasksRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListTasksReply$Type extends MessageType<ListTasksReply> {
+    constructor() {
+        super("lattice.daemon.v1.ListTasksReply", [
+            { no: 1, name: "tasks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Task }
+        ]);
+    }
+    create(value?: PartialMessage<ListTasksReply>): ListTasksReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.tasks = [];
+        if (value !== undefined)
+            reflectionMergePartial<ListTasksReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTasksReply): ListTasksReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.daemon.v1.Task tasks */ 1:
+                    message.tasks.push(Task.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ListTasksReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.daemon.v1.Task tasks = 1; */
+        for (let i = 0; i < message.tasks.length; i++)
+            Task.internalBinaryWrite(message.tasks[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListTasksReply
+ */
+export const ListTasksReply = /* @__PURE__ */ new ListTasksReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Task$Type extends MessageType<Task> {
+    constructor() {
+        super("lattice.daemon.v1.Task", [
+            { no: 1, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "kind", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "stage", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "done", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "total", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Task>): Task {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.storeId = new Uint8Array(0);
+        message.kind = "";
+        message.stage = "";
+        message.done = 0n;
+        message.total = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<Task>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Task): Task {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes store_id */ 1:
+                    message.storeId = reader.bytes();
+                    break;
+                case /* string kind */ 2:
+                    message.kind = reader.string();
+                    break;
+                case /* string stage */ 3:
+                    message.stage = reader.string();
+                    break;
+                case /* uint64 done */ 4:
+                    message.done = reader.uint64().toBigInt();
+                    break;
+                case /* uint64 total */ 5:
+                    message.total = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Task, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes store_id = 1; */
+        if (message.storeId.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.storeId);
+        /* string kind = 2; */
+        if (message.kind !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.kind);
+        /* string stage = 3; */
+        if (message.stage !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.stage);
+        /* uint64 done = 4; */
+        if (message.done !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.done);
+        /* uint64 total = 5; */
+        if (message.total !== 0n)
+            writer.tag(5, WireType.Varint).uint64(message.total);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Task
+ */
+export const Task = /* @__PURE__ */ new Task$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class PeerDigest$Type extends MessageType<PeerDigest> {
     constructor() {
         super("lattice.daemon.v1.PeerDigest", [
@@ -6783,6 +6994,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Sync", options: { "lattice.options.v1.summary": "Sync with every reachable member now" }, I: StoreRequest, O: SyncReply },
     { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log and the state, and compare them with other members" }, I: StoreRequest, O: VerifyReply },
     { name: "Rebuild", options: { "lattice.options.v1.summary": "Rebuild a store from the intact part of its log" }, I: StoreRequest, O: RebuildReply },
+    { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds" }, I: ListTasksRequest, O: ListTasksReply },
     { name: "Copy", options: { "lattice.options.v1.summary": "Write what a store and those below it hold into a new root store, as this node's, dated now" }, I: CopyStoreRequest, O: Store },
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error" }, I: PipelineRequest, O: PipelineReply },
     { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file" }, I: ExportRequest, O: ExportPart },
