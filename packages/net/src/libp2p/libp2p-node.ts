@@ -5,7 +5,6 @@
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
-import { yamux } from "@libp2p/yamux";
 import type { PeerId } from "@libp2p/interface";
 import { createLibp2p, type Libp2p, type Libp2pOptions } from "libp2p";
 import { concatBytes, signerFromSeed } from "@lattice/model";
@@ -24,6 +23,7 @@ import {
   STREAM_WINDOW_BYTES,
   STREAMS_PER_CONNECTION_COUNT_MAX,
 } from "../limits.ts";
+import { yamuxWithHeartbeat } from "./heartbeat.ts";
 import type { Carrier, Listeners } from "./listening.ts";
 import { pubKeyOf } from "./peer-key.ts";
 
@@ -50,7 +50,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections: CONNECTIONS_COUNT_MAX })],
     connectionEncrypters: [noise()],
     streamMuxers: [
-      yamux({
+      yamuxWithHeartbeat({
         maxInboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
         maxOutboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
         // By default, more than 10 streams before the upgrade completes cost a peer its connection.
@@ -74,8 +74,8 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
       inboundStreamProtocolNegotiationTimeout: NEGOTIATION_TIMEOUT_MS,
       outboundStreamProtocolNegotiationTimeout: NEGOTIATION_TIMEOUT_MS,
     },
-    // Detects dead TCP connections. Long, because a node that applies a large batch answers late.
-    connectionMonitor: { pingInterval: IDLE_TIMEOUT_MS, pingTimeout: { minTimeout: 2 * IDLE_TIMEOUT_MS } },
+    // See heartbeat.ts.
+    connectionMonitor: { enabled: false },
     services: {
       // `getMultiaddrs()` omits unconfirmed public addresses, so we ask the listeners.
       parts: ({ transportManager }: { transportManager: Listeners }) => ({ listeners: transportManager }),

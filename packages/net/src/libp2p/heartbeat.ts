@@ -1,0 +1,47 @@
+/**
+ * Detects dead TCP connections with the pings of yamux, which are one packet each way. QUIC has its own.
+ *
+ * The monitor of libp2p opens a stream for each ping, on both carriers, which wakes both nodes many times.
+ */
+import type { MessageStream } from "@libp2p/interface";
+import { yamux, type YamuxMuxerInit } from "@libp2p/yamux";
+import { IDLE_TIMEOUT_MS } from "../limits.ts";
+
+/** A node that applies a large batch answers late. */
+const MISSED_BEATS_MAX = 2;
+
+export function yamuxWithHeartbeat(init: YamuxMuxerInit): ReturnType<typeof yamux> {
+  return () => {
+    const factory = yamux({ ...init, enableKeepAlive: false })();
+    const create = factory.createStreamMuxer.bind(factory);
+    factory.createStreamMuxer = (connection) => {
+      const muxer = create(connection);
+      startHeartbeat(connection, () => muxer.ping());
+      return muxer;
+    };
+    return factory;
+  };
+}
+
+/** Counts beats instead of time, so that a pause of this process does not count against the peer. */
+export function startHeartbeat(
+  connection: Pick<MessageStream, "abort" | "addEventListener">,
+  ping: () => Promise<unknown>,
+): void {
+  let missedCount = 0;
+  const beat = (): void => {
+    if (missedCount++ < MISSED_BEATS_MAX) {
+      ping().then(
+        () => (missedCount = 0),
+        () => undefined,
+      );
+      return;
+    }
+    clearInterval(timer);
+    connection.abort(new Error("the peer does not answer"));
+  };
+  const timer = setInterval(beat, IDLE_TIMEOUT_MS).unref();
+  connection.addEventListener("close", () => clearInterval(timer), { once: true });
+  // Yamux sizes its windows by the round-trip time, so it needs a first ping at once.
+  queueMicrotask(beat);
+}
