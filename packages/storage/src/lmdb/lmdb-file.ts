@@ -96,7 +96,9 @@ export class LmdbFile {
     try {
       const isNew = !isShared && prepareFile(path);
       const root = openRoot(options);
-      const file = openOrClose(root, () => new LmdbFile(options, root));
+      const create = (): LmdbFile => new LmdbFile(options, root);
+      // Otherwise each table is created in a transaction of its own, with a sync and with unused pages.
+      const file = openOrClose(root, () => (isNew ? root.transactionSync(create) : create()));
       if (isNew && options.sync) syncDirectory(dirname(path));
       return file;
     } catch (error) {
