@@ -16,8 +16,6 @@ import { LOG_TABLES } from "./tables.ts";
 
 /** Keys of the state arrive in random order, so larger merges touch fewer pages. */
 const STATE_OVERLAY_BYTES = 4 << 20;
-/** Nobody waits for a draft, so it has smaller merges, which are shorter pauses. */
-const DRAFT_OVERLAY_BYTES = 1 << 20;
 const DRAFT_PREFIX = "draft-";
 /** Smaller files are freed at once. */
 const LARGE_FILE_BYTES = 16 << 20;
@@ -91,7 +89,7 @@ function openDraftState(state: string, tables: readonly string[]): DraftState {
     path,
     tables,
     durability: "lazy",
-    overlayBytesMax: DRAFT_OVERLAY_BYTES,
+    overlayBytesMax: STATE_OVERLAY_BYTES,
     syncsOnClose: false,
   });
   return {

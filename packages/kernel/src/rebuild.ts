@@ -94,6 +94,7 @@ class Rebuild {
         if (!store.isOpen || this.#copy?.hasLoss === true) return;
         hasMore = await this.#step(store.logRows, { lastWseq, total: store.durableWseq });
       }
+      if (this.#copy?.hasLoss === true) return;
       await this.#draft?.sync();
     }
   }
