@@ -143,6 +143,14 @@ describe("CSV", () => {
 });
 
 describe("plain files", () => {
+  it("get one note for each kind of doubtful row", async () => {
+    const { code, err } = await imported("csv", "key,value,remark\na,1,x\nb,1,x\nc ,1,x\nTotal,3,\n");
+    expect([code, err]).toEqual([
+      0,
+      expect.stringMatching(/^.*line 2: .*--value.*\n.*line 4: .*spaces.*\n.*line 5: .*totals.*\n$/),
+    ]);
+  });
+
   it("keep all digits and all fields of JSON", async () => {
     const { entries } = await imported(
       "jsonl",

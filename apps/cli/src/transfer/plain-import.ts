@@ -23,6 +23,8 @@ export class PlainImport {
   readonly #context: Context;
   readonly #args: CommandArguments;
   readonly #file: InputFile;
+  readonly #doubts = new Set<string>();
+  #firstInvalidLine = 0;
   #validCount = 0;
   #invalidCount = 0;
 
@@ -70,14 +72,16 @@ export class PlainImport {
         else {
           keys.add(row.entry.key);
           this.#validCount++;
+          if (row.doubt !== undefined) this.#noteOnce(row.line, row.doubt);
         }
       }
     }
     if (this.#invalidCount > 0 && (this.#validCount === 0 || !this.#args.has("skip-invalid"))) {
+      const more = this.#invalidCount === 1 ? "is" : `and ${this.#invalidCount - 1} more are`;
       const remedy = this.#validCount === 0 ? "check the format" : "correct the file, or add --skip-invalid";
       throw new LatticeError(
         "invalid-argument",
-        `${counted(this.#invalidCount, "invalid line")}, so nothing was imported: ${remedy}`,
+        `line ${this.#firstInvalidLine} ${more} invalid, so nothing was imported: ${remedy}`,
       );
     }
     const lines = await keys.example(source.rows("checking"));
@@ -117,8 +121,14 @@ export class PlainImport {
 
   #reportInvalid(line: number, problem: string): void {
     this.#invalidCount++;
+    this.#firstInvalidLine ||= line;
     if (this.#invalidCount <= LISTED_COUNT_MAX || this.#args.has("skip-invalid"))
       this.#warn(`line ${line}: ${problem}`);
+  }
+
+  #noteOnce(line: number, doubt: string): void {
+    if (!this.#doubts.has(doubt)) this.#note(`line ${line}: ${doubt}`);
+    this.#doubts.add(doubt);
   }
 
   /** Programs need to know about guesses too, and `--json` hides notes. */

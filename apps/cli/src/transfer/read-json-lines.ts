@@ -20,6 +20,11 @@ async function* rowsOf(file: TextFile, args: CommandArguments, activity: string)
   const read = (text: string): Row | [] => {
     line++;
     if (text.trim() === "") return [];
+    if (line === 1 && text.startsWith("["))
+      throw new LatticeError(
+        "invalid-argument",
+        "expected one JSON object per line; convert an array with: jq -c '.[]'",
+      );
     const fields = file.problemOf(text) ?? parseObject(text.trim());
     return typeof fields === "string" ? { line, problem: fields } : rowOf(line, fields, args);
   };
@@ -40,7 +45,6 @@ async function* rowsOf(file: TextFile, args: CommandArguments, activity: string)
 
 /** Returns a problem as text. */
 function parseObject(text: string): Fields | string {
-  if (text.startsWith("[")) return "expected one JSON object per line; convert an array with: jq -c '.[]'";
   if (!text.startsWith("{") || text === "{") return "expected one JSON object per line";
   try {
     const fields = JSON.parse(text) as Fields;
