@@ -20,7 +20,9 @@ async function exported(node: Node, options: Partial<daemon.ExportRequest> = {})
     signal,
     ...options,
   });
-  return { header, batches: await Array.fromAsync(batches) };
+  const all: daemon.ExportBatch[] = [];
+  for await (const batch of batches) all.push(batch);
+  return { header, batches: all };
 }
 
 async function imported({ importer }: Node, { header, batches }: File): Promise<string[]> {
