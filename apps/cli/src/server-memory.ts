@@ -4,6 +4,8 @@
  * one is freed, and then returns little memory to the system. glibc reads its settings only at startup, so
  * the process re-executes itself with the same id, streams and arguments before it loads anything else.
  */
+import * as nodeModule from "node:module";
+import { join } from "node:path";
 import process from "node:process";
 
 const SETTINGS: Readonly<Record<string, string>> = {
@@ -20,8 +22,17 @@ export function settleServerMemory(argv: readonly string[]): void {
   const [entry] = process.argv.slice(1);
   const words = [process.execPath, ...process.execArgv, entry!, ...argv];
   try {
-    process.execve(process.execPath, words, { ...process.env, ...SETTINGS });
+    process.execve(process.execPath, words, { ...process.env, ...SETTINGS, ...ownCompileCache() });
   } catch {
     // The member works without these settings, too.
   }
+}
+
+/**
+ * A member changes a flag of V8, and V8 rejects code that was cached with other flags. In a shared cache, members and
+ * commands would keep replacing each other's entries.
+ */
+function ownCompileCache(): Record<string, string> {
+  const shared = nodeModule.getCompileCacheDir();
+  return shared === undefined ? {} : { NODE_COMPILE_CACHE: join(shared, "member") };
 }
