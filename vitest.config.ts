@@ -20,6 +20,22 @@ const alone = [
   "packages/storage/test/sync.test.ts",
 ];
 
+/**
+ * Most time of a small test goes into loading the packages, so test files share their workers. Node loads the sources
+ * itself, because Vite turns each use of an import into the call of a getter.
+ */
+const shared = {
+  isolate: false,
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: [
+    "--conditions=@lattice/source",
+    // The generated code contains enums.
+    "--experimental-transform-types",
+    "--disable-warning=ExperimentalWarning",
+  ],
+  setupFiles: ["test/set-up-worker.ts"],
+};
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
@@ -29,11 +45,10 @@ export default defineConfig({
     hookTimeout: 300_000,
     // Many tests wait for processes and elections, so a core has time for more than one file.
     maxWorkers: Math.max(4, availableParallelism()),
-    // Most time of a small test goes into loading the packages, so test files share their workers.
     projects: [
-      { extends: true, test: { name: "packages", include: [packages], exclude: alone, isolate: false } },
+      { extends: true, test: { name: "packages", include: [packages], exclude: alone, ...shared } },
       { extends: true, test: { name: "alone", include: alone } },
-      { extends: true, test: { name: "product", include: product, isolate: false } },
+      { extends: true, test: { name: "product", include: product, ...shared } },
     ],
   },
 });

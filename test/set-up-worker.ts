@@ -1,0 +1,23 @@
+/** Runs before the tests of a worker. It only saves time: no assertion gets another result. */
+import { flushCompileCache, setSourceMapsSupport } from "node:module";
+import { afterAll, chai, expect } from "vitest";
+
+// Failures need the lines of our own files only.
+setSourceMapsSupport(true, { nodeModules: false });
+
+// These proxies report misspelled matchers, as the type check does.
+chai.config.useProxy = false;
+
+// This file runs again for each test file, but the testers stay.
+const HAS_TESTER = Symbol.for("lattice.test.areSameBytes");
+if (!(HAS_TESTER in globalThis)) expect.addEqualityTesters([areSameBytes]);
+Object.assign(globalThis, { [HAS_TESTER]: true });
+
+// Node writes the cache when a process exits, but workers are killed.
+afterAll(() => flushCompileCache());
+
+/** Vitest compares bytes one by one, as arbitrary values. It still decides about all that are not plainly equal. */
+function areSameBytes(one: unknown, other: unknown): true | undefined {
+  if (!(one instanceof Uint8Array && other instanceof Uint8Array)) return undefined;
+  return one.constructor === other.constructor && Buffer.compare(one, other) === 0 ? true : undefined;
+}
