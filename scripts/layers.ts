@@ -157,7 +157,7 @@ export function findUnusedPermissions(root: string): string[] {
     if (place.isFree) return [];
     const imports = sourceFiles(root, place)
       .filter((path) => path.startsWith("src/"))
-      .flatMap((path) => readSource(path, readFileSync(join(root, place.folder, path), "utf8")).imports);
+      .flatMap((path) => readSourceOnce(root, `${place.folder}/${path}`).imports);
     const used = new Set(imports.map((specifier) => specifier.split("/", 2).join("/")));
     return [...place.allowed]
       .filter((name) => !used.has(`@lattice/${name}`))
@@ -256,7 +256,7 @@ function sourceFiles(root: string, place: Place): string[] {
 function checkFile(context: Context, path: string): string[] {
   const { root, place } = context;
   const file = `${place.folder}/${path}`;
-  const { imports, strings } = readSource(file, readFileSync(join(root, file), "utf8"));
+  const { imports, strings } = readSourceOnce(root, file);
   const isTest = place.isFree || !path.startsWith("src/");
   const errors = imports.map((specifier) =>
     specifier.startsWith(".")
@@ -314,6 +314,16 @@ interface Source {
   /** Static, dynamic and type imports, and re-exports. */
   readonly imports: readonly string[];
   readonly strings: readonly string[];
+}
+
+const sourcesByText = new Map<string, Source>();
+
+/** Both checks read the same files, and parsing takes most of their time. */
+function readSourceOnce(root: string, file: string): Source {
+  const text = readFileSync(join(root, file), "utf8");
+  const source = sourcesByText.get(text) ?? readSource(file, text);
+  sourcesByText.set(text, source);
+  return source;
 }
 
 export function readSource(file: string, text: string): Source {

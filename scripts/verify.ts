@@ -9,9 +9,6 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { build } from "./build.ts";
-import { checkLayers, findUnusedPermissions } from "./layers.ts";
-import { findPhrases } from "./plain-english.ts";
 import { REFERENCE_FILES } from "./reference/files.ts";
 import { root, run, type Outcome } from "./run.ts";
 import { countTests, NO_TESTS, tellCounts, type TestCounts } from "./test-counts.ts";
@@ -21,26 +18,32 @@ let counts: TestCounts = NO_TESTS;
 
 const { values } = parseArgs({ options: { long: { type: "boolean", default: false } } });
 if (values.long) process.env["LATTICE_LONG_TESTS"] = "1";
+// The generator of code starts several times.
+process.env["NODE_COMPILE_CACHE"] ??= join(root, "node_modules/.cache/node");
 /** For meshes. Raft and clusters get a third of that each. */
 const searchSeconds = values.long ? 120 : 6;
 
 interface Step {
   readonly name: string;
-  run(): Promise<Outcome> | Outcome;
+  run(): Promise<Outcome>;
 }
 
-/** Those in one group run side by side. `types` comes before `lint`, whose rules read the types that it leaves behind. */
+/** Those in one group run side by side. `lint` and `build` read the files that `types` leaves behind. */
 const steps: readonly (readonly Step[])[] = [
-  [{ name: "format", run: () => run(["oxfmt", "--check", "."]) }],
-  [{ name: "types", run: () => run(["tsc", "-b", "tsconfig.json"]) }],
-  [{ name: "lint", run: () => run(["oxlint", "--type-aware", "--deny-warnings"]) }],
-  [{ name: "layers", run: () => outcomeOf([...checkLayers(root), ...findUnusedPermissions(root)]) }],
-  [{ name: "plain English", run: () => outcomeOf(findPhrases()) }],
   [
-    { name: "unused code", run: () => run(["knip", "--no-progress"]) },
+    { name: "format", run: () => run(["oxfmt", "--check", "."]) },
+    { name: "plain English", run: () => run(["node", "scripts/plain-english.ts"]) },
+    { name: "layers", run: () => run(["node", "scripts/layers.ts"]) },
+  ],
+  [
+    { name: "types", run: () => run(["tsc", "-b", "tsconfig.json"]) },
     { name: "generated code", run: verifyGenerated },
   ],
-  [{ name: "build", run: build }],
+  [
+    { name: "lint", run: () => run(["oxlint", "--type-aware", "--deny-warnings"]) },
+    { name: "unused code", run: () => run(["knip", "--no-progress"]) },
+    { name: "build", run: buildBundles },
+  ],
   [{ name: "tests", run: verifyTests }],
   [{ name: "simulation", run: () => verifySimulation([], searchSeconds) }],
   [
@@ -56,8 +59,13 @@ function verifySimulation(kind: readonly string[], seconds: number): Promise<Out
   return run(["node", "packages/sim/dist/cli/main.js", ...args]);
 }
 
-function outcomeOf(problems: readonly string[]): Outcome {
-  return { ok: problems.length === 0, output: problems.map((line) => `${line}\n`).join("") };
+/** Builds the packages that need more than the compiler, which has run already. */
+function buildBundles(): Promise<Outcome> {
+  const filters = globSync(join(root, "{packages,apps,examples}/*/package.json"))
+    .map((file) => JSON.parse(readFileSync(file, "utf8")) as { name: string; scripts?: { build?: string } })
+    .filter(({ scripts }) => scripts?.build !== undefined && scripts.build !== "tsc -b")
+    .map(({ name }) => `--filter=${name}`);
+  return run(["pnpm", ...filters, "run", "build"]);
 }
 
 /** What is checked in is what would be generated, file by file. */
@@ -97,13 +105,16 @@ async function verifyTests(): Promise<Outcome> {
 
 async function verify(): Promise<boolean> {
   for (const together of steps) {
-    for (const { name, outcome } of together.map((step) => ({ name: step.name, outcome: timed(step) }))) {
+    const started = together.map((step) => ({ name: step.name, outcome: timed(step) }));
+    for (const { name, outcome } of started) {
       process.stdout.write(name.padEnd(24));
       const { ok, output, seconds } = await outcome;
       console.log(`${ok ? "ok" : "FAILED"}  ${seconds} s`);
       if (!ok) {
         process.stdout.write(`\n${output}\n`);
         if (counts === NO_TESTS) console.log("The tests were not reached.");
+        // The other steps may still write into the scratch directory.
+        await Promise.allSettled(started.map((step) => step.outcome));
         return false;
       }
     }
