@@ -91,8 +91,7 @@ const LANGUAGES: readonly Language[] = [
     cwd: join(ROOT, "examples/todo-page"),
     run: (file) => [
       process.execPath,
-      ...["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"],
-      ...["--input-type=module-typescript", "--eval", readFileSync(file, "utf8")],
+      ...["--no-warnings", "--input-type=module-typescript", "--eval", readFileSync(file, "utf8")],
     ],
   },
 ];

@@ -8,7 +8,6 @@ import { expect, it, onTestFinished } from "vitest";
 
 const root = join(import.meta.dirname, "..");
 const [, program = ""] = /```js\n([^]*?)```/.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
-const OPTIONS = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
 
 it("the README's program has at most 8 lines", () => {
   expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(8);
@@ -50,7 +49,7 @@ function programIn(folder: string) {
     rmSync(folder, { recursive: true, force: true });
   });
   return (...words: string[]) => {
-    const child = spawn(process.execPath, [...OPTIONS, file, ...words], { cwd: folder });
+    const child = spawn(process.execPath, [file, ...words], { cwd: folder });
     let [printed, errors] = ["", ""];
     let look = (): void => undefined;
     child.stdout.on("data", (piece: Buffer) => {

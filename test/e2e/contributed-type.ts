@@ -50,6 +50,9 @@ function installInto(directory: string): void {
     link(join(root, "packages", name), join(modules, "@lattice", name));
   for (const name of ["esbuild", "fast-check", "vitest"])
     link(join(root, "node_modules", name), join(modules, name));
+  // Vitest leaves installed packages to Node, but would transform linked ones.
+  const config = String.raw`export default { test: { server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } } } };`;
+  writeFileSync(join(directory, "vitest.config.mjs"), config);
 }
 
 function link(target: string, path: string): void {

@@ -16,6 +16,8 @@ import { everything } from "./everything.ts";
 import { scratchDirectory } from "./fake-node.ts";
 import { messageArbitrary, shapeOf } from "./reflected.ts";
 
+const RUNS_PER_TYPE = process.env["LATTICE_LONG_TESTS"] === undefined ? 4 : 15;
+
 const { KvStore } = kvstoreV1;
 const { LogStore } = logstoreV1;
 const BUF = new URL("../../testkit/node_modules/.bin/buf", import.meta.url).pathname;
@@ -80,7 +82,7 @@ describe.each(NAMED)("the descriptors of %s", (_, service) => {
           expect({ ...decodedAgain }).toEqual({ ...decoded });
           expect(again.toJson(decodedAgain)).toEqual(type.toJson(decoded));
         });
-        fc.assert(property, { numRuns: 15 });
+        fc.assert(property, { numRuns: RUNS_PER_TYPE });
       }
     }
   });

@@ -3,12 +3,14 @@ import { Hasher, EMPTY_TEXT, extendText } from "../src/hasher.ts";
 import { VisitedSet } from "../src/visited-set.ts";
 import { Random } from "./random.ts";
 
+const ROUNDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 10_000 : 60_000;
+
 describe("the set of visited configurations", () => {
   it("contains the same pairs as a Set while it grows", () => {
     const random = new Random(1);
     const visited = new VisitedSet();
     const naive = new Set<string>();
-    for (let round = 0; round < 60_000; round += 1) {
+    for (let round = 0; round < ROUNDS; round += 1) {
       // Uses few different words with few low bits, which causes long runs of full slots and repeated pairs.
       const [high, low] = [random.below(200) - 100, (random.below(400) << 22) | random.below(4)];
       expect(visited.add(high, low)).toBe(!naive.has(`${high} ${low}`));

@@ -1,5 +1,5 @@
 import { bytesKey, type Intention, type IntentionId } from "@lattice/model";
-import { seededRandom } from "@lattice/testkit";
+import { fuzzRuns, seededRandom } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { inPastOf, parentsOf } from "../src/index.ts";
@@ -44,6 +44,6 @@ it("property: the past of an intention is everything that its parents lead to", 
         for (const parent of parentsOf(opened.log, id)) expect(past.has(bytesKey(parent))).toBe(true);
       }
     }),
-    { numRuns: 40 },
+    fuzzRuns(40),
   );
 });

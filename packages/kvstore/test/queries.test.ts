@@ -1,4 +1,5 @@
 import { toHex, utf8 } from "@lattice/model";
+import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -127,7 +128,7 @@ describe("list", () => {
         } while (cursor.length > 0);
         expect(found).toEqual(expected);
       }),
-      { numRuns: 200 },
+      fuzzRuns(200),
     );
   });
 });
@@ -310,7 +311,7 @@ describe("history", () => {
         const expected = all[0]!.log.map((entry) => toHex(entry.op.hash)).sort();
         expect(writes.map((write) => toHex(write.hash)).sort()).toEqual(expected);
       }),
-      { numRuns: 150 },
+      fuzzRuns(150),
     );
   });
 });

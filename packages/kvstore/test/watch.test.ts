@@ -1,4 +1,5 @@
 import { utf8 } from "@lattice/model";
+import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { kvstoreV1 } from "@lattice/kvstore";
@@ -235,7 +236,7 @@ describe("watch", () => {
         await watching.until("mark=end");
         expect(Object.fromEntries(watching.mirror)).toEqual(await stateOf(alice));
       }),
-      { numRuns: 150 },
+      fuzzRuns(150),
     );
   });
 });

@@ -1,5 +1,6 @@
 import { toHex, utf8 } from "@lattice/model";
 import type { MemoryReplica } from "@lattice/testkit";
+import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CONTENT_BYTES_MAX, type LogStoreClient } from "@lattice/logstore";
@@ -128,7 +129,7 @@ describe("read", () => {
         const tail = asked.tail === 0 ? within : within.slice(-asked.tail);
         expect(found).toEqual((asked.reverse ? tail.reverse() : tail).map(text));
       }),
-      { numRuns: 300 },
+      fuzzRuns(300),
     );
   });
 });

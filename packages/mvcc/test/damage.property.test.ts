@@ -8,6 +8,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { World } from "./world.ts";
 
+const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 75 : 300;
+
 const ALL = { key: utf8("\0"), rangeEnd: utf8("\0") };
 
 it("a changed byte is either reported as damage or has no effect", () => {
@@ -39,8 +41,8 @@ it("a changed byte is either reported as damage or has no effect", () => {
       }
     }
   });
-  fc.assert(property, { numRuns: 300 });
-  expect(toldCount).toBeGreaterThan(50);
+  fc.assert(property, { numRuns: RUNS });
+  expect(toldCount).toBeGreaterThan(RUNS / 6);
 });
 
 function* questions(world: World): Generator<() => unknown> {

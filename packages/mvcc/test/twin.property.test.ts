@@ -16,7 +16,7 @@ import { crc32c } from "../src/crc32c.ts";
 import { batches, rangeRequest, type Command } from "./commands.ts";
 import { NaiveKeySpace, refusalOr } from "./naive-key-space.ts";
 
-const RUNS = { numRuns: 300 };
+const RUNS = { numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? 60 : 300 };
 
 class World {
   readonly storage = new MemoryStorage({ tables: MVCC_TABLES });

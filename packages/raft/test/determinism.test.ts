@@ -7,6 +7,8 @@ import { expect, it } from "vitest";
 import { logIndex, memberId, Raft } from "@lattice/raft";
 import { World } from "./harness/world.ts";
 
+const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 50 : 150;
+
 type Step =
   | { readonly do: "deliver" | "drop" | "double"; readonly pick: number }
   | { readonly do: "pass"; readonly ms: number }
@@ -121,7 +123,7 @@ it("property: the same calls give the same answers, whatever state the member is
         expect(twin.status()).toEqual(member.raft.status());
       }
     }),
-    { numRuns: 150 },
+    { numRuns: RUNS },
   );
 });
 
@@ -142,7 +144,7 @@ it("property: a clone answers as the original does, and neither affects the othe
         for (const { run, answer } of calls.slice(moment)) expect(run(original)).toEqual(answer);
       }
     }),
-    { numRuns: 150 },
+    { numRuns: RUNS },
   );
 });
 
@@ -162,9 +164,9 @@ it("property: random faults violate no invariant, and a leader is elected once t
       expect(world.member(leader!).words.at(-1)).toBe("end");
       committed += commit;
     }),
-    { numRuns: 300 },
+    { numRuns: 2 * RUNS },
   );
-  expect(committed).toBeGreaterThan(600);
+  expect(committed).toBeGreaterThan(4 * RUNS);
 });
 
 it("cloning does not advance the random numbers of the original", () => {

@@ -23,6 +23,8 @@ import {
   type SnapshotMeta,
 } from "../src/index.ts";
 
+const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 500 : 2_000;
+
 function written(write: (to: PackWriter) => void): string {
   const to = new PackWriter();
   write(to);
@@ -246,7 +248,7 @@ describe.each(Object.entries(codecs))("%s", (_, { any, encode, decode }) => {
   });
 
   it("has only one encoding: random bytes", () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), check), { numRuns: 2_000 });
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), check), { numRuns: RUNS });
   });
 
   it("has only one encoding: slightly changed bytes", () => {
@@ -259,7 +261,7 @@ describe.each(Object.entries(codecs))("%s", (_, { any, encode, decode }) => {
         }
         check(bytes);
       }),
-      { numRuns: 2_000 },
+      { numRuns: RUNS },
     );
   });
 

@@ -8,6 +8,8 @@ import { MemoryStorage, type Range } from "../src/index.ts";
 import { LmdbFile } from "../src/lmdb/lmdb-file.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
+const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 15 : 60;
+
 /** Lengths near each cut, with long common prefixes. */
 const longKey = fc
   .record({
@@ -74,7 +76,7 @@ it(
         await file.close();
         expect(entryCounts(path)).toEqual([0, 0, 0]);
       }),
-      { numRuns: 60 },
+      { numRuns: RUNS },
     );
   },
 );

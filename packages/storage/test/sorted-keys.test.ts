@@ -2,6 +2,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SortedMap } from "../src/sorted-map.ts";
 
+const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 6 : 20;
+
 const EVERYTHING = {
   lower: undefined,
   lowerIncluded: true,
@@ -39,5 +41,5 @@ it("a sorted map keeps thousands of keys in order through many small changes", (
     }
     expect([...map.entries()].map(([key]) => key)).toEqual([...naive].sort());
   });
-  fc.assert(property, { numRuns: 20 });
+  fc.assert(property, { numRuns: RUNS });
 });

@@ -321,8 +321,9 @@ describe("a frontier", () => {
   it("with too many tips ends the session", async () => {
     const fake = peer();
     await fake.hello({ fingerprint: new Uint8Array(SET_SUM_BYTES) });
+    const authors = Array.from({ length: 5 }, (_, at) => signerOf(at).publicKey);
     const tips = Array.from({ length: 8192 }, (_, at) => ({
-      author: signerOf(at % 5).publicKey,
+      author: authors[at % 5]!,
       seq: at,
       id: idOf(at),
     }));
@@ -497,6 +498,7 @@ describe("a peer that lies about its set", () => {
   });
 
   it("and answers a reconciliation endlessly gets no more questions after some rounds", async () => {
+    const everything = new Initiator(hugeItems, { frameBytesMax: 4096 }).start();
     const fake = peer();
     fake.answer = (frame) => {
       if (frame.oneofKind === "fingerprint" && frame.fingerprint.reply) {
@@ -504,7 +506,7 @@ describe("a peer that lies about its set", () => {
       }
       if (frame.oneofKind === "reconcile" && !frame.reconcile.reply) {
         // Claims that everything differs, whatever the question.
-        return reconcile(new Initiator(hugeItems, { frameBytesMax: 4096 }).start(), true);
+        return reconcile(everything, true);
       }
       if (frame.oneofKind === "reconciled") return { oneofKind: "reconciled", reconciled: {} };
       return undefined;

@@ -15,7 +15,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { MemoryState, seededRandom } from "@lattice/testkit";
+import { fuzzRuns, MemoryState, seededRandom } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -214,7 +214,7 @@ describe("the system table", () => {
           expect(fold(shuffled.map(({ each }) => each)).memory.dump()).toBe(want);
         }
       }),
-      { numRuns: 120 },
+      fuzzRuns(120),
     );
   });
 

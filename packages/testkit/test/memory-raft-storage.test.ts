@@ -1,5 +1,5 @@
 import { MemoryRaftStorage, type RaftStorage } from "@lattice/raft";
-import { describeRaftStorage, seededRandom, type RaftStorageUnderTest } from "@lattice/testkit";
+import { describeRaftStorage, fuzzRuns, seededRandom, type RaftStorageUnderTest } from "@lattice/testkit";
 
 /** A crash keeps a random prefix of the writes that were not durable. */
 function memoryUnderTest(disk: () => Promise<void>): RaftStorageUnderTest {
@@ -14,7 +14,7 @@ function memoryUnderTest(disk: () => Promise<void>): RaftStorageUnderTest {
       const memory = storage as MemoryRaftStorage;
       return memory.crash({ keeps: random(memory.pendingCount + 1) });
     },
-    runs: 300,
+    runs: fuzzRuns(300).numRuns,
   };
 }
 

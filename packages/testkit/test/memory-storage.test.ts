@@ -1,5 +1,5 @@
 import type { CheckpointedStorage } from "@lattice/storage";
-import { describeCheckpointedStorage, describeStorage, MemoryStorage } from "@lattice/testkit";
+import { describeCheckpointedStorage, describeStorage, fuzzRuns, MemoryStorage } from "@lattice/testkit";
 
 describeStorage("MemoryStorage", {
   open: async (tables) => new MemoryStorage({ tables }),
@@ -8,7 +8,7 @@ describeStorage("MemoryStorage", {
     return (storage as MemoryStorage).crash();
   },
   crash: async (storage) => (storage as MemoryStorage).crash(),
-  runs: 300,
+  runs: fuzzRuns(300).numRuns,
 });
 
 async function left(storage: CheckpointedStorage): Promise<MemoryStorage> {
@@ -22,5 +22,5 @@ describeCheckpointedStorage("MemoryStorage", {
     return left(storage);
   },
   crash: left,
-  runs: 300,
+  runs: fuzzRuns(300).numRuns,
 });
