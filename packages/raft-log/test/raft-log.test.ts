@@ -100,7 +100,7 @@ describe("concurrent writes", () => {
     const results = Promise.allSettled([
       log.write({ entries: [entry(1, 1)] }),
       log.write({ entries: [entry(5, 1)] }),
-      log.write({ entries: [entry(2, 1), entry(3, 1, WRITE_BYTES_MAX)] }),
+      log.write({ entries: [entry(2, 1), { ...entry(3, 1), data: new Uint8Array(WRITE_BYTES_MAX) }] }),
       log.write({ entries: [entry(2, 1)] }),
     ]);
     await turn();

@@ -5,6 +5,8 @@ import type { RaftPlan } from "../src/raft/action.ts";
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
+const SEEDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 4 : 8;
+
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
 
 describe("a simulated cluster of whole servers", () => {
@@ -16,17 +18,17 @@ describe("a simulated cluster of whole servers", () => {
 
   it("breaks no rule with several seeds, and every history is checked", async () => {
     const total = new Map<string, number>();
-    for (const seed of seedsFrom(seedOf(1n), 8)) {
+    for (const seed of seedsFrom(seedOf(1n), SEEDS)) {
       const { violation, counts } = await simulateCluster(makeRaftPlan(seed));
       expect(violation).toBeUndefined();
       for (const [what, count] of counts) total.set(what, (total.get(what) ?? 0) + count);
     }
-    expect(total.get("history linearizable")).toBe(8);
+    expect(total.get("history linearizable")).toBe(SEEDS);
     for (const what of ["answers", "unknown", "action crash", "messages lost"])
-      expect(total.get(what), what).toBeGreaterThan(30);
+      expect(total.get(what), what).toBeGreaterThan((30 * SEEDS) / 8);
     // In each simulation, some servers were upgraded during the faults, and all reached the latest version.
-    expect(total.get("action restart as current")).toBeGreaterThan(5);
-    expect(total.get("version raised")).toBeGreaterThanOrEqual(8);
+    expect(total.get("action restart as current")).toBeGreaterThan((5 * SEEDS) / 8);
+    expect(total.get("version raised")).toBeGreaterThanOrEqual(SEEDS);
   });
 
   it("passes all plans that once failed", async () => {

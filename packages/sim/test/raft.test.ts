@@ -7,6 +7,8 @@ import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { simulateRaft } from "../src/raft/simulate-raft.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
+const SEEDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 10 : 30;
+
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
 
 describe("a simulated cluster", () => {
@@ -16,12 +18,12 @@ describe("a simulated cluster", () => {
     expect(other!.traceHash).not.toBe(first!.traceHash);
   });
 
-  it("breaks no rule with 30 seeds", () => {
-    const outcomes = [...seedsFrom(seedOf(1n), 30)].map((seed) => simulateRaft(makeRaftPlan(seed)));
+  it("breaks no rule with several seeds", () => {
+    const outcomes = [...seedsFrom(seedOf(1n), SEEDS)].map((seed) => simulateRaft(makeRaftPlan(seed)));
     expect(outcomes.flatMap(({ violation }) => violation ?? [])).toEqual([]);
     const count = (what: string) => outcomes.reduce((sum, { counts }) => sum + (counts.get(what) ?? 0), 0);
     for (const what of ["answers", "action crash", "action change", "action isolate", "messages lost"]) {
-      expect(count(what), what).toBeGreaterThan(30);
+      expect(count(what), what).toBeGreaterThan(SEEDS);
     }
   });
 

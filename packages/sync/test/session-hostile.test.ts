@@ -439,8 +439,9 @@ describe("a frontier", () => {
 
   it("with many branches of a fork is compared in linear time", () => {
     let reads = 0;
+    const author = signerOf(7).publicKey;
     const branches = Array.from({ length: 4000 }, (_, at) => ({
-      author: signerOf(7).publicKey,
+      author,
       seq: 1,
       get id() {
         reads += 1;

@@ -8,7 +8,7 @@ import { allFaults } from "./faults/all.ts";
 import { runChaos } from "./run-chaos.ts";
 
 const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
-const SECONDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 8 : 30;
+const SECONDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 5 : 30;
 
 it("a cluster under load that is killed, stopped and cut off keeps its promises", async () => {
   const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
