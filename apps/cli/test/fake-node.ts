@@ -157,6 +157,7 @@ export class FakeNode {
           ...(type === "" ? {} : { type }),
           ...(parent === "" ? {} : { parentId: this.#find(parent).info.id }),
         }),
+      listTasks: async () => ({}),
       pipeline: unimplemented,
       export: unimplemented,
       checkImport: unimplemented,
