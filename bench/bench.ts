@@ -7,6 +7,7 @@ import { benchFirstSync } from "./first-sync.ts";
 import { benchGet } from "./get.ts";
 import { benchGrpcFront } from "./grpc-front.ts";
 import { benchHelp } from "./help.ts";
+import { benchIdle } from "./idle.ts";
 import { benchMvcc } from "./mvcc.ts";
 import { benchOpen } from "./open-large.ts";
 import { benchPeers } from "./peers.ts";
@@ -20,6 +21,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   get: benchGet,
   sync: benchFirstSync,
   scale: benchScale,
+  idle: benchIdle,
   open: benchOpen,
   help: benchHelp,
   cli: benchCli,

@@ -1,37 +1,24 @@
 /** Measures `store verify` and `store rebuild`. */
-import { readFileSync } from "node:fs";
-import { monitorEventLoopDelay } from "node:perf_hooks";
-import { setTimeout } from "node:timers/promises";
-import type { Runtime } from "@lattice/runtime";
 import { report } from "./report.ts";
+import type { WatchedDaemon } from "./watched-daemon.ts";
 
-/** `store` is a name or an id. The rebuild reopens the store, so `Store` objects from before are closed. */
-export async function benchUpkeep({ client }: Runtime, store: string): Promise<void> {
-  await measure("store verify", async () => (await client.store.verify({ store })).problems);
-  await measure("store rebuild", async () => (await client.store.rebuild({ store })).lost);
+export async function measureUpkeep(daemon: WatchedDaemon, store: string): Promise<void> {
+  const { client } = daemon;
+  await measure("store verify", daemon, async () => (await client.store.verify({ store })).problems);
+  await measure("store rebuild", daemon, async () => (await client.store.rebuild({ store })).lost);
 }
 
-async function measure(what: string, work: () => Promise<readonly string[]>): Promise<void> {
-  const before = privateMegabytes();
-  let peak = before;
-  const sampling = setInterval(() => (peak = Math.max(peak, privateMegabytes())), 100).unref();
-  const pauses = monitorEventLoopDelay({ resolution: 1 });
-  pauses.enable();
-  // The monitor sees a pause only between two of its ticks.
-  await setTimeout(5);
+async function measure(
+  what: string,
+  daemon: WatchedDaemon,
+  work: () => Promise<readonly string[]>,
+): Promise<void> {
+  await daemon.peaks();
   const startMs = performance.now();
   const problems = await work();
-  const seconds = (performance.now() - startMs) / 1000;
-  await setTimeout(5);
-  pauses.disable();
-  clearInterval(sampling);
   if (problems.length > 0) throw new Error(`${what}: ${problems.join("; ")}`);
-  report(what, `${seconds.toFixed(1)} s`, "");
-  report("  peak of private memory", `${peak} MB (${before} before)`, "");
-  report("  longest pause", `${(pauses.max / 1e6).toFixed(0)} ms`, "≤ 50 ms");
-}
-
-function privateMegabytes(): number {
-  const [, kilobytes] = /RssAnon:\s+(\d+)/.exec(readFileSync("/proc/self/status", "utf8"))!;
-  return Math.round(Number(kilobytes) / 1000);
+  report(what, `${((performance.now() - startMs) / 1000).toFixed(0)} s`, "-");
+  const { megabytes, pauseMs } = await daemon.peaks();
+  report("  most private memory", `${megabytes} MiB`, "-");
+  report("  longest pause", `${pauseMs.toFixed(0)} ms`, "≤ 50 ms");
 }

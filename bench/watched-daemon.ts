@@ -45,8 +45,9 @@ export class WatchedDaemon implements AsyncDisposable {
     this.client = client;
   }
 
-  static async start(directory: string): Promise<WatchedDaemon> {
-    const watcher = `--import=data:text/javascript,${encodeURIComponent(WATCHER)}`;
+  /** The watcher wakes the daemon all the time. Without it, `peaks` must not be called. */
+  static async start(directory: string, { hasWatcher = true } = {}): Promise<WatchedDaemon> {
+    const watcher = `--import=data:text/javascript,${encodeURIComponent(hasWatcher ? WATCHER : "")}`;
     const child = spawn(process.execPath, [watcher, LATTICE, "--daemon", "--data", directory], {
       env: { ...process.env, LATTICE_LISTEN: "127.0.0.1", LATTICE_WEB: "off", LATTICE_LOG_LEVEL: "error" },
       stdio: ["ignore", "pipe", "inherit"],
@@ -54,6 +55,10 @@ export class WatchedDaemon implements AsyncDisposable {
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
     if ((await lines.next()).done === true) throw new Error("the daemon did not start");
     return new WatchedDaemon(child, lines, await connect(join(directory, "lattice.sock")));
+  }
+
+  get pid(): number {
+    return this.#process.pid!;
   }
 
   /** Returns the peaks since the last call. */
