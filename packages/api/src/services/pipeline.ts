@@ -13,12 +13,19 @@ export async function pipeline(
   const opened = node.open(store);
   await node.noticeClock();
   const { replies, error } = await opened.pipeline(decodeCalls(opened, calls), { signal, stale });
+  const switched = error?.code === "closed" ? node.whenSwitched(store) : undefined;
+  if (switched !== undefined) {
+    // A rebuild has closed the store between two calls, so the others run on the new one.
+    await switched;
+    const rest = await pipeline(node, { store, calls: calls.slice(replies.length), stale }, signal);
+    return { ...rest, messages: [...replies, ...rest.messages] };
+  }
   await node.settleTimes(opened).catch(() => undefined);
   return {
     messages: replies,
     errorCode: error?.code ?? "",
     errorMessage: error?.message ?? "",
-    warnings: node.storeWarnings(opened),
+    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
   };
 }
 
