@@ -190,15 +190,18 @@ export function defineStore<Client, Payload extends object, Event>(
   return Object.assign(defined, { [BRAND]: CONTRACT });
 }
 
+/** A definition that no compiler has checked may leave out a kind of method. */
+type Handlers = Readonly<Record<string, unknown>> | undefined;
+
 function methodOf<Client, Payload extends object, Event>(
   definition: StoreDefinition<Client, Payload, Event>,
   info: MethodInfo,
 ): StoreMethod {
   const name = info.localName;
   const handlers = [
-    { kind: "command", run: (definition.commands as Record<string, unknown>)[name] },
-    { kind: "query", run: (definition.queries as Record<string, unknown>)[name] },
-    { kind: "stream", run: (definition.streams as Record<string, unknown>)[name] },
+    { kind: "command", run: (definition.commands as Handlers)?.[name] },
+    { kind: "query", run: (definition.queries as Handlers)?.[name] },
+    { kind: "stream", run: (definition.streams as Handlers)?.[name] },
   ].filter((handler) => handler.run !== undefined);
   const handler = handlers[0];
   if (handler === undefined || handlers.length > 1) {

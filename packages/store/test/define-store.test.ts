@@ -88,3 +88,10 @@ describe("a handler", () => {
     ]);
   });
 });
+
+it("names the method that lacks a handler if a definition has no streams", () => {
+  const handlers = { commands: { add: () => ({}) }, queries: { list: () => ({}) } };
+  expect(() => defineStore({ ...lists, service: ListsClient, ...handlers } as never)).toThrow(
+    "test:lists: method Watch needs exactly one handler",
+  );
+});
