@@ -17,6 +17,7 @@ const here = import.meta.dirname;
 const outdir = join(here, "dist");
 
 const { files, bytes, packages } = await bundle({
+  name: "@lattice/cli",
   entries: {
     lattice: join(here, "src/lattice.ts"),
     // Storages start it as a worker thread and look for it beside the chunks.

@@ -5,6 +5,8 @@ import { lazyCommonJs, parserOnly, requiredHttp } from "./adapted-packages.ts";
 import { nativeCode } from "./native-code.ts";
 
 export interface BundleOptions {
+  /** Of the package that the bundle is published in. */
+  readonly name: string;
   readonly entries: Readonly<Record<string, string>>;
   readonly outdir: string;
   /** Packages that remain dependencies. */
@@ -13,6 +15,8 @@ export interface BundleOptions {
   readonly isForBrowsers?: boolean;
   /** Whether the source maps contain the sources, which the published packages do not have. */
   readonly withSources?: boolean;
+  /** Without comments and indentation. Names stay. */
+  readonly isCompact?: boolean;
 }
 
 export interface Bundled {
@@ -32,6 +36,8 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     splitting: true,
     format: "esm",
     ...(isForBrowsers ? FOR_BROWSERS : FOR_NODE),
+    ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
+    define: { PACKAGE_NAME: JSON.stringify(options.name) },
     conditions: ["@lattice/source"],
     chunkNames: "[name]-[hash]",
     sourcemap: true,

@@ -25,7 +25,7 @@ const FINDER = JSON.stringify(join(import.meta.dirname, "require-through.ts"));
 /** Returns code for a `require` that finds the dependencies of a package. */
 function requireFor(name: string): string {
   const { through } = NATIVE_PACKAGES.find((each) => each.name === name)!;
-  return `requireThrough(import.meta.dirname, ${JSON.stringify([...through, name])})`;
+  return `requireThrough(${JSON.stringify([...through, name])})`;
 }
 
 export const nativeCode: Plugin = {

@@ -2,12 +2,14 @@
 import { existsSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { installedDirectory } from "./installed-directory.ts";
 
 /**
  * Returns a `require` for the dependencies of the last package of a chain of dependencies, as in a checkout. If the chain
- * is not installed, returns one for the dependencies of `directory`, as in the published package.
+ * is not installed, returns one for the dependencies of the published package.
  */
-export function requireThrough(directory: string, chain: readonly string[]): NodeJS.Require {
+export function requireThrough(chain: readonly string[]): NodeJS.Require {
+  const directory = installedDirectory();
   let from = directory;
   for (const name of chain) {
     const folders = createRequire(join(from, "index.js")).resolve.paths(name) ?? [];

@@ -8,6 +8,7 @@ import { nativeDependencies } from "../bundle/native-code.ts";
 import { root } from "../run.ts";
 import { thirdPartyNotices } from "./notices.ts";
 import { readManifest } from "./pack.ts";
+import { removeMapReferences } from "./source-maps.ts";
 
 const cli = join(root, "apps/cli");
 
@@ -15,6 +16,7 @@ export async function stageCommand(folder: string): Promise<object> {
   for (const file of globSync("dist/**/*", { cwd: cli })) {
     if (isShipped(file)) cpSync(join(cli, file), join(folder, file));
   }
+  removeMapReferences(join(folder, "dist"));
   for (const part of ["man", "service", "README.md"])
     cpSync(join(cli, part), join(folder, part), { recursive: true });
   const bundled = JSON.parse(readFileSync(join(cli, "dist/bundled.json"), "utf8")) as string[];

@@ -63,6 +63,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
   });
   const programs = Object.values(manifest.bin ?? {}).map((file) => file.replace(/^\.\/dist\/|\.js$/g, ""));
   const { packages } = await bundle({
+    name: `@lattice/${folder}`,
     entries: Object.fromEntries([
       ...[...entries.map(({ name }) => name), ...programs].map((name) => [
         name,
@@ -74,6 +75,8 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     external: SHARED,
     isForBrowsers,
     withSources: true,
+    // The bundlers of pages need the comments that mark code as free of side effects.
+    isCompact: !isForBrowsers,
   });
   publishSourceMaps(join(into, "dist"));
   const places = copyDeclarations({

@@ -1,8 +1,11 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { root } from "../run.ts";
+import { lineMappings } from "./line-mappings.ts";
 
 interface SourceMap {
+  mappings: string;
+  names: string[];
   sources: string[];
   sourcesContent: (string | null)[];
   ignoreList?: number[];
@@ -10,13 +13,15 @@ interface SourceMap {
 
 /**
  * Makes the source maps of a bundle fit for publication: they name sources as in this repository, and contain only
- * ours. Debuggers skip the others.
+ * ours that are not generated. Debuggers skip the others.
  */
 export function publishSourceMaps(dist: string): void {
   for (const file of globSync("**/*.map", { cwd: dist })) {
     const map = JSON.parse(readFileSync(join(dist, file), "utf8")) as SourceMap;
     const names = map.sources.map((source) => nameOf(resolve(dist, dirname(file), source)));
-    const isOther = names.map((name) => name.startsWith("node_modules/"));
+    const isOther = names.map((name) => /^node_modules\/|\/src\/gen\//.test(name));
+    map.mappings = lineMappings(map.mappings);
+    map.names = [];
     map.sources = names;
     map.sourcesContent = map.sourcesContent.map((text, at) => (isOther[at] === true ? null : text));
     map.ignoreList = names.flatMap((_, at) => (isOther[at] === true ? [at] : []));
@@ -24,7 +29,16 @@ export function publishSourceMaps(dist: string): void {
   }
 }
 
+/** For a bundle that is published without its source maps. */
+export function removeMapReferences(dist: string): void {
+  for (const file of globSync("*.js", { cwd: dist })) {
+    const code = readFileSync(join(dist, file), "utf8");
+    writeFileSync(join(dist, file), code.replace(/^\/\/# sourceMappingURL=.*\n?/m, ""));
+  }
+}
+
 function nameOf(path: string): string {
   const [, inPackage] = /.*(node_modules\/.+)$/.exec(path) ?? [];
-  return inPackage ?? relative(root, path);
+  const [, ofPlugin] = /\/([a-z-]+:[^/]+)$/.exec(path) ?? [];
+  return inPackage ?? ofPlugin ?? relative(root, path);
 }
