@@ -4,7 +4,7 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
-packageExtensionsChecksum: sha256-Cf/O/4Eh1dCngZ6oDjrZjbBWGPNnnyrhqv6afHKjDmw=
+packageExtensionsChecksum: sha256-gkqXBnDaOqLujDPk2wIVFHLq8IDZZ+IhBVvm2y/ffY0=
 
 patchedDependencies:
   '@chainsafe/libp2p-quic@2.1.6': 93d7ef8795e764cc4dcd50bb4a6c6ff8ecd4878a5a3bc250004c6117cf2660cc
@@ -12,7 +12,7 @@ patchedDependencies:
 importers:
 
   .:
-    devDependencies:
+    dependencies:
       '@types/node':
         specifier: 24.19.2
         version: 24.19.2

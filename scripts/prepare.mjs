@@ -1,20 +1,56 @@
-// Builds the command when npm installs this repository from its git URL. npm then packs it as package.json says. In a
-// checkout, this does nothing. Plain JavaScript, for every version of Node.
+// Builds the command when npm or pnpm installs this repository from its git URL. They then pack it as package.json says.
+// An install in a checkout does nothing here. Plain JavaScript, for every version of Node.
 import { spawnSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, unlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
 
-// npm sets this while it prepares a dependency from git.
-if (process.env._PACOTE_NO_PREPARE_) {
-  // npm has installed the tools of this repository, but not what its packages need.
-  rmSync("node_modules", { recursive: true, force: true });
-  run("install", "--frozen-lockfile", "--ignore-scripts");
-  // Both are bundled from the sources. `pnpm verify` has checked their types.
-  run("--silent", "--filter=@lattice/web", "build");
-  run("--silent", "--filter=@lattice/cli", "exec", "node", "build.ts");
+const { env } = process;
+const manifest = JSON.parse(readFileSync("package.json", "utf8"));
+
+// pnpm installs the workspace and runs `prepack`. npm runs `prepare` twice: in an inner install, then before it packs.
+if (env.npm_lifecycle_event === "prepack") {
+  build();
+} else if (env._PACOTE_NO_PREPARE_) {
+  install();
+  build();
+} else if (/[/\\]git-clone[^/\\]+$/.test(process.cwd())) {
+  replaceGlobalLink();
 }
 
-function run(...args) {
-  const env = { ...process.env, CI: "true", TURBO_TELEMETRY_DISABLED: "1" };
-  const { status } = spawnSync("npx", ["-y", "pnpm@12.21.0", ...args], { stdio: "inherit", env });
+function install() {
+  rmSync("node_modules", { recursive: true, force: true });
+  // The lock file comes from the same commit as this script. The hashes of the packages are still checked.
+  const flags = ["--frozen-lockfile", "--trust-lockfile", "--ignore-scripts"];
+  const filters = [
+    `--filter=${manifest.name}`,
+    "--filter-prod=@lattice/cli...",
+    "--filter-prod=@lattice/web...",
+  ];
+  run("npx", ["--global=false", "--yes", manifest.packageManager, "install", ...flags, ...filters]);
+}
+
+/** On Linux, `node` is now the one in node_modules. */
+function build() {
+  run("node", ["--import", "./scripts/need-node.mjs", "scripts/build-from-git.ts"]);
+}
+
+/**
+ * npm passes `--global` on to its inner install, which replaces the package's folder with a link to this temporary
+ * clone. That would leave no command. This restores the folder, with the native code that npm had put there.
+ */
+function replaceGlobalLink() {
+  const folder = join(env.npm_config_global_prefix ?? "", "lib/node_modules", manifest.name);
+  if (!existsSync(folder) || realpathSync(folder) !== realpathSync(".")) return;
+  unlinkSync(folder);
+  mkdirSync(folder);
+  for (const name of Object.keys(manifest.optionalDependencies)) {
+    const from = resolve("node_modules", name);
+    if (existsSync(from)) cpSync(realpathSync(from), join(folder, "node_modules", name), { recursive: true });
+  }
+}
+
+function run(program, args) {
+  const { status, error } = spawnSync(program, args, { stdio: "inherit", env: { ...env, CI: "true" } });
+  if (error !== undefined) console.error(`cannot run ${program}: ${error.message}`);
   if (status !== 0) process.exit(1);
 }

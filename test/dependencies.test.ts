@@ -21,7 +21,7 @@ function declared(): Set<string> {
     );
   });
   const extensions = readFileSync(join(root, "pnpm-workspace.yaml"), "utf8").split("packageExtensions:")[1]!;
-  names.push(...extensions.match(/(?<=^ {6})[a-z0-9-]+(?=: \d)/gm)!);
+  names.push(...extensions.match(/(?<=^ {6}"?)[@/a-z0-9-]+(?="?: \d)/gm)!);
   // The native code of a dependency for one platform is not listed.
   const isPart = /^@(lmdb|koromix)\/|^@chainsafe\/libp2p-quic-/;
   return new Set(names.filter((name) => !name.startsWith("@lattice/") && !isPart.test(name)));
@@ -36,4 +36,8 @@ function described(): Set<string> {
 
 it("docs/dependencies.md lists all dependencies and nothing else", () => {
   expect([...described()].toSorted()).toEqual([...declared()].toSorted());
+});
+
+it("the tools are listed in pnpm-workspace.yaml, so that npm skips them in an install from git", () => {
+  expect(JSON.parse(readFileSync(join(root, "package.json"), "utf8"))).not.toHaveProperty("devDependencies");
 });
