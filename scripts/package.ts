@@ -3,6 +3,8 @@
  *
  *     pnpm package [NAME …]          builds and packs all packages, or some
  *     pnpm package --try [NAME …]    also installs them into empty folders, and uses them
+ *     pnpm package --try --all       includes the slow trials: the git URL with pnpm, npx and --global
+ *     pnpm package --only TEXT       runs the trials whose names contain TEXT
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -13,7 +15,11 @@ import { root } from "./run.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { try: { type: "boolean", default: false } },
+  options: {
+    try: { type: "boolean", default: false },
+    all: { type: "boolean", default: false },
+    only: { type: "string" },
+  },
 });
 const unknown = positionals.find((name) => !PACKAGES.includes(name));
 if (unknown !== undefined) {
@@ -31,4 +37,6 @@ for (const name of positionals.length === 0 ? PACKAGES : positionals) {
   tarballs.set(name, tarball);
   console.log(tarball);
 }
-if (values.try) tryPackages(tarballs);
+const { all: isAll, only } = values;
+const isTried = values.try || isAll || only !== undefined;
+if (isTried && !(await tryPackages(tarballs, { isAll, only }))) process.exitCode = 1;

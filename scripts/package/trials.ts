@@ -1,136 +1,126 @@
-/** What is tried with installed packages. */
+/** The ways to install the packages. */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { root } from "../run.ts";
-import { tutorialFiles } from "./tutorial.ts";
+import type { Installed } from "./installed.ts";
+import {
+  BUNDLED_PAGES,
+  BUNDLED_PROGRAMS,
+  HTTP_CLIENT,
+  KERNEL_README,
+  LIBRARIES,
+  runNode,
+  RUNTIME,
+  STACK_TRACES,
+  TUTORIAL,
+  TYPE_CHECK,
+  type Use,
+} from "./uses.ts";
 
 export interface Trial {
+  readonly name: string;
+  /** Runs in an empty folder. */
+  readonly install: readonly string[];
+  /** What may be installed at most. */
+  readonly limits?: Installed;
+  readonly uses: readonly Use[];
+  /** Whether it runs only on request. */
+  readonly isSlow?: boolean;
+}
+
+interface TarballTrial extends Pick<Trial, "limits" | "uses"> {
   /** Default: the names of the packages. */
   readonly name?: string;
   /** Of this repository, without `@lattice/`. */
   readonly packages: readonly string[];
   /** From the registry. */
   readonly also?: readonly string[];
-  /** Default: npm and pnpm. */
-  readonly managers?: readonly ("npm" | "pnpm")[];
-  /** What may be installed at most. */
-  readonly limits?: { readonly packages: number; readonly megabytes?: number; readonly isNative: boolean };
-  readonly files: (folder: string) => Readonly<Record<string, string>>;
-  readonly command: readonly [string, ...string[]];
-  readonly input?: string;
-  readonly expected: RegExp;
 }
 
-/** The first program in the README of an installed package. */
-function readmeProgram(folder: string, name: string): string {
-  const readme = readFileSync(join(folder, "node_modules/@lattice", name, "README.md"), "utf8");
-  return /```ts\n([^]*?)```/.exec(readme)![1]!;
-}
+const TOOLS = ["esbuild@0.28.2", "fast-check@4.10.2", "vite@8.3.8", "vitest@5.1.1"];
 
-/** The last commit of this checkout, as users would name a public repository. */
-function gitUrl(): string {
-  const commit = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" }).stdout.trim();
-  return `git+file://${root}#${commit}`;
-}
-
-const LIBRARIES = ["store", "kvstore", "logstore", "http-client", "kernel", "api", "runtime", "testkit"];
-
-export const TRIALS: readonly Trial[] = [
+const TARBALL_TRIALS: readonly TarballTrial[] = [
   {
-    packages: ["cli"],
-    files: () => ({}),
-    command: ["npx", "lattice", "--embedded", "--data", "data"],
-    input: "store create --root\nput hello world\nget hello\nnode status\n",
-    expected: /^world\n[^]*udp.*quic-v1.*tcp/m,
-  },
-  {
-    name: "the command from the git URL",
-    packages: [],
-    also: [gitUrl()],
-    // pnpm builds dependencies from git only if the project allows it.
-    managers: ["npm"],
-    files: () => ({}),
-    command: ["npx", "lattice", "--embedded", "--data", "data"],
-    input: "store create --root\nput hello world\nget hello\n",
-    expected: /^world$/m,
-  },
-  {
-    packages: ["kernel", "kvstore"],
-    limits: { packages: 15, megabytes: 20, isNative: true },
-    files: (folder) => ({ "main.ts": readmeProgram(folder, "kernel") }),
-    command: ["node", "main.ts"],
-    expected: /hello/,
+    name: "TypeScript and bundlers",
+    packages: LIBRARIES,
+    // The oldest supported version. It checks the declarations too.
+    also: ["typescript@5.4", "@types/node@22", ...TOOLS],
+    uses: [TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_PROGRAMS],
   },
   {
     packages: ["store", "testkit", "cli"],
-    also: [
-      "@protobuf-ts/runtime@2.11.1",
-      "@protobuf-ts/runtime-rpc@2.11.1",
-      "esbuild@0.28.2",
-      "fast-check@4.10.2",
-      "vitest@5.1.1",
-    ],
-    files: tutorialFiles,
-    command: [
-      "sh",
-      "-c",
-      "npm run generate && npm test && npm run build && npx lattice --embedded --data data --types . -",
-    ],
-    input: "store create score --root --type example:counter\nincrement 5\nincrement -2\nget\n",
-    expected: /^3$/m,
+    also: ["@protobuf-ts/runtime@2.11.1", "@protobuf-ts/runtime-rpc@2.11.1", ...TOOLS],
+    uses: [TUTORIAL],
   },
+  { packages: ["cli"], uses: [runNode("node_modules/.bin/lattice")] },
   {
-    packages: ["runtime", "kvstore", "api"],
-    files: () => ({
-      "main.ts": `
-        import { openRuntime } from "@lattice/runtime";
-        import { methodsOfStore } from "@lattice/api";
-        import { KvStoreClient } from "@lattice/kvstore";
-        await using lattice = await openRuntime({ dataDirectory: "data", listen: [{ host: "127.0.0.1" }] });
-        const { id } = await lattice.client.store.create({ name: "notes" });
-        const store = methodsOfStore(lattice.client, { store: id, service: KvStoreClient });
-        await store.put({ key: Buffer.from("hello"), value: Buffer.from("world") });
-        console.log(Buffer.from((await store.get({ key: Buffer.from("hello") })).value!).toString());
-      `,
-    }),
-    command: ["node", "main.ts"],
-    expected: /^world\n$/,
+    packages: ["kernel", "kvstore"],
+    limits: { packages: 15, mebibytes: 20, isNative: true },
+    uses: [KERNEL_README, STACK_TRACES],
   },
+  { packages: ["runtime", "kvstore", "api"], uses: [RUNTIME] },
   {
     packages: ["http-client"],
-    limits: { packages: 5, isNative: false },
-    files: () => ({
-      "main.ts": `
-        import { httpClient } from "@lattice/http-client";
-        const fetch = async () => { throw new TypeError("offline"); };
-        await using lattice = httpClient({ url: "http://node.invalid", token: "x", fetch });
-        await lattice.node.getStatus({}).catch(({ code }) => console.log(code));
-      `,
-    }),
-    command: ["node", "main.ts"],
-    expected: /^unavailable\n$/,
-  },
-  {
-    packages: LIBRARIES,
-    // The oldest supported version. It checks the declarations too.
-    also: ["typescript@5.4", "@types/node@22", "vitest", "fast-check@4"],
-    files: () => ({
-      "main.mts": `
-        ${LIBRARIES.map((name, at) => `import * as library${at} from "@lattice/${name}";`).join("\n")}
-        console.log(${LIBRARIES.map((_, at) => `library${at}`).join(", ")});
-        void library4.openStore({ directory: "data", type: library1.kvstore });
-        void library6.openRuntime({ dataDirectory: "data", types: [library1.kvstore, library2.logstore] });
-      `,
-      "tsconfig.json": JSON.stringify({
-        compilerOptions: {
-          ...{ target: "es2022", module: "nodenext", strict: true, noEmit: true, types: ["node"] },
-          lib: ["es2023", "dom", "esnext.disposable"],
-        },
-        files: ["main.mts"],
-      }),
-    }),
-    command: ["npx", "tsc"],
-    expected: /^$/,
+    limits: { packages: 5, mebibytes: Infinity, isNative: false },
+    uses: [HTTP_CLIENT],
   },
 ];
+
+/** Returns the trials that these tarballs allow, the longest first. */
+export function trials(tarballs: ReadonlyMap<string, string>): Trial[] {
+  return [
+    ...(tarballs.has("cli") ? gitTrials() : []),
+    linters([...tarballs.values()]),
+    ...TARBALL_TRIALS.flatMap((trial) => withEachManager(trial, tarballs)),
+  ];
+}
+
+/** These install the last commit of this checkout, as users would install a public repository. */
+function gitTrials(): Trial[] {
+  const commit = spawnSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" }).stdout.trim();
+  const repository = `git+${pathToFileURL(root).href}`;
+  const url = `${repository}#${commit}`;
+  const uses = [runNode("node_modules/.bin/lattice")];
+  return [
+    { name: "git URL with npm", install: ["npm", "install", url], uses },
+    {
+      name: "git URL with --global",
+      install: ["npm", "install", "--global", "--prefix", "global", url],
+      uses: [runNode("global/bin/lattice")],
+      isSlow: true,
+    },
+    {
+      name: "git URL with npx",
+      install: ["npx", "--yes", url, "--version"],
+      uses: [runNode("npx", "--yes", url)],
+      isSlow: true,
+    },
+    {
+      name: "git URL with pnpm",
+      install: ["pnpm", "add", `--allow-build=lattice@${repository}`, url],
+      uses,
+      isSlow: true,
+    },
+  ];
+}
+
+function linters(tarballs: readonly string[]): Trial {
+  return {
+    name: "manifests and types",
+    install: ["npm", "install", "publint@0.3.25", "@arethetypeswrong/cli@0.18.5"],
+    uses: tarballs.flatMap((tarball) => [
+      { command: ["publint", "--strict", tarball] },
+      { command: ["attw", "--profile", "esm-only", tarball] },
+    ]),
+  };
+}
+
+function withEachManager(trial: TarballTrial, tarballs: ReadonlyMap<string, string>): Trial[] {
+  const { packages, name = packages.join(" + "), also = [], ...rest } = trial;
+  if (!packages.every((each) => tarballs.has(each))) return [];
+  const all = [...packages.map((each) => tarballs.get(each)!), ...also];
+  return [
+    { ...rest, name: `${name} with npm`, install: ["npm", "install", ...all] },
+    { ...rest, name: `${name} with pnpm`, install: ["pnpm", "add", "--ignore-scripts", ...all] },
+  ];
+}

@@ -1,118 +1,122 @@
 /** Installs packages into empty folders, as users would, without access to this repository, and uses them. */
-import { spawnSync } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { TRIALS, type Trial } from "./trials.ts";
+import { root } from "../run.ts";
+import { assertMapsResolve, assertWithin, installedIn } from "./installed.ts";
+import { readManifest } from "./pack.ts";
+import { trials, type Trial } from "./trials.ts";
 
-const MANAGERS = {
-  npm: ["npm", "install", "--no-audit", "--no-fund"],
-  pnpm: ["npx", "-y", "pnpm@12.21.0", "add", "--ignore-scripts"],
-} as const;
+export interface TryOptions {
+  /** Includes the slow trials. */
+  readonly isAll: boolean;
+  /** Selects the trials whose names contain it. */
+  readonly only: string | undefined;
+}
 
-const LINTERS = [
-  ["npx", "-y", "publint@0.3.25", "--strict"],
-  ["npx", "-y", "@arethetypeswrong/cli@0.18.5", "--profile", "esm-only"],
-] as const;
-
-/** Throws if one does not work. Prints a line for each. */
-export function tryPackages(tarballs: ReadonlyMap<string, string>): void {
-  for (const [name, tarball] of tarballs) {
-    for (const linter of LINTERS) run([...linter, tarball], { folder: tmpdir(), about: name });
-    console.log(`${name}: its manifest and types are right`);
+/** Prints a line for each trial. Returns whether all worked. Two run at a time, with one cache that starts empty. */
+export async function tryPackages(
+  tarballs: ReadonlyMap<string, string>,
+  { isAll, only }: TryOptions,
+): Promise<boolean> {
+  const waiting = trials(tarballs).filter(({ name, isSlow = false }) =>
+    only === undefined ? isAll || !isSlow : name.includes(only),
+  );
+  if (waiting.length === 0) {
+    console.error(
+      `no trial matches; available:\n${trials(tarballs)
+        .map(({ name }) => `  ${name}`)
+        .join("\n")}`,
+    );
+    return false;
   }
-  for (const trial of TRIALS) {
-    const needed = trial.packages.flatMap((name) => tarballs.get(name) ?? []);
-    if (needed.length < trial.packages.length) continue;
-    for (const manager of trial.managers ?? (["npm", "pnpm"] as const))
-      console.log(tryOne(trial, manager, needed));
+  const home = mkdtempSync(join(tmpdir(), "lattice-try-"));
+  let isOk = true;
+  const work = async (): Promise<void> => {
+    for (let trial = waiting.shift(); trial !== undefined; trial = waiting.shift()) {
+      const result = await tryOne(trial, home).catch((error: unknown) => {
+        isOk = false;
+        return `FAILED: ${(error as Error).message}`;
+      });
+      console.log(`${trial.name}: ${result}`);
+    }
+  };
+  try {
+    if (waiting.some(({ install }) => install[0] === "pnpm")) {
+      const pnpm = readManifest(root)["packageManager"] as string;
+      await run(["npm", "install", "--global", "--prefix", home, pnpm], { folder: home, home });
+    }
+    await Promise.all([work(), work()]);
+    return isOk;
+  } finally {
+    rmSync(home, { recursive: true, force: true });
   }
 }
 
-function tryOne(trial: Trial, manager: keyof typeof MANAGERS, tarballs: readonly string[]): string {
-  const about = `${trial.name ?? trial.packages.join(" + ")} with ${manager}`;
-  const folder = mkdtempSync(join(tmpdir(), "lattice-try-"));
-  const where = { folder, about };
-  try {
-    writeFileSync(
-      join(folder, "package.json"),
-      JSON.stringify({ name: "trial", private: true, type: "module" }),
-    );
-    const fromMs = performance.now();
-    run([...MANAGERS[manager], ...tarballs, ...(trial.also ?? [])], where);
-    const seconds = ((performance.now() - fromMs) / 1000).toFixed(0);
-    // pnpm links packages, so only those of npm can be counted.
-    const found = manager === "npm" ? installedIn(folder) : undefined;
-    if (found !== undefined && trial.limits !== undefined) assertWithin(trial.limits, found, about);
-    for (const [file, text] of Object.entries(trial.files(folder))) {
+async function tryOne({ install, limits, uses }: Trial, home: string): Promise<string> {
+  const folder = mkdtempSync(join(home, "trial-"));
+  writeFileSync(
+    join(folder, "package.json"),
+    JSON.stringify({ name: "trial", private: true, type: "module" }),
+  );
+  const fromMs = performance.now();
+  await run(install, { folder, home });
+  const notes = [`installed in ${((performance.now() - fromMs) / 1000).toFixed(0)} s`];
+  // pnpm links packages, so only those of npm can be counted.
+  if (limits !== undefined && install[0] === "npm") {
+    const found = installedIn(folder);
+    assertWithin(limits, found);
+    notes.push(`${found.packages} packages`, `${found.mebibytes.toFixed(1)} MiB`);
+  }
+  assertMapsResolve(folder);
+  for (const { files, command, input, expected, inspect } of uses) {
+    for (const [file, text] of Object.entries(files?.(folder) ?? {})) {
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       writeFileSync(join(folder, file), text);
     }
-    const answer = run(trial.command, { ...where, input: trial.input });
-    if (!trial.expected.test(answer)) throw new Error(`${about}: unexpected output: ${answer}`);
-    const size = found === undefined ? "" : `${found.packages} packages, ${found.megabytes.toFixed(1)} MB, `;
-    return `${about}: works; ${size}installed in ${seconds} s`;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    const output = await run(command, { folder, home, input });
+    if (expected?.test(output) === false)
+      throw new Error(`${command.join(" ")}: unexpected output: ${output}`);
+    if (inspect !== undefined) notes.push(inspect(folder));
   }
+  return `works; ${notes.join(", ")}`;
 }
 
 interface Where {
   readonly folder: string;
-  /** For errors. */
-  readonly about: string;
+  /** Contains the caches. */
+  readonly home: string;
   readonly input?: string | undefined;
 }
 
-function run(command: readonly string[], { folder, about, input = "" }: Where): string {
+function run(command: readonly string[], where: Where): Promise<string> {
   const [program, ...args] = command as [string, ...string[]];
-  const options = { cwd: folder, env: environmentIn(folder), input, encoding: "utf8" } as const;
-  const { status, stdout, stderr, error } = spawnSync(program, args, options);
-  if (status === 0) return stdout;
-  throw new Error(`${about}: ${command.join(" ")} failed: ${error?.message ?? stdout + stderr}`);
-}
-
-interface Installed {
-  readonly packages: number;
-  readonly megabytes: number;
-  readonly isNative: boolean;
-}
-
-/** Counts each package once, wherever the package manager keeps it. */
-function installedIn(folder: string): Installed {
-  const files = globSync("node_modules/**/*", { cwd: folder }).filter((file) =>
-    statSync(join(folder, file)).isFile(),
-  );
-  const names = files.flatMap(
-    (file) => /.*node_modules\/((?:@[^/]+\/)?[^./][^/]*)\/package\.json$/.exec(file)?.[1] ?? [],
-  );
-  const bytes = files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0);
-  return {
-    packages: new Set(names).size,
-    megabytes: bytes / 2 ** 20,
-    isNative: files.some((file) => file.endsWith(".node")),
-  };
-}
-
-function assertWithin(
-  { packages, megabytes = Infinity, isNative }: NonNullable<Trial["limits"]>,
-  found: Installed,
-  about: string,
-): void {
-  const isTooMuch = found.packages > packages || found.megabytes > megabytes || (found.isNative && !isNative);
-  if (isTooMuch) throw new Error(`${about}: too much is installed: ${JSON.stringify(found)}`);
+  const options = { cwd: where.folder, env: environmentIn(where), timeout: 600_000 };
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, args, options, (error, stdout) => {
+      if (error === null) resolve(stdout);
+      else reject(new Error(`${error.message}${stdout}`));
+    });
+    // A program that ends before it reads is reported above.
+    child.stdin!.on("error", () => undefined).end(where.input);
+  });
 }
 
 /** Without this repository's settings, but with those that npm may need to reach its registry. */
-function environmentIn(folder: string): NodeJS.ProcessEnv {
+function environmentIn({ folder, home }: Where): NodeJS.ProcessEnv {
   const kept = Object.keys(process.env).filter((name) =>
     /^npm_config_registry$|_proxy$|^node_extra_ca_certs$/i.test(name),
   );
+  const installed = [join(folder, "node_modules/.bin"), join(home, "bin")];
   return {
     ...Object.fromEntries(kept.map((name) => [name, process.env[name]])),
     npm_config_userconfig: join(homedir(), ".npmrc"),
-    HOME: folder,
-    PATH: [dirname(process.execPath), "/usr/local/bin", "/usr/bin", "/bin"].join(delimiter),
+    npm_config_prefer_offline: "true",
+    npm_config_audit: "false",
+    npm_config_update_notifier: "false",
+    HOME: home,
+    PATH: [...installed, dirname(process.execPath), "/usr/local/bin", "/usr/bin", "/bin"].join(delimiter),
     LATTICE_LISTEN: "127.0.0.1",
   };
 }

@@ -6,7 +6,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { readManifest } from "../../scripts/package/pack.ts";
 import { packOne } from "../../scripts/package/packages.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -20,7 +21,10 @@ describe.skipIf(!hasNpm)("the package of the command (skipped if npm is not inst
     JSON.parse(readFileSync(join(unpacked, "package.json"), "utf8")) as Record<string, unknown>;
 
   beforeAll(async () => {
-    const tarball = await packOne("cli", folder);
+    vi.stubEnv("GIT_DIR", join(folder, "clone.git"));
+    spawnSync("git", ["init", "--bare"]);
+    spawnSync("git", ["remote", "add", "origin", "git@example.org:team/lattice.git"]);
+    const tarball = await packOne("cli", folder).finally(() => vi.unstubAllEnvs());
     expect(spawnSync("tar", ["-xzf", tarball, "-C", folder]).status).toBe(0);
     // Packages that would come from the registry.
     for (const name of Object.keys(manifest()["optionalDependencies"] as object)) {
@@ -49,6 +53,17 @@ describe.skipIf(!hasNpm)("the package of the command (skipped if npm is not inst
     const notices = readFileSync(join(unpacked, "THIRD-PARTY-NOTICES.txt"), "utf8");
     expect(notices).toMatch(/^libp2p 3/m);
     expect(notices).toMatch(/^yargs-parser /m);
+  });
+
+  it("names the public origin of the clone as its repository", () => {
+    expect(manifest()["repository"]).toEqual({
+      type: "git",
+      url: "git+https://example.org/team/lattice.git",
+    });
+  });
+
+  it("has the same native code as an install from git", () => {
+    expect(readManifest(root)["optionalDependencies"]).toEqual(manifest()["optionalDependencies"]);
   });
 
   it("depends only on native code, at exact versions", () => {

@@ -1,0 +1,164 @@
+/** What users do with installed packages. */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { root } from "../run.ts";
+import { tutorialFiles } from "./tutorial.ts";
+
+export interface Use {
+  readonly files?: (folder: string) => Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  readonly input?: string;
+  readonly expected?: RegExp;
+  /** Checks the files that the command wrote. Returns a figure to print. */
+  readonly inspect?: (folder: string) => string;
+}
+
+export const LIBRARIES: readonly string[] = [
+  "store",
+  "kvstore",
+  "logstore",
+  "http-client",
+  "kernel",
+  "api",
+  "runtime",
+  "testkit",
+];
+
+/** Runs a node, which must have both transports. */
+export function runNode(...lattice: readonly string[]): Use {
+  return {
+    command: [...lattice, "--embedded", "--data", "data"],
+    input: "store create --root\nput hello world\nget hello\nnode status\n",
+    expected: /^world\n[^]*udp.*quic-v1.*tcp/m,
+  };
+}
+
+export const KERNEL_README: Use = {
+  files: (folder) => {
+    const readme = readFileSync(join(folder, "node_modules/@lattice/kernel/README.md"), "utf8");
+    return { "main.ts": /```ts\n([^]*?)```/.exec(readme)![1]! };
+  },
+  command: ["node", "main.ts"],
+  expected: /^hi = from the phone$/m,
+};
+
+/** Prints the lines of this repository that two stack traces name. */
+export const STACK_TRACES: Use = {
+  files: () => ({
+    "traces.js": String.raw`
+      import { readFileSync } from "node:fs";
+      import { openStore } from "@lattice/kernel";
+      import { mapOf } from "@lattice/kvstore";
+      for (const call of [openStore, mapOf]) {
+        const { stack } = await Promise.try(call, {}).catch((error) => error);
+        const [, file, line] = /\/dist(\/packages\/.+\.ts):(\d+)/.exec(stack);
+        console.log(readFileSync(process.argv[2] + file, "utf8").split("\n")[line - 1]);
+      }
+    `,
+  }),
+  command: ["node", "--enable-source-maps", "traces.js", root],
+  expected: /^(.*new LatticeError\(.*\n){2}$/,
+};
+
+export const TUTORIAL: Use = {
+  files: tutorialFiles,
+  command: [
+    "sh",
+    "-c",
+    "npm run generate && npm test && npm run build && lattice --embedded --data data --types . -",
+  ],
+  input: "store create score --root --type example:counter\nincrement 5\nincrement -2\nget\n",
+  expected: /^3$/m,
+};
+
+export const RUNTIME: Use = {
+  files: () => ({
+    "main.ts": `
+        import { openRuntime } from "@lattice/runtime";
+        import { methodsOfStore } from "@lattice/api";
+        import { KvStoreClient } from "@lattice/kvstore";
+        await using lattice = await openRuntime({ dataDirectory: "data", listen: [{ host: "127.0.0.1" }] });
+        const { id } = await lattice.client.store.create({ name: "notes" });
+        const store = methodsOfStore(lattice.client, { store: id, service: KvStoreClient });
+        await store.put({ key: Buffer.from("hello"), value: Buffer.from("world") });
+        console.log(Buffer.from((await store.get({ key: Buffer.from("hello") })).value!).toString());
+      `,
+  }),
+  command: ["node", "main.ts"],
+  expected: /^world\n$/,
+};
+
+export const HTTP_CLIENT: Use = {
+  files: () => ({
+    "main.ts": `
+        import { httpClient } from "@lattice/http-client";
+        const fetch = async () => { throw new TypeError("offline"); };
+        await using lattice = httpClient({ url: "http://node.invalid", token: "x", fetch });
+        await lattice.node.getStatus({}).catch(({ code }) => console.log(code));
+      `,
+  }),
+  command: ["node", "main.ts"],
+  expected: /^unavailable\n$/,
+};
+
+export const TYPE_CHECK: Use = {
+  files: () => ({
+    "main.mts": `
+        ${LIBRARIES.map((name, at) => `import * as library${at} from "@lattice/${name}";`).join("\n")}
+        console.log(${LIBRARIES.map((_, at) => `library${at}`).join(", ")});
+        void library4.openStore({ directory: "data", type: library1.kvstore });
+        void library6.openRuntime({ dataDirectory: "data", types: [library1.kvstore, library2.logstore] });
+      `,
+    "tsconfig.json": JSON.stringify({
+      compilerOptions: {
+        ...{ target: "es2022", module: "nodenext", strict: true, noEmit: true, types: ["node"] },
+        lib: ["es2023", "dom", "esnext.disposable"],
+      },
+      files: ["main.mts"],
+    }),
+  }),
+  command: ["tsc"],
+  expected: /^$/,
+};
+
+/** It needs all native code, and writes enough for merges into LMDB. */
+const PROGRAM = `
+  import { openStore } from "@lattice/kernel";
+  import { kvstore, mapOf } from "@lattice/kvstore";
+  import { openRuntime } from "@lattice/runtime";
+  const store = await openStore({ directory: import.meta.dirname + "/store", type: kvstore });
+  for (let at = 0; at < 300; at++) await mapOf(store.methods).set(String(at), "x".repeat(10_000));
+  console.log((await mapOf(store.methods).get("0")).length);
+  await store.close();
+  const node = await openRuntime({ dataDirectory: import.meta.dirname + "/node", listen: [{ host: "127.0.0.1" }] });
+  console.log((await node.client.node.getStatus({})).addresses.join());
+  await node.close();
+`;
+
+export const BUNDLED_PROGRAMS: readonly Use[] = [
+  "esbuild program.js --bundle --platform=node --format=esm --outdir=by-esbuild && node by-esbuild/program.js",
+  "vite build --logLevel error --ssr program.js --outDir by-vite && node by-vite/program.js",
+].map((script) => ({
+  files: () => ({ "program.js": PROGRAM, "vite.config.js": "export default { ssr: { noExternal: true } };" }),
+  command: ["sh", "-c", script],
+  expected: /^10000\n[^]*quic-v1/,
+}));
+
+export const BUNDLED_PAGES: readonly Use[] = [
+  ["esbuild", "page.ts", "--bundle", "--minify", "--format=esm", "--outdir=page-esbuild"],
+  ["vite", "build", "--outDir", "page-vite"],
+].map((command) => ({
+  files: () => ({
+    "page.ts": readFileSync(join(root, "packages/http-client/test/page.program.ts"), "utf8"),
+    "index.html": '<script type="module" src="./page.ts"></script>',
+  }),
+  command,
+  inspect: (folder) => {
+    const files = globSync(`page-${command[0]}/**/*.js`, { cwd: folder });
+    const bytes = files.reduce((sum, file) => sum + gzipSync(readFileSync(join(folder, file))).length, 0);
+    const figure = `a page of ${(bytes / 1000).toFixed(1)} kB gzipped with ${command[0]}`;
+    if (bytes === 0 || bytes > 40_000) throw new Error(`${figure}; expected up to 40 kB`);
+    return figure;
+  },
+}));
