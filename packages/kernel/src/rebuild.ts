@@ -55,7 +55,12 @@ export async function rebuildStore(
     }
     // Opening it locks it: another process may be rebuilding it.
     const old = place.openLog();
-    const rebuilt = await rebuild.finish(old).finally(() => old.close());
+    let rebuilt: RebuiltLog;
+    try {
+      rebuilt = await rebuild.finish(old);
+    } finally {
+      await old.close();
+    }
     await options.beforeReplace?.(rebuilt.lost);
     rebuild.replace({ keepOld: rebuilt.lost.length > 0 });
     return rebuilt;

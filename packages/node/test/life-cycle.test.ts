@@ -1,10 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatStoreId, LatticeError, toHex } from "@lattice/model";
-import type { IngestReport } from "@lattice/kernel";
 import { JOIN_PROTOCOL } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
-import type { Store } from "@lattice/kernel";
+import type { IngestReport, Store } from "@lattice/kernel";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { FakeClock } from "@lattice/testkit";
 import { codeOf, createRoot, eventually, get, join2, Mesh, put, redeem, turns, until } from "./mesh.ts";

@@ -5,7 +5,11 @@ import { toWriteError } from "./fault.ts";
 export async function syncInBackground(path: string): Promise<void> {
   try {
     const file = await open(path, "r+");
-    await file.sync().finally(() => file.close());
+    try {
+      await file.sync();
+    } finally {
+      await file.close();
+    }
   } catch (error) {
     throw toWriteError(error, { file: path });
   }
