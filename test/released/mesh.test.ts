@@ -54,6 +54,9 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
     expect(await ann.answer("store", "sync")).toContain("(same)");
     expect(await eve.answer("list")).toBe(await ann.answer("list"));
     expect(await digestOf(eve)).toBe(await digestOf(ann));
+    expect(await ann.answer("store", "status")).toMatch(
+      /may exist only on this node\s+eve cannot confirm \(older software\)$/,
+    );
 
     const refused = await ann.run(["store", "upgrade"]);
     expect([refused.code, refused.err]).toEqual([1, expect.stringContaining("eve may not see new data")]);

@@ -143,6 +143,8 @@ describeInBrowser("the web page of a node", () => {
     await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
     await expectShown(keyRow(page, "color"));
     await expectShown(adas.page.getByRole("cell", { name: "used" }));
+    await expectShown(adas.page.getByRole("cell", { name: "has everything" }));
+    await expectShown(adas.page.getByText("everybody has your latest write"));
     await expectShown(adas.page.getByRole("row", { name: /bert admin live/ }));
   });
 

@@ -17,6 +17,7 @@ import { shortHex } from "./print/value.ts";
 import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
 import type { StoreMethod } from "./store-methods.ts";
+import { waitFlagsOf } from "./wait.ts";
 import { quoteWord, splitWords } from "./tokenizer.ts";
 
 const ROLES = ["reader", "writer", "admin", "owner"];
@@ -140,7 +141,8 @@ class Completion {
     const { fields } = method.request;
     if (last.startsWith("-")) {
       const own = fields.map((field) => ({ word: `--${kebabCase(field.name)}`, help: helpOf(field) }));
-      return [...own, ...this.#flagCandidates()];
+      const waits = waitFlagsOf(method).map(({ name, help }) => ({ word: `--${name}`, help }));
+      return [...own, ...waits, ...this.#flagCandidates()];
     }
     const fieldOf = (word: string) =>
       fields.find((field) => fieldSpellings(field).includes(word.slice(0, Math.max(0, word.indexOf("=")))));

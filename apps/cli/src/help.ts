@@ -6,6 +6,7 @@ import { LINE_FLAGS, PROCESS_FLAGS } from "./invocation.ts";
 import { plainPaint, type Paint } from "./print/paint.ts";
 import { alignRows } from "./print/table.ts";
 import type { StoreMethod } from "./store-methods.ts";
+import { waitFlagsOf } from "./wait.ts";
 
 export const GROUP_TITLES: Readonly<Record<Group, string>> = {
   node: "The node",
@@ -97,12 +98,14 @@ export function methodListHelp(
 }
 
 export function methodHelp(method: StoreMethod): string[] {
+  const flags = waitFlagsOf(method);
   const fields = method.arguments.filter((argument) => argument.help !== "");
   const rows = fields.map(({ name, help }) => [`  ${name}`, help]);
   return [
     ...(method.summary === "" ? [] : [method.summary]),
     `  ${method.usage}`,
     ...(rows.length === 0 ? [] : ["", "Arguments:", ...alignRows(rows)]),
+    ...(flags.length === 0 ? [] : ["", "Flags:", ...flagRows(flags)]),
   ];
 }
 

@@ -237,6 +237,8 @@ function modeOf(given: FlagValues, isTerminal: boolean): Mode {
   if (switches.has("help") && !hasCommand) return "help";
   const first = words[0];
   if (hasCommand && first?.startsWith("-") === true) {
+    if (/^--wait\b/.test(first))
+      throw new UsageError('--wait goes after a command that writes; a script can end with "store wait"');
     const known = [...PROCESS_FLAGS, ...LINE_FLAGS].map(({ name }) => name);
     throw unknownFlag(first, { known, otherwise: "; see lattice --help" });
   }

@@ -26,6 +26,7 @@ import type { Session } from "./session.ts";
 import { storeKey } from "./store-key.ts";
 import { encodeRequest, type StoreMethod } from "./store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "./subscriptions.ts";
+import { waitFlagsOf, writeAndWait } from "./wait.ts";
 
 export async function runWords(
   session: Session,
@@ -194,6 +195,13 @@ interface Call {
 }
 
 async function call(context: Context, { method, given, label }: Call): Promise<void> {
+  const { values, words } = takeFlags(given.words, waitFlagsOf(method));
+  await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
+    send(context, { method, given: { ...given, words }, label }),
+  );
+}
+
+async function send(context: Context, { method, given, label }: Call): Promise<void> {
   const message = encodeRequest(
     method,
     given,

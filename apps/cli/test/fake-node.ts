@@ -180,6 +180,8 @@ export class FakeNode {
           { invite: new Uint8Array(16).fill(0xcd), role: "writer", expiresMs: TIME_MS, state: "open" },
         ],
       }),
+      receipts: async () => ({}),
+      wait: async () => ({}),
       uninvite: async ({ invite }: daemon.UninviteRequest) => {
         if (!"cdcdcdcd".startsWith(invite))
           throw new LatticeError("not-found", `there is not an invite ${invite}`);

@@ -10,6 +10,9 @@ export const PIPELINE_REPLY_BYTES = 256 << 10;
 export const EXPORT_FRAME_BYTES_MAX = 4 << 20;
 /** Fields in one frame of an export file, including those of nested messages. */
 export const EXPORT_FIELD_COUNT_MAX = 1 << 18;
+/** How long `Wait` waits for other members: by default, and at most. */
+export const WAIT_MS = 30_000;
+export const WAIT_MS_MAX = 7 * 24 * 3_600_000;
 /** Longest error message, in characters. */
 export const ERROR_TEXT_LENGTH_MAX = 1024;
 /** Longest error message in gRPC trailers, where one character can need 12 bytes. */

@@ -18,6 +18,7 @@ import {
 import { decodeBody, decodeQuery, encodeBody } from "./message-codec.ts";
 import { HttpError, type Problem } from "./problem.ts";
 import { sendStream } from "./stream.ts";
+import { waitOf } from "./wait-header.ts";
 
 export const API_PATH = "/api/";
 
@@ -55,7 +56,11 @@ export class Api {
     else requireMethod(exchange, "POST");
     using deadline = deadlineOf(exchange, signal);
     const { message, encoding } = await this.#requestOf(exchange, endpoint);
-    const call = { signal: deadline.signal, store: exchange.query.get("store") ?? "" };
+    const call = {
+      signal: deadline.signal,
+      store: exchange.query.get("store") ?? "",
+      wait: waitOf(exchange),
+    };
     if (endpoint.method.serverStreaming) {
       resume(exchange, endpoint, message);
       return await this.#stream(exchange, endpoint, { message, encoding, call });

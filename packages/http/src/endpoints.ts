@@ -13,11 +13,14 @@ import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
+import type { WaitWish } from "./wait-header.ts";
 
 export interface EndpointCall {
   readonly signal: AbortSignal;
   /** Name or id of the store; only for methods of a store type. */
   readonly store: string;
+  /** Methods that only read ignore it. */
+  readonly wait?: WaitWish | undefined;
 }
 
 export interface Endpoint {
@@ -85,12 +88,20 @@ export class Endpoints {
 const READ_ONLY_SERVICES: ReadonlySet<string> = new Set(["grpc.health.v1.Health"]);
 
 function ownEndpoint(handlers: AnyServiceHandlers, method: MethodInfo): Endpoint {
+  const isSafe =
+    method.idempotency === "NO_SIDE_EFFECTS" || READ_ONLY_SERVICES.has(handlers.service.typeName);
   return {
     method,
     summary: summaryOf(method),
-    isSafe: method.idempotency === "NO_SIDE_EFFECTS" || READ_ONLY_SERVICES.has(handlers.service.typeName),
+    isSafe,
     storeTypes: undefined,
-    unary: (request, { signal }) => callUnary(handlers, method, request, { signal }),
+    async unary(request, { signal, wait }) {
+      if (wait === undefined || isSafe) return callUnary(handlers, method, request, { signal });
+      throw new LatticeError(
+        "invalid-argument",
+        "lattice-wait works only for methods of a store type; call StoreService/Wait afterwards instead",
+      );
+    },
     stream: (request, { signal }) => callStream(handlers, method, request, { signal }),
   };
 }
@@ -103,6 +114,14 @@ function storeEndpoint(
   const dynamicMethod = (name: string): MethodInfo =>
     handlers.dynamic.service.methods.find((each) => each.name === name)!;
   const resolve = handlers.store.service.methods.find(({ name }) => name === "Resolve")!;
+  const waitMethod = handlers.store.service.methods.find(({ name }) => name === "Wait")!;
+  const waitFor = async (
+    { store, wait, signal }: EndpointCall,
+    options: { dryRun: boolean },
+  ): Promise<void> => {
+    if (wait !== undefined && !isSafe)
+      await callUnary(handlers.store, waitMethod, { ...wait, ...options, store }, { signal });
+  };
   /**
    * Checks the store's type first: another type may have a method of the same name with a different request.
    */
@@ -126,9 +145,12 @@ function storeEndpoint(
     storeTypes,
     async unary(request, call) {
       const wrapped = await callOf(request, call);
-      return decode(
-        await callUnary(handlers.dynamic, dynamicMethod("Call"), wrapped, { signal: call.signal }),
-      );
+      await waitFor(call, { dryRun: true });
+      const reply = await callUnary(handlers.dynamic, dynamicMethod("Call"), wrapped, {
+        signal: call.signal,
+      });
+      await waitFor(call, { dryRun: false });
+      return decode(reply);
     },
     async *stream(request, call) {
       const wrapped = await callOf(request, call);

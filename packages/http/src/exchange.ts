@@ -1,4 +1,5 @@
 /** An HTTP request together with its response. */
+import { isUtf8 } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { TARGET_LENGTH_MAX } from "./limits.ts";
 import { HttpError } from "./problem.ts";
@@ -94,4 +95,12 @@ export function decodePercent(text: string): Uint8Array {
   if (/%(?![0-9a-f]{2})/i.test(text)) throw malformedPath();
   const decoded = text.replace(/%(..)/g, (_, digits: string) => String.fromCharCode(parseInt(digits, 16)));
   return Buffer.from(decoded, "latin1");
+}
+
+/** Names in headers are UTF-8 from most programs, but Latin-1 from `fetch`. */
+export function textHeader(exchange: Exchange, name: string): string | undefined {
+  const sent = header(exchange, name);
+  if (sent === undefined) return undefined;
+  const bytes = Buffer.from(sent, "latin1");
+  return isUtf8(bytes) ? bytes.toString() : sent;
 }

@@ -40,6 +40,8 @@ export interface Command {
   readonly insteadInShell?: string;
   /** The command only uses files in the data directory, so no node is opened. */
   readonly needsNoNode?: boolean;
+  /** The command writes to the selected store, so it accepts `--wait`. */
+  readonly writes?: boolean;
   /** The line contains a secret, so it is not added to the history. */
   readonly secret?: boolean;
   run(context: Context, args: CommandArguments): Promise<void> | void;

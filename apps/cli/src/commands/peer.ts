@@ -1,6 +1,7 @@
 import { parseDurationMs } from "../duration.ts";
 import { storeKey } from "../store-key.ts";
 import type { Command } from "./command.ts";
+import { refreshReceipts } from "./receipts.ts";
 
 export const peerCommands: readonly Command[] = [
   {
@@ -10,6 +11,7 @@ export const peerCommands: readonly Command[] = [
     summary: "List the members of the store",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
+      await refreshReceipts(context, request.store);
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
       context.output.show("ListPeersReply", reply);
     },
@@ -19,6 +21,7 @@ export const peerCommands: readonly Command[] = [
     json: "InviteReply",
     group: "peer",
     summary: "Invite one node to the store, and print the invite",
+    writes: true,
     flags: [
       {
         name: "role",
@@ -61,6 +64,7 @@ export const peerCommands: readonly Command[] = [
     json: "UninviteReply",
     group: "peer",
     summary: "Withdraw an invite; the start of its id is enough",
+    writes: true,
     positionals: [{ name: "invite" }],
     async run(context, args) {
       const request = { store: storeKey(await context.store()), invite: args.text("invite") };

@@ -11,6 +11,7 @@ import { identityCommands } from "./identity.ts";
 import { joinCommand } from "./join.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
+import { receiptCommands, withWait } from "./receipts.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
 import { transferCommands } from "./transfer.ts";
@@ -22,12 +23,13 @@ export const COMMANDS: readonly Command[] = [
   ...storeCommands,
   ...transferCommands,
   explainCommand,
+  ...receiptCommands,
   ...peerCommands,
   joinCommand,
   ...clusterCommands,
   ...debugCommands,
   ...shellCommands,
-];
+].map((command) => (command.writes === true ? withWait(command) : command));
 
 /** First words of names with several words. */
 const FAMILIES: ReadonlySet<string> = new Set(

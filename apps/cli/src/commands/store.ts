@@ -3,7 +3,9 @@ import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
 import { storeHex, storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
+import { WAIT_FLAGS, writeAndWait } from "../wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
+import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
 
 export const storeCommands: readonly Command[] = [
@@ -17,6 +19,7 @@ export const storeCommands: readonly Command[] = [
       { name: "root", help: "create a root store with its own members" },
       { name: "type", value: "TYPE", help: "store type (see: node types)", completes: "type" },
       { name: "parent", value: "STORE", help: "create it below this store", completes: "store" },
+      ...WAIT_FLAGS,
     ],
     run: createStore,
   },
@@ -51,6 +54,7 @@ export const storeCommands: readonly Command[] = [
     json: "SetStoreNameReply",
     group: "store",
     summary: "Rename the store",
+    writes: true,
     positionals: [{ name: "name" }],
     async run(context, args) {
       const request = { store: storeKey(await context.store()), name: args.text("name") };
@@ -65,6 +69,7 @@ export const storeCommands: readonly Command[] = [
     summary: "Show the status of the store on this node",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
+      await refreshReceipts(context, request.store);
       const status = await (await context.client()).store.status(request, { signal: context.signal });
       const { statusLines } = await import("../print/store-status.ts");
       context.output.show("StoreStatus", status, () => statusLines(status, context.output));
@@ -184,11 +189,16 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     type: args.value("type") ?? "",
     parent: parent ?? (selected === undefined ? "" : storeKey(selected)),
   };
-  const store = await client.store.create(request, { signal });
-  if (session.options.mode === "one-shot") session.select(store);
-  else selectStore(session, store);
-  const isShown = session.options.mode === "one-shot" || output.verbose;
-  output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
+  if (request.parent === "" && args.values("wait").length > 0)
+    throw new UsageError("a new root store has no other members to wait for; leave out --wait");
+  // The parent's log has the genesis of the child.
+  await writeAndWait(context, { given: (flag) => args.values(flag), store: request.parent }, async () => {
+    const store = await client.store.create(request, { signal });
+    if (session.options.mode === "one-shot") session.select(store);
+    else selectStore(session, store);
+    const isShown = session.options.mode === "one-shot" || output.verbose;
+    output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
+  });
 }
 
 /** Selects the store. Unless this is a script, also remembers it for the next prompt. */

@@ -31,6 +31,7 @@ export const transferCommands: readonly Command[] = [
     },
     group: "store",
     summary: "Import signed exports, or keys from .jsonl or .csv files",
+    writes: true,
     positionals: [{ name: "file", rest: true, plain: true }],
     flags: [
       FORMAT,

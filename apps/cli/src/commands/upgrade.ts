@@ -15,6 +15,7 @@ export const upgradeCommand: Command = {
   json: "UpgradeStoreReply",
   group: "store",
   summary: "Let the store use newer features, which all members must support; cannot be undone",
+  writes: true,
   flags: [
     { name: "dry-run", help: "only show what would change, and for whom" },
     { name: "yes", help: "continue even if some members must update first" },

@@ -3,6 +3,7 @@ import { counted, LatticeError } from "@lattice/model";
 import type { MessageType } from "../fields/message.ts";
 import { storeKey } from "../store-key.ts";
 import { plainPaint } from "./paint.ts";
+import { copiesRows } from "./receipts.ts";
 import { blockRows, type RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText, oneLine } from "./text.ts";
@@ -25,11 +26,12 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
           .map(([label, text]) => [(options.paint ?? plainPaint)("faint", label!), text!]);
   const type = daemon.StoreStatus as unknown as MessageType;
   const rest = blockRows(
-    type.fields.filter((field) => field.name !== "store"),
+    type.fields.filter((field) => field.name !== "store" && field.name !== "receipts"),
     status,
     options,
   );
-  return alignRows([...own, ...rest]);
+  const copies = status.receipts === undefined ? [] : copiesRows(status.receipts, options);
+  return alignRows([...own, ...rest, ...copies]);
 }
 
 /** Returns an error if no member could be reached; undefined otherwise. */

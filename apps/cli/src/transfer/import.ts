@@ -3,6 +3,7 @@ import { EXPORT_MAGIC } from "@lattice/api/backup";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
 import { PlainImport } from "./plain-import.ts";
@@ -15,6 +16,9 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
     for (const format of formats) checkFlags(format, args);
     const signed = files.filter((_, at) => formats[at] === "lattice");
+    // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
+    if (signed.length > 0 && args.values("wait").length > 0)
+      throw new UsageError('--wait does not work for signed exports; run "store sync" after the import');
     await (args.has("dry-run") ? describeSigned : importSigned)(context, signed);
     for (const [at, format] of formats.entries())
       if (format !== "lattice") await new PlainImport(context, args, files[at]!).run(format);

@@ -1,4 +1,4 @@
-/** Shows the members of a store, whether they are connected, and the invites. */
+/** Shows the members of a store, whether they are connected, what they hold, and the invites. */
 import { useMutation } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
@@ -45,12 +45,13 @@ function Members({ id }: { readonly id: string }): ReactNode {
   }
   return (
     <div className="table-scroll" tabIndex={0} role="region" aria-label="Members">
-      <table className="table">
+      <table className="table members">
         <thead>
           <tr>
             <th scope="col">Member</th>
             <th scope="col">Role</th>
             <th scope="col">Connection</th>
+            <th scope="col">Copy</th>
             <th scope="col">Seen</th>
             <th scope="col">Addresses</th>
           </tr>
@@ -65,8 +66,9 @@ function Members({ id }: { readonly id: string }): ReactNode {
               <td>{peer.role}</td>
               <td>
                 <span className={peer.live ? "lamp lamp-on" : "lamp lamp-off"} aria-hidden="true" />{" "}
-                {peer.live ? "live" : "away"}
+                {peer.live ? "live" : "offline"}
               </td>
+              <td>{peer.copy}</td>
               <td>{peer.self ? "" : <Ago ms={Number(peer.seenMs)} />}</td>
               <td className="addresses">
                 {peer.addresses.map((address) => (

@@ -63,6 +63,7 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
               </>
             )}
           </p>
+          <p className="store-copies">{status?.receipts && <Copies receipts={status.receipts} />}</p>
         </div>
         <div className="page-actions">
           <button type="button" className="button" onClick={() => openDialog({ kind: "create", parent: id })}>
@@ -77,6 +78,13 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
       {sync.data === undefined ? null : <SyncOutcome reply={sync.data} onClose={() => sync.reset()} />}
     </>
   );
+}
+
+function Copies({ receipts }: { readonly receipts: daemon.ReceiptsReply }): ReactNode {
+  const isEverywhere =
+    receipts.members.length > 0 && receipts.members.every(({ hasOwnWrites }) => hasOwnWrites);
+  const tone = receipts.unconfirmedCount > 0n ? "conflict" : isEverywhere ? "good" : "plain";
+  return <span className={`badge badge-${tone}`}>{receipts.summary}</span>;
 }
 
 function SyncOutcome({

@@ -29,8 +29,10 @@ import { backupHandlers } from "./backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { pipeline } from "./pipeline.ts";
+import { memberSummary, receiptsReply } from "./receipts-reply.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
+import { waitForMembers } from "./wait-for-members.ts";
 
 const PAGE_COUNT = 100;
 const PAGE_COUNT_MAX = 1000;
@@ -78,6 +80,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       const results = await node.sync(opened, { signal });
       // Sends intentions that were held back until the members' clocks were known.
       await node.settleTimes(opened).catch(() => undefined);
+      // The caller may stop the node next.
+      await node.holdings.refresh(opened);
       return {
         warnings: node.storeWarnings(opened),
         peers: results.map(({ peer, received, sent, same, error }) => ({
@@ -149,6 +153,12 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     },
     explain: async ({ store, subject }) => explain(node, node.open(store), subject),
     listPeers: async ({ store, ...wish }) => listPeers(node, node.open(store), wish),
+    receipts: async ({ store, awayMs, refresh }) => {
+      if (refresh) await node.holdings.refresh(node.open(store));
+      await node.whenSwitched(store);
+      return receiptsReply(node, node.open(store), Number(awayMs));
+    },
+    wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
       const invited = role === "" ? Role.WRITER : roleFromName(role);
       if (invited === undefined) {
@@ -189,6 +199,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
     stateDigest: store.digest(),
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
+    receipts: receiptsReply(node, store),
     level: system.levelNow(),
     rebuilding: store.isRebuilding,
     rejected: Object.fromEntries(
@@ -325,6 +336,9 @@ async function findByPrefix(store: Store, prefix: Uint8Array, signal: AbortSigna
 
 function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {
   const live = new Set(node.livePeers(store).map(bytesKey));
+  const copies = new Map(
+    node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
+  );
   const forks = Map.groupBy(store.log.forks(), ({ author }) => bytesKey(author));
   const { items, next } = pageOf(node.membersOf(store).members(), ({ key }) => key, wish);
   const peers = items.map(({ key, name, role }) => {
@@ -337,6 +351,7 @@ function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersRe
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
       seenMs: BigInt(node.seenMs(key)),
+      copy: copies.get(bytesKey(key)) ?? "",
       forkCount: forks.get(bytesKey(key))?.length ?? 0,
       addresses: [...(self ? node.addresses() : node.addressesOf(key))],
     };

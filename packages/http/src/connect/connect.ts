@@ -2,18 +2,18 @@
  * Handles calls of the Connect protocol (https://connectrpc.com/docs/protocol) to `/SERVICE/METHOD`, with the
  * full name of the service.
  */
-import { isUtf8 } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { LatticeError } from "@lattice/model";
 import type { ApiOptions } from "../api.ts";
 import { deadlineAfter } from "../deadline.ts";
 import type { Endpoint } from "../endpoints.ts";
-import { decodePercent, header, requireMethod, sendBytes, type Exchange } from "../exchange.ts";
+import { decodePercent, header, requireMethod, sendBytes, textHeader, type Exchange } from "../exchange.ts";
 import { TIMEOUT_MS_MAX } from "../limits.ts";
 import { BODY_BYTES_MAX, essence, queryEncoding, type Encoding } from "../media.ts";
 import { decodeBody, decodeQuery, encodeBody } from "../message-codec.ts";
 import { HttpError, problemOf, type Problem } from "../problem.ts";
 import { sendStream } from "../stream.ts";
+import { waitOf } from "../wait-header.ts";
 import { sendConnectError } from "./connect-error.ts";
 import { endWithError, ENVELOPE_HEAD_BYTES, envelopeStream, openEnvelope } from "./envelope.ts";
 
@@ -71,7 +71,7 @@ export class Connect {
     checkVersion(exchange);
     using deadline = deadlineAfter(timeoutMsOf(exchange), signal);
     const { message, encoding } = await this.#requestOf(exchange, endpoint);
-    const call = { signal: deadline.signal, store: storeOf(exchange, endpoint) };
+    const call = { signal: deadline.signal, store: storeOf(exchange, endpoint), wait: waitOf(exchange) };
     if (isStream) {
       const format = envelopeStream(STREAM_TYPES[encoding], method.O, encoding);
       const { heartbeatMs, stallMs } = this.#options;
@@ -154,11 +154,8 @@ function checkCompression(coding = "identity"): void {
   throw new LatticeError("unimplemented", `the compression ${coding} is not supported: send identity`);
 }
 
-/** Names in headers are UTF-8 from most programs, but Latin-1 from `fetch`. */
 function storeOf(exchange: Exchange, { storeTypes }: Endpoint): string {
-  const sent = header(exchange, "lattice-store") ?? "";
-  const bytes = Buffer.from(sent, "latin1");
-  const store = (isUtf8(bytes) ? bytes.toString() : sent) || (exchange.query.get("store") ?? "");
+  const store = textHeader(exchange, "lattice-store") || (exchange.query.get("store") ?? "");
   if (store !== "" || storeTypes === undefined) return store;
   throw new LatticeError(
     "invalid-argument",

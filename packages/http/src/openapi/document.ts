@@ -71,10 +71,11 @@ function operationsOf(endpoint: Endpoint, schemas: Schemas): object {
   };
 }
 
-function parametersOf({ storeTypes, method }: Endpoint): readonly Schema[] {
+function parametersOf({ storeTypes, method, isSafe }: Endpoint): readonly Schema[] {
   return [
     ...(storeTypes === undefined ? [] : [{ $ref: "#/components/parameters/store" }]),
     { $ref: "#/components/parameters/timeout" },
+    ...(storeTypes === undefined || isSafe ? [] : WAIT),
     ...(method.serverStreaming ? [{ $ref: "#/components/parameters/lastEventId" }] : []),
   ];
 }
@@ -138,6 +139,22 @@ const TIMEOUT: Schema = {
   schema: { type: "integer", minimum: 1 },
 };
 
+const WAIT: readonly Schema[] = [
+  {
+    name: "lattice-wait",
+    in: "header",
+    description:
+      "Answer when these members have the write on disk: names, `all`, or a number including this node.",
+    schema: { type: "string" },
+  },
+  {
+    name: "lattice-wait-timeout-ms",
+    in: "header",
+    description: "How long to wait for them. The write stays after a timeout.",
+    schema: { type: "integer", minimum: 1 },
+  },
+];
+
 const LAST_EVENT_ID: Schema = {
   name: "last-event-id",
   in: "header",
@@ -173,10 +190,11 @@ const OTHER_PATHS: Schema = {
     put: {
       operationId: "value.write",
       summary: "Set a key to the body",
+      parameters: WAIT,
       requestBody: { content: VALUE },
       responses: WRITTEN,
     },
-    delete: { operationId: "value.delete", summary: "Delete a key", responses: WRITTEN },
+    delete: { operationId: "value.delete", summary: "Delete a key", parameters: WAIT, responses: WRITTEN },
   },
   "/api/session": {
     get: {

@@ -7,6 +7,7 @@ import type { EndpointCall, Endpoints } from "../endpoints.ts";
 import { header, requireMethod, type Exchange } from "../exchange.ts";
 import { BINARY_BYTES_MAX } from "../limits.ts";
 import { HttpError } from "../problem.ts";
+import { waitOf } from "../wait-header.ts";
 import type { KeyAddress } from "./key-address.ts";
 import { guessType } from "./value-type.ts";
 
@@ -38,7 +39,7 @@ export class Values {
       throw new HttpError(400, "invalid-argument", 'this path takes no query: write "?" in a key as %3F');
     }
     using deadline = deadlineOf(exchange, signal);
-    const call = { store, signal: deadline.signal };
+    const call = { store, signal: deadline.signal, wait: waitOf(exchange) };
     const { method } = exchange.request;
     if (method === "PUT" || method === "DELETE") await this.#write(exchange, key, call);
     else sendValue(exchange, key, await this.#heads(key, call));

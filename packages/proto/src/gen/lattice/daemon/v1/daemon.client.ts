@@ -12,6 +12,10 @@ import type { UninviteRequest } from "./daemon.ts";
 import type { ListInvitesReply } from "./daemon.ts";
 import type { InviteReply } from "./daemon.ts";
 import type { InviteRequest } from "./daemon.ts";
+import type { WaitReply } from "./daemon.ts";
+import type { WaitRequest } from "./daemon.ts";
+import type { ReceiptsReply } from "./daemon.ts";
+import type { ReceiptsRequest } from "./daemon.ts";
 import type { ListPeersReply } from "./daemon.ts";
 import type { ExplainReply } from "./daemon.ts";
 import type { ExplainRequest } from "./daemon.ts";
@@ -266,6 +270,14 @@ export interface IStoreServiceClient {
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply>;
     /**
+     * @generated from protobuf rpc: Receipts
+     */
+    receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply>;
+    /**
+     * @generated from protobuf rpc: Wait
+     */
+    wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply>;
+    /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply>;
@@ -463,24 +475,38 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: Receipts
+     */
+    receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply> {
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ReceiptsRequest, ReceiptsReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Wait
+     */
+    wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply> {
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        return stackIntercept<WaitRequest, WaitReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -849,6 +849,12 @@ export interface StoreStatus {
      * @generated from protobuf field: repeated string warnings = 20
      */
     warnings: string[];
+    /**
+     * Who holds what. Absent if the node runs the first release.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
+     */
+    receipts?: ReceiptsReply;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.SetStoreNameRequest
@@ -1540,11 +1546,17 @@ export interface Peer {
      */
     live: boolean;
     /**
-     * Last time it was heard from; 0 if never since this node started.
+     * Last time it was heard from; 0 if never.
      *
      * @generated from protobuf field: uint64 seen_ms = 6
      */
     seenMs: bigint;
+    /**
+     * What it holds, as in MemberReceipt.summary. Empty for this node.
+     *
+     * @generated from protobuf field: string copy = 10
+     */
+    copy: string;
     /**
      * @generated from protobuf field: uint32 fork_count = 7
      */
@@ -1559,6 +1571,143 @@ export interface Peer {
      * @generated from protobuf field: bool same = 9
      */
     same: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ReceiptsRequest
+ */
+export interface ReceiptsRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Silence after which a member is away; 0 for 30 days.
+     *
+     * @generated from protobuf field: uint64 away_ms = 2
+     */
+    awayMs: bigint;
+    /**
+     * Waits up to 250 ms for connected members to confirm recent writes. Otherwise receipts lag by about a second.
+     *
+     * @generated from protobuf field: bool refresh = 3
+     */
+    refresh: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ReceiptsReply
+ */
+export interface ReceiptsReply {
+    /**
+     * One line to show to people, such as "3 writes exist only on this node".
+     *
+     * @generated from protobuf field: string summary = 1
+     */
+    summary: string;
+    /**
+     * Writes of this node that no other member has confirmed.
+     *
+     * @generated from protobuf field: uint64 unconfirmed_count = 2
+     */
+    unconfirmedCount: bigint;
+    /**
+     * All members except this node.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReceipt members = 3
+     */
+    members: MemberReceipt[];
+    /**
+     * The latest intentions that this node and all members that are not away have on disk.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.AuthorTip stable_frontier = 4
+     */
+    stableFrontier: AuthorTip[];
+}
+/**
+ * What a member holds, according to its latest receipt.
+ *
+ * @generated from protobuf message lattice.daemon.v1.MemberReceipt
+ */
+export interface MemberReceipt {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * One line to show to people, such as "lacks 12 writes, offline for 3 days".
+     *
+     * @generated from protobuf field: string summary = 3
+     */
+    summary: string;
+    /**
+     * Intentions that this node has and the member lacks. Absent if it cannot confirm, because it has sent no receipt.
+     *
+     * @generated from protobuf field: optional uint64 lacked_count = 4
+     */
+    lackedCount?: bigint;
+    /**
+     * It has confirmed all writes of this node.
+     *
+     * @generated from protobuf field: bool has_own_writes = 5
+     */
+    hasOwnWrites: boolean;
+    /**
+     * @generated from protobuf field: bool live = 6
+     */
+    live: boolean;
+    /**
+     * Its last session, receipt or write; 0 if there was none.
+     *
+     * @generated from protobuf field: uint64 active_ms = 7
+     */
+    activeMs: bigint;
+    /**
+     * It has been silent for so long that the stable frontier leaves it out.
+     *
+     * @generated from protobuf field: bool away = 8
+     */
+    away: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.WaitRequest
+ */
+export interface WaitRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Each is a member's name, the start of its key, "all", or a number of members including this node. Empty for all.
+     *
+     * @generated from protobuf field: repeated string members = 2
+     */
+    members: string[];
+    /**
+     * 0 for 30 seconds. Then the call fails with `timeout` and the details `held` and `wanted`. The writes stay.
+     *
+     * @generated from protobuf field: uint64 timeout_ms = 3
+     */
+    timeoutMs: bigint;
+    /**
+     * Only checks the request, for example before a write.
+     *
+     * @generated from protobuf field: bool dry_run = 4
+     */
+    dryRun: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.WaitReply
+ */
+export interface WaitReply {
+    /**
+     * Keys of the members that have the writes; this node comes first.
+     *
+     * @generated from protobuf field: repeated bytes holders = 1
+     */
+    holders: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.InviteRequest
@@ -3922,7 +4071,8 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 17, name: "rejected", kind: "map", K: 9 /*ScalarType.STRING*/, V: { kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ } },
             { no: 18, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 19, name: "rebuilding", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 20, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 20, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
     create(value?: PartialMessage<StoreStatus>): StoreStatus {
@@ -4015,6 +4165,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
                 case /* repeated string warnings */ 20:
                     message.warnings.push(reader.string());
                     break;
+                case /* lattice.daemon.v1.ReceiptsReply receipts */ 30:
+                    message.receipts = ReceiptsReply.internalBinaryRead(reader, reader.uint32(), options, message.receipts);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4103,6 +4256,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
         /* repeated string warnings = 20; */
         for (let i = 0; i < message.warnings.length; i++)
             writer.tag(20, WireType.LengthDelimited).string(message.warnings[i]);
+        /* lattice.daemon.v1.ReceiptsReply receipts = 30; */
+        if (message.receipts)
+            ReceiptsReply.internalBinaryWrite(message.receipts, writer.tag(30, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6043,6 +6199,7 @@ class Peer$Type extends MessageType<Peer> {
             { no: 4, name: "self", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 6, name: "seen_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 10, name: "copy", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "fork_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 8, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "same", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
@@ -6056,6 +6213,7 @@ class Peer$Type extends MessageType<Peer> {
         message.self = false;
         message.live = false;
         message.seenMs = 0n;
+        message.copy = "";
         message.forkCount = 0;
         message.addresses = [];
         message.same = false;
@@ -6085,6 +6243,9 @@ class Peer$Type extends MessageType<Peer> {
                     break;
                 case /* uint64 seen_ms */ 6:
                     message.seenMs = reader.uint64().toBigInt();
+                    break;
+                case /* string copy */ 10:
+                    message.copy = reader.string();
                     break;
                 case /* uint32 fork_count */ 7:
                     message.forkCount = reader.uint32();
@@ -6134,6 +6295,9 @@ class Peer$Type extends MessageType<Peer> {
         /* bool same = 9; */
         if (message.same !== false)
             writer.tag(9, WireType.Varint).bool(message.same);
+        /* string copy = 10; */
+        if (message.copy !== "")
+            writer.tag(10, WireType.LengthDelimited).string(message.copy);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6144,6 +6308,360 @@ class Peer$Type extends MessageType<Peer> {
  * @generated MessageType for protobuf message lattice.daemon.v1.Peer
  */
 export const Peer = /* @__PURE__ */ new Peer$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReceiptsRequest$Type extends MessageType<ReceiptsRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ReceiptsRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "away_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ReceiptsRequest>): ReceiptsRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.awayMs = 0n;
+        message.refresh = false;
+        if (value !== undefined)
+            reflectionMergePartial<ReceiptsRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReceiptsRequest): ReceiptsRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* uint64 away_ms */ 2:
+                    message.awayMs = reader.uint64().toBigInt();
+                    break;
+                case /* bool refresh */ 3:
+                    message.refresh = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ReceiptsRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* uint64 away_ms = 2; */
+        if (message.awayMs !== 0n)
+            writer.tag(2, WireType.Varint).uint64(message.awayMs);
+        /* bool refresh = 3; */
+        if (message.refresh !== false)
+            writer.tag(3, WireType.Varint).bool(message.refresh);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReceiptsRequest
+ */
+export const ReceiptsRequest = /* @__PURE__ */ new ReceiptsRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
+    constructor() {
+        super("lattice.daemon.v1.ReceiptsReply", [
+            { no: 1, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "unconfirmed_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReceipt },
+            { no: 4, name: "stable_frontier", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip }
+        ]);
+    }
+    create(value?: PartialMessage<ReceiptsReply>): ReceiptsReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.summary = "";
+        message.unconfirmedCount = 0n;
+        message.members = [];
+        message.stableFrontier = [];
+        if (value !== undefined)
+            reflectionMergePartial<ReceiptsReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReceiptsReply): ReceiptsReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string summary */ 1:
+                    message.summary = reader.string();
+                    break;
+                case /* uint64 unconfirmed_count */ 2:
+                    message.unconfirmedCount = reader.uint64().toBigInt();
+                    break;
+                case /* repeated lattice.daemon.v1.MemberReceipt members */ 3:
+                    message.members.push(MemberReceipt.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.daemon.v1.AuthorTip stable_frontier */ 4:
+                    message.stableFrontier.push(AuthorTip.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ReceiptsReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string summary = 1; */
+        if (message.summary !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.summary);
+        /* uint64 unconfirmed_count = 2; */
+        if (message.unconfirmedCount !== 0n)
+            writer.tag(2, WireType.Varint).uint64(message.unconfirmedCount);
+        /* repeated lattice.daemon.v1.MemberReceipt members = 3; */
+        for (let i = 0; i < message.members.length; i++)
+            MemberReceipt.internalBinaryWrite(message.members[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.daemon.v1.AuthorTip stable_frontier = 4; */
+        for (let i = 0; i < message.stableFrontier.length; i++)
+            AuthorTip.internalBinaryWrite(message.stableFrontier[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReceiptsReply
+ */
+export const ReceiptsReply = /* @__PURE__ */ new ReceiptsReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class MemberReceipt$Type extends MessageType<MemberReceipt> {
+    constructor() {
+        super("lattice.daemon.v1.MemberReceipt", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "lacked_count", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "has_own_writes", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "active_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 8, name: "away", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<MemberReceipt>): MemberReceipt {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        message.summary = "";
+        message.hasOwnWrites = false;
+        message.live = false;
+        message.activeMs = 0n;
+        message.away = false;
+        if (value !== undefined)
+            reflectionMergePartial<MemberReceipt>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: MemberReceipt): MemberReceipt {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* string summary */ 3:
+                    message.summary = reader.string();
+                    break;
+                case /* optional uint64 lacked_count */ 4:
+                    message.lackedCount = reader.uint64().toBigInt();
+                    break;
+                case /* bool has_own_writes */ 5:
+                    message.hasOwnWrites = reader.bool();
+                    break;
+                case /* bool live */ 6:
+                    message.live = reader.bool();
+                    break;
+                case /* uint64 active_ms */ 7:
+                    message.activeMs = reader.uint64().toBigInt();
+                    break;
+                case /* bool away */ 8:
+                    message.away = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: MemberReceipt, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* string summary = 3; */
+        if (message.summary !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.summary);
+        /* optional uint64 lacked_count = 4; */
+        if (message.lackedCount !== undefined)
+            writer.tag(4, WireType.Varint).uint64(message.lackedCount);
+        /* bool has_own_writes = 5; */
+        if (message.hasOwnWrites !== false)
+            writer.tag(5, WireType.Varint).bool(message.hasOwnWrites);
+        /* bool live = 6; */
+        if (message.live !== false)
+            writer.tag(6, WireType.Varint).bool(message.live);
+        /* uint64 active_ms = 7; */
+        if (message.activeMs !== 0n)
+            writer.tag(7, WireType.Varint).uint64(message.activeMs);
+        /* bool away = 8; */
+        if (message.away !== false)
+            writer.tag(8, WireType.Varint).bool(message.away);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.MemberReceipt
+ */
+export const MemberReceipt = /* @__PURE__ */ new MemberReceipt$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class WaitRequest$Type extends MessageType<WaitRequest> {
+    constructor() {
+        super("lattice.daemon.v1.WaitRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "members", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "timeout_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<WaitRequest>): WaitRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.members = [];
+        message.timeoutMs = 0n;
+        message.dryRun = false;
+        if (value !== undefined)
+            reflectionMergePartial<WaitRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WaitRequest): WaitRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* repeated string members */ 2:
+                    message.members.push(reader.string());
+                    break;
+                case /* uint64 timeout_ms */ 3:
+                    message.timeoutMs = reader.uint64().toBigInt();
+                    break;
+                case /* bool dry_run */ 4:
+                    message.dryRun = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: WaitRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* repeated string members = 2; */
+        for (let i = 0; i < message.members.length; i++)
+            writer.tag(2, WireType.LengthDelimited).string(message.members[i]);
+        /* uint64 timeout_ms = 3; */
+        if (message.timeoutMs !== 0n)
+            writer.tag(3, WireType.Varint).uint64(message.timeoutMs);
+        /* bool dry_run = 4; */
+        if (message.dryRun !== false)
+            writer.tag(4, WireType.Varint).bool(message.dryRun);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.WaitRequest
+ */
+export const WaitRequest = /* @__PURE__ */ new WaitRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class WaitReply$Type extends MessageType<WaitReply> {
+    constructor() {
+        super("lattice.daemon.v1.WaitReply", [
+            { no: 1, name: "holders", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<WaitReply>): WaitReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.holders = [];
+        if (value !== undefined)
+            reflectionMergePartial<WaitReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WaitReply): WaitReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes holders */ 1:
+                    message.holders.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: WaitReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes holders = 1; */
+        for (let i = 0; i < message.holders.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.holders[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.WaitReply
+ */
+export const WaitReply = /* @__PURE__ */ new WaitReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class InviteRequest$Type extends MessageType<InviteRequest> {
     constructor() {
@@ -7011,6 +7529,8 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Digest", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show digests of the state and its tables" }, I: StoreRequest, O: DigestReply },
     { name: "Explain", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Explain a conflict, for example of a key: who wrote what, and which write is shown" }, I: ExplainRequest, O: ExplainReply },
     { name: "ListPeers", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the members of a store" }, I: ListRequest, O: ListPeersReply },
+    { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold" }, I: ReceiptsRequest, O: ReceiptsReply },
+    { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have all earlier writes of this node on disk" }, I: WaitRequest, O: WaitReply },
     { name: "Invite", options: { "lattice.options.v1.summary": "Create an invite" }, I: InviteRequest, O: InviteReply },
     { name: "ListInvites", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List invites and their status" }, I: ListRequest, O: ListInvitesReply },
     { name: "Uninvite", options: { "lattice.options.v1.summary": "Withdraw an invite" }, I: UninviteRequest, O: UninviteReply }

@@ -1,0 +1,91 @@
+/** `--wait`: a command that writes returns only when other members have the write on disk. */
+import { LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Context } from "./context.ts";
+import { parseDurationMs } from "./duration.ts";
+import { UsageError } from "./errors.ts";
+import { kebabCase } from "./fields/names.ts";
+import type { Flag } from "./flags.ts";
+import { storeKey } from "./store-key.ts";
+import type { StoreMethod } from "./store-methods.ts";
+
+export const WAIT_TIMEOUT_FLAG: Flag = {
+  name: "wait-timeout",
+  value: "SPAN",
+  help: "how long to wait, such as 5s or 10m (30s)",
+};
+
+export const WAIT_FLAGS: readonly Flag[] = [
+  {
+    name: "wait",
+    value: "WHO",
+    repeated: true,
+    help: 'wait until members have it on disk: a name, "all", or a number including this node',
+  },
+  WAIT_TIMEOUT_FLAG,
+];
+
+/** Returns the values of a flag. */
+type Given = (flag: string) => readonly string[];
+
+/** Fields of the method keep their names. */
+export function waitFlagsOf({ kind, request }: StoreMethod): readonly Flag[] {
+  const isTaken = request.fields.some((field) =>
+    WAIT_FLAGS.some(({ name }) => name === kebabCase(field.name)),
+  );
+  return kind === "command" && !isTaken ? WAIT_FLAGS : [];
+}
+
+/** Runs `write`, then waits as the flags ask. Writes nothing if they are invalid. `store` defaults to the selected one. */
+export async function writeAndWait(
+  context: Context,
+  { given, store }: { given: Given; store?: string },
+  write: () => Promise<void> | void,
+): Promise<void> {
+  const members = [...given("wait")];
+  const [timeout] = given("wait-timeout");
+  if (members.length === 0) {
+    if (timeout !== undefined) throw new UsageError("--wait-timeout needs --wait");
+    return await write();
+  }
+  const request = {
+    members,
+    timeoutMs: waitTimeoutMs(timeout),
+    store: store ?? storeKey(await context.store()),
+  };
+  await waitFor(context, { ...request, dryRun: true }).catch((error: unknown) => {
+    throw withPrefix("nothing written", error);
+  });
+  await write();
+  context.progress(`written here; waiting for ${members.join(", ")}`);
+  await waitFor(context, request).catch((error: unknown) => {
+    throw LatticeError.from(error).code === "timeout"
+      ? error
+      : withPrefix("written here, but not confirmed", error);
+  });
+}
+
+/** 0 leaves it to the node. */
+export function waitTimeoutMs(text: string | undefined): bigint {
+  return text === undefined ? 0n : BigInt(parseDurationMs(text));
+}
+
+export async function waitFor(
+  context: Context,
+  request: Partial<daemon.WaitRequest>,
+): Promise<daemon.WaitReply> {
+  return (await context.client()).store.wait(request, { signal: context.signal }).catch(explainOlderNode);
+}
+
+export function explainOlderNode(error: unknown): never {
+  if (LatticeError.from(error).code !== "unimplemented") throw error;
+  throw new LatticeError(
+    "unimplemented",
+    "the running node is too old for receipts; restart it with this version",
+  );
+}
+
+function withPrefix(prefix: string, cause: unknown): LatticeError {
+  const { code, message } = LatticeError.from(cause);
+  return new LatticeError(code, `${prefix}: ${message}`, { cause });
+}

@@ -1,0 +1,108 @@
+/** Implements `StoreService.Wait`. */
+import { bytesKey, counted, didYouMean, LatticeError, toHex, type PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { Member } from "@lattice/systemstore";
+import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
+import { memberLabel, memberSummary } from "./receipts-reply.ts";
+
+/** Longer numbers are the start of a key. */
+const COUNT = /^-?\d{1,7}$/;
+const KEY_DIGITS_MIN = 4;
+const EXPLAINED_COUNT_MAX = 3;
+
+/** The members that must hold a write. */
+interface Quorum {
+  /** Includes this node and the named members. */
+  readonly count: number;
+  /** By `bytesKey`. Includes this node. */
+  readonly named: ReadonlySet<string>;
+}
+
+export async function waitForMembers(
+  node: Node,
+  request: daemon.WaitRequest,
+  signal: AbortSignal,
+): Promise<daemon.WaitReply> {
+  const store = node.open(request.store);
+  const quorum = parseQuorum(request.members, node.membersOf(store).members(), node.self);
+  const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
+  if (timeoutMs > WAIT_MS_MAX)
+    throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
+  if (request.dryRun) return { holders: [] };
+  const isEnough = (holders: readonly PubKey[]): boolean => heldCount(quorum, holders) === quorum.count;
+  const holders = await node.holdings.wait(store, isEnough, { timeoutMs, signal });
+  if (isEnough(holders)) return { holders };
+  const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
+  throw new LatticeError(
+    "timeout",
+    `written here, held by ${held} of ${wanted}: ${explain(node, store, { quorum, holders })}; the write stays and syncs later, so do not repeat it`,
+    { details: { written: "true", held, wanted } },
+  );
+}
+
+function parseQuorum(words: readonly string[], members: readonly Member[], self: PubKey): Quorum {
+  const named = new Set([bytesKey(self)]);
+  let count = 1;
+  for (const word of words.length === 0 ? ["all"] : words) {
+    if (word === "all") for (const { key } of members) named.add(bytesKey(key));
+    else if (COUNT.test(word)) count = Math.max(count, checkedCount(Number(word), members));
+    else named.add(bytesKey(findMember(word, members).key));
+  }
+  return { count: Math.max(count, named.size), named };
+}
+
+function checkedCount(count: number, members: readonly Member[]): number {
+  if (count < 1)
+    throw new LatticeError(
+      "invalid-argument",
+      `cannot wait for ${count} members; use 2 for this node and one other`,
+    );
+  if (count <= members.length) return count;
+  throw new LatticeError(
+    "failed-precondition",
+    `cannot wait for ${count} members: the store has ${counted(members.length, "member")}; add one with "peer invite"`,
+  );
+}
+
+/** Members choose their own names, so a name must not take precedence over the key of another member. */
+function findMember(word: string, members: readonly Member[]): Member {
+  const isKeyOf = (key: PubKey): boolean =>
+    word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
+  const found = members.filter(({ name, key }) => (name !== "" && name === word) || isKeyOf(key));
+  if (found.length === 1) return found[0]!;
+  if (found.length > 1) {
+    const keys = found.map(({ key }) => toHex(key).slice(0, 16)).join(", ");
+    throw new LatticeError("ambiguous", `several members match "${word}"; use one of their keys: ${keys}`);
+  }
+  const hint = didYouMean(word, members.map(memberLabel)) || '; "peer list" shows the members';
+  throw new LatticeError("not-found", `cannot wait for "${word}": no such member${hint}`);
+}
+
+/** Other members cannot take the place of a named one. */
+function heldCount({ count, named }: Quorum, holders: readonly PubKey[]): number {
+  const namedCount = holders.filter((key) => named.has(bytesKey(key))).length;
+  return namedCount + Math.min(holders.length - namedCount, count - named.size);
+}
+
+function explain(
+  node: Node,
+  store: Store,
+  { quorum, holders }: { quorum: Quorum; holders: readonly PubKey[] },
+): string {
+  if (!node.entries().some((entry) => entry.store === store)) return "the store was closed";
+  const held = new Set(holders.map(bytesKey));
+  const wouldHelp = (key: PubKey): boolean =>
+    heldCount(quorum, [...holders, key]) > heldCount(quorum, holders);
+  const missing = node.holdings
+    .of(store)
+    .members.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
+  const texts = missing
+    .slice(0, EXPLAINED_COUNT_MAX)
+    .map((member) => `${memberLabel(member)} ${memberSummary(member)}`);
+  return [
+    ...texts,
+    ...(missing.length > texts.length ? [`and ${missing.length - texts.length} more`] : []),
+  ].join("; ");
+}
