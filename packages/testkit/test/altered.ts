@@ -3,7 +3,8 @@ export function altered<T extends object>(original: T, changes: Partial<T>): T {
   return new Proxy(original, {
     get(target, key) {
       const found: unknown = Reflect.get(key in changes ? changes : target, key);
-      return typeof found === "function" ? (found.bind(target) as unknown) : found;
+      // In Node 24, `await using` rejects a bound function.
+      return typeof found === "function" ? (...args: unknown[]): unknown => found.apply(target, args) : found;
     },
   });
 }
