@@ -289,8 +289,8 @@ describe("a join", () => {
     const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
     const his = await redeem(bob, token);
     // A damaged store throws this error.
-    const failing = his as unknown as { system: { members: () => never } };
-    failing.system.members = () => {
+    const failing = his as unknown as { system: { memberKeys: () => never } };
+    failing.system.memberKeys = () => {
       throw new LatticeError("corrupt", "state.db is damaged");
     };
     await put(store, "k", "v");
