@@ -5,7 +5,6 @@ packages:
   - bench
 
 nodeVersion: 24.21.0
-pmOnFail: ignore
 verifyDepsBeforeRun: install
 
 # The tools of this repository. package.json does not list them, because npm would download them all, slowly, whenever

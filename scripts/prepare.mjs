@@ -26,7 +26,8 @@ function install() {
     "--filter-prod=@lattice/cli...",
     "--filter-prod=@lattice/web...",
   ];
-  run("npx", ["--global=false", "--yes", manifest.packageManager, "install", ...flags, ...filters]);
+  // The version is not in `packageManager`, which would make a user's pnpm download a second one for this build.
+  run("npx", ["--global=false", "--yes", manifest.config.pnpm, "install", ...flags, ...filters]);
 }
 
 /** On Linux, `node` is now the one in node_modules. */

@@ -44,7 +44,7 @@ export async function tryPackages(
   };
   try {
     if (waiting.some(({ install }) => install[0] === "pnpm")) {
-      const pnpm = readManifest(root)["packageManager"] as string;
+      const { pnpm } = readManifest(root)["config"] as { pnpm: string };
       await run(["npm", "install", "--global", "--prefix", home, pnpm], { folder: home, home });
     }
     await Promise.all([work(), work()]);
