@@ -45,7 +45,9 @@ it.skipIf(isReleasedMissing)(
       expect(hasTree()).toBe(false);
       // Only a store with a peer needs a tree.
       const { token } = await host.client.store.invite({ store: "notes" });
-      const joining = Array.fromAsync(guest.node.join(token));
+      const joining = (async () => {
+        for await (const _step of guest.node.join(token));
+      })();
       const writes: Promise<object>[] = [];
       while (store.replica.offeredIds.isFarBehind) {
         if (hasTree()) {

@@ -19,7 +19,7 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import type { Storage, Table } from "@lattice/storage";
+import type { Storage } from "@lattice/storage";
 import { FingerprintTree, insertIds } from "./fingerprint-tree.ts";
 import { INDEX_STEP_BYTES, INDEX_STEP_COUNT } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
