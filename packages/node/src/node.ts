@@ -492,7 +492,7 @@ export class Node implements AsyncDisposable {
     if (change === "ended")
       this.events.publish({ kind: "peer-disconnected", text: `${name} has disconnected`, ...about });
     if (change !== "same") return;
-    void this.#peerStates.note(store, peer);
+    void this.#peerStates.note(session);
     this.events.publish({ kind: "synced", text: `in sync with ${name}`, ...about });
     void this.#membership.endRecovery(store).catch(() => undefined);
   }

@@ -15,22 +15,34 @@ export interface PeerStatesOptions {
   readonly isOutdated: (store: Store, peer: PubKey) => boolean;
 }
 
+interface Session {
+  readonly store: Store;
+  readonly peer: PubKey;
+}
+
 export class PeerStates {
   readonly #options: PeerStatesOptions;
   readonly #comparing = new Set<string>();
   readonly #differences = new Map<string, { text: string; count: number }>();
+  /** The log and the state at which both sides of a session last agreed. */
+  readonly #agreed = new WeakMap<Session, string>();
 
   constructor(options: PeerStatesOptions) {
     this.#options = options;
   }
 
-  /** Compares the states. To be called when both sides have the same set. */
-  async note(store: Store, peer: PubKey): Promise<void> {
+  /** Compares the states, unless nothing has changed since they agreed. To be called when both sides have the same set. */
+  async note(session: Session): Promise<void> {
+    const { store, peer } = session;
+    const present = bytesKey(store.log.head.chainHash) + bytesKey(store.digest());
     const key = bytesKey(store.id) + bytesKey(peer);
-    if (this.#comparing.has(key)) return;
+    if (this.#comparing.has(key) || this.#agreed.get(session) === present) return;
     this.#comparing.add(key);
     try {
-      const text = await this.#difference(store, peer);
+      const { verdict } = await this.#options.compare(store, peer);
+      if (verdict === "same") this.#agreed.set(session, present);
+      else this.#agreed.delete(session);
+      const text = this.#describe(store, { peer, verdict });
       if (text === "") this.#differences.delete(key);
       else this.#differences.set(key, { text, count: (this.#differences.get(key)?.count ?? 0) + 1 });
     } finally {
@@ -49,14 +61,13 @@ export class PeerStates {
     if (!synced.same) return synced;
     let error = "";
     for (let count = 0; count < CONFIRMED_COUNT; count++) {
-      error = await this.#difference(store, synced.peer);
+      error = this.#describe(store, await this.#options.compare(store, synced.peer));
       if (error === "") return synced;
     }
     return { ...synced, error };
   }
 
-  async #difference(store: Store, peer: PubKey): Promise<string> {
-    const { verdict } = await this.#options.compare(store, peer);
+  #describe(store: Store, { peer, verdict }: PeerVerdict): string {
     if (verdict !== "different" && verdict !== "partial") return "";
     if (this.#options.isOutdated(store, peer))
       return "it shows old values because its software is too old for this store: update it";

@@ -5,7 +5,7 @@
  *
  * Both sides reconcile at the same time: each finds out what the other lacks and sends it.
  */
-import { equalBytes, LatticeError, type Clock } from "@lattice/model";
+import { equalBytes, LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
@@ -118,8 +118,13 @@ export class Comparison {
     this.ask();
   }
 
+  /** All sessions compare at the same moments, so that an idle node wakes once and not once for each. */
   #schedule(): void {
-    this.#cancelTimer = this.#options.clock.after(this.#options.everyMs, () => {
+    const { clock, everyMs } = this.#options;
+    // A timer may fire slightly early, which must not cause a second comparison.
+    const slackMs = everyMs / 100;
+    const delayMs = Math.ceil(everyMs + slackMs - ((steadyNow(clock) + slackMs) % everyMs));
+    this.#cancelTimer = clock.after(delayMs, () => {
       this.#repeat();
       this.#schedule();
     });
