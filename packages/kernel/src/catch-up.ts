@@ -5,7 +5,7 @@
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { CallOptions } from "@lattice/store";
-import { OPENING_MS, REBUILD_RETRY_MS, REBUILD_WAIT_MS } from "./limits.ts";
+import { OPENING_MS, REBUILD_RETRY_MS, REBUILD_WAIT_MS, UNSAVED_COUNT_MAX } from "./limits.ts";
 import { Pacer } from "./pacer.ts";
 import type { Projected } from "./projection.ts";
 import type { Replica } from "./replica.ts";
@@ -36,7 +36,7 @@ export class CatchUp {
    * a crash of the machine, it continues in the background.
    */
   async start(): Promise<void> {
-    const { replica, state, clock, guard } = this.#options;
+    const { replica, clock, guard } = this.#options;
     const { projection } = replica;
     const pacer = new Pacer(clock);
     const untilMs = steadyNow(clock) + OPENING_MS;
@@ -45,7 +45,7 @@ export class CatchUp {
     while (projection.isSystemBehind) {
       guard(() => (isLate() ? projection.advance(0, new StepBudget()) : projection.step()));
       if (!projection.isSystemBehind) break;
-      await state.flush();
+      await this.#flushState();
       await pacer.pause();
     }
     if (this.#isRebuilding) this.runInBackground();
@@ -96,7 +96,7 @@ export class CatchUp {
   }
 
   async #run({ signal }: { signal?: AbortSignal }): Promise<void> {
-    const { replica, state, clock, guard, onEnd } = this.#options;
+    const { replica, clock, guard, onEnd } = this.#options;
     const pacer = new Pacer(clock);
     let systemChanged = false;
     for (;;) {
@@ -105,8 +105,21 @@ export class CatchUp {
       systemChanged ||= projected.systemChanged;
       // Listeners read the whole state again. The events of a long log would not fit into memory.
       if (!more) return onEnd({ ...projected, events: [], systemChanged, restarted: true });
-      await state.flush();
+      await this.#flushState();
       await pacer.pause();
+    }
+  }
+
+  /** On a full disk, the end of the state stays in memory, as it does in an open store. So the store can still be read. */
+  async #flushState(): Promise<void> {
+    const { replica, state, guard } = this.#options;
+    const isNearEnd = replica.log.head.wseq - replica.projection.cursor.wseq <= UNSAVED_COUNT_MAX;
+    try {
+      await state.flush();
+    } catch (error) {
+      if (LatticeError.from(error).code !== "disk-full" || !isNearEnd) throw error;
+      // After a rollback, the guard projects the rest of the log, unless the state is being rebuilt.
+      if (guard(() => replica.projection.isBehind)) throw error;
     }
   }
 

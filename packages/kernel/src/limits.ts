@@ -25,6 +25,9 @@ export const TURN_MS = 8;
 export const TURN_STEP_COUNT = 32;
 /** How long the opening of a store projects its log before it leaves the rest to the background. */
 export const OPENING_MS = 1_000;
+/** On a full disk, a store opens if its state lacks at most this many intentions. Their rows stay in memory. */
+export const UNSAVED_COUNT_MAX = 16_384;
+
 /** How long a call waits for a rebuild of the state before it fails. */
 export const REBUILD_WAIT_MS = 5_000;
 /** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */

@@ -9,9 +9,10 @@ import { weaver } from "@lattice/proto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   directoryPlace,
-  openStore,
-  rebuildStore,
   LOG_TABLES,
+  openStore,
+  openStoreAt,
+  rebuildStore,
   verifyStore,
   type RebuildOptions,
   type RebuiltLog,
@@ -175,6 +176,30 @@ it("opening after a crash removes temporary files, and leaves a long replay to t
   await again.rebuilt();
   expect(again.digest()).toEqual(store.digest());
 });
+
+it.each([true, false])(
+  "a store opens on a full disk if its state is a few steps behind; in the background: %s",
+  async (rebuildsInBackground) => {
+    const { store, directory } = await filled();
+    await store.close();
+    const openState = (tables: readonly string[]) => {
+      const state = new MemoryStorage({ tables });
+      state.flush = () => {
+        state.rollback();
+        return Promise.reject(new LatticeError("disk-full", "no space left"));
+      };
+      return state;
+    };
+    const place = { ...directoryPlace(directory), openState };
+    await using again = await openStoreAt({
+      place,
+      type: kvstore,
+      signer: signerNamed("reader"),
+      rebuildsInBackground,
+    });
+    expect((await again.methods.get({ key: utf8(`k${KEY_COUNT - 1}`) })).value).toEqual(VALUE);
+  },
+);
 
 it("a state that is ahead of a long log after a rollback knows the members at once, and the rest in steps", async () => {
   const world = new World();
