@@ -6,7 +6,7 @@ import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { openStore } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
-import { utf8 } from "@lattice/model";
+import { signerFromSeed, utf8 } from "@lattice/model";
 import { median, perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
@@ -20,6 +20,7 @@ export function benchDurablePut(): Promise<void> {
   return withScratch(async (directory) => {
     const store = await openStore({ directory: join(directory, "store"), type: kvstore });
     const bare: number[] = [];
+    const signing: number[] = [];
     const single: number[] = [];
     const flight: number[] = [];
     const batched: number[] = [];
@@ -28,12 +29,14 @@ export function benchDurablePut(): Promise<void> {
       store.methods.batch({ writes: Array.from({ length: BATCH_COUNT }, newEntry) });
     for (let round = 0; round < ROUNDS; round++) {
       bare.push(bareLoop(join(directory, "bare")));
+      signing.push(signatureMicroseconds());
       single.push(await callLoop(put, 1));
       flight.push(await callLoop(put, IN_FLIGHT));
       batched.push(BATCH_COUNT * (await callLoop(batch, 4)));
     }
     await store.close();
     const ratio = median(single.map((value, round) => value / bare[round]!));
+    report("one Ed25519 signature", `${median(signing).toFixed(0)} µs`, "- (speed of the processor)");
     report("bare 256-byte append + fdatasync", rate(median(bare)), "- (baseline for the puts)");
     report(
       "durable signed put, one at a time",
@@ -43,6 +46,13 @@ export function benchDurablePut(): Promise<void> {
     report(`durable signed put, ${IN_FLIGHT} in flight`, rate(median(flight)), "≥ 20,000/s");
     report(`entries in batches of ${BATCH_COUNT}, 4 in flight`, rate(median(batched)), "≥ 70,000/s");
   });
+}
+
+function signatureMicroseconds(): number {
+  const signer = signerFromSeed(new Uint8Array(32));
+  const start = performance.now();
+  for (let count = 0; count < 1000; count++) signer.sign(VALUE);
+  return performance.now() - start;
 }
 
 function bareLoop(path: string): number {
