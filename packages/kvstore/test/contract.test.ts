@@ -1,7 +1,7 @@
 import { readHeads } from "../src/registers/read-registers.ts";
 import { readRegisters } from "../src/registers/register-tables.ts";
 import { idHash, toHex, utf8, type IntentionId } from "@lattice/model";
-import { describeStore, fuzzRuns, PHANTOM_IDS } from "@lattice/testkit";
+import { describeStore, PHANTOM_IDS } from "@lattice/testkit";
 import fc from "fast-check";
 import { KEY_BYTES_MAX, kvstore, VALUE_BYTES_MAX, type KvStoreClient } from "@lattice/kvstore";
 import type { KvReplica } from "./replica.ts";
@@ -48,5 +48,4 @@ const resolution = fc.record({ key, head: fc.boolean() }).map((request) => (on: 
 describeStore<KvStoreClient>(kvstore, {
   ops: fc.oneof({ weight: 9, arbitrary: writes }, { weight: 1, arbitrary: outOfBounds }),
   requests: { resolve: resolution },
-  runs: fuzzRuns(60).numRuns,
 });

@@ -1,5 +1,5 @@
 import { utf8 } from "@lattice/model";
-import { describeStore, fuzzRuns } from "@lattice/testkit";
+import { describeStore } from "@lattice/testkit";
 import fc from "fast-check";
 import { CONTENT_BYTES_MAX, logstore } from "@lattice/logstore";
 
@@ -8,4 +8,4 @@ const content = fc.oneof(
   { weight: 1, arbitrary: fc.constant(new Uint8Array(CONTENT_BYTES_MAX + 1)) },
 );
 
-describeStore(logstore, { ops: fc.record({ content }), runs: fuzzRuns(60).numRuns });
+describeStore(logstore, { ops: fc.record({ content }) });

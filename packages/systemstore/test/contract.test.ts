@@ -6,7 +6,7 @@
 import { hlcFromMs, makeId, sha256, utf8 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { defineStore } from "@lattice/store";
-import { authorNamed, AUTHORS, describeStore, fuzzRuns } from "@lattice/testkit";
+import { AUTHORS, authorNamed, describeStore } from "@lattice/testkit";
 import fc from "fast-check";
 import { foldGenesis, foldSystemOp, Role, SYSTEM_TABLES } from "../src/index.ts";
 
@@ -60,4 +60,4 @@ const ops = fc
   )
   .map((op) => ({ schema: 1, op }));
 
-describeStore(systemLayer, { ops, runs: fuzzRuns(60).numRuns });
+describeStore(systemLayer, { ops });

@@ -31,7 +31,6 @@ import {
   checkTables,
   ContractViolation,
   describeStore,
-  fuzzRuns,
   storeChecks,
   type StoreSuiteOptions,
   type StoreUnderTest,
@@ -40,9 +39,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyNote, applyNote, notes, rowOf, withApply, withMethod, type Note } from "./notes.ts";
 
-const runs = fuzzRuns(60).numRuns;
-
-describeStore(notes, { ops: anyNote, runs });
+describeStore(notes, { ops: anyNote });
 
 type StoreCheck = (under: StoreUnderTest) => void | Promise<void>;
 
@@ -643,7 +640,7 @@ describe("begins streams with the current state, and cleans up at their end", ()
     ],
   ])("lets a stream subscribe %s", async (_, run) => {
     const type = stream(whole(run));
-    await expect(checkStreams({ type, ops: anyNote, seed: 1, runs })).resolves.toBeUndefined();
+    await expect(checkStreams({ type, ops: anyNote, seed: 1 })).resolves.toBeUndefined();
   });
 
   it("finds a range that continues after a yield", async () => {

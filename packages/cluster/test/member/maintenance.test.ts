@@ -3,6 +3,7 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { health, reflection } from "@lattice/proto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
+  askCluster,
   askLease,
   askMaintenance,
   collect,
@@ -62,6 +63,11 @@ test("a snapshot consists of whole sectors and a checksum, as etcd's clients exp
 test("the hash changes only with the state", async () => {
   const hash = async (): Promise<number> =>
     (await askMaintenance<etcdserverpb.HashResponse>(seat, "Hash")).hash;
+  // The member publishes its address in the background, which changes the state.
+  await until(async () => {
+    const list = await askCluster<etcdserverpb.MemberListResponse>(seat, "MemberList");
+    return list.members[0]!.clientURLs.length > 0;
+  });
   expect(await hash()).toBe(await hash());
   const before = await hash();
   await put(seat, "k", "2");
