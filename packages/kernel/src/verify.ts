@@ -23,8 +23,9 @@ import { stateTables } from "./tables.ts";
 import type { UpkeepOptions } from "./upkeep.ts";
 
 const PROBLEM_COUNT_MAX = 20;
-/** A log of up to this size is replayed in memory, which works on a full disk too. */
+/** A log of up to this size is replayed in memory, and a larger one too if the disk is full. */
 const IN_MEMORY_BYTES_MAX = 1 << 20;
+const FULL_DISK_BYTES_MAX = 32 << 20;
 
 /** The result of `verifyStore`. */
 export interface Verification {
@@ -151,10 +152,19 @@ class Verifier {
   }
 
   async #projectAgain(): Promise<Projection> {
+    try {
+      return await this.#project({ inMemory: this.#logBytes <= IN_MEMORY_BYTES_MAX });
+    } catch (error) {
+      if (LatticeError.from(error).code !== "disk-full" || this.#logBytes > FULL_DISK_BYTES_MAX) throw error;
+      return await this.#project({ inMemory: true });
+    }
+  }
+
+  async #project({ inMemory }: { inMemory: boolean }): Promise<Projection> {
     const { log, type, outerRoles: roles, place } = this.#store;
     const { scratch } = this.#options;
     const tables = stateTables(type);
-    const needsFile = scratch === undefined && this.#logBytes > IN_MEMORY_BYTES_MAX;
+    const needsFile = scratch === undefined && !inMemory;
     const draft = needsFile ? place?.openDraftState?.(tables) : undefined;
     try {
       const storage = scratch ?? draft?.storage ?? new MemoryStorage({ tables });
