@@ -46,6 +46,8 @@ export interface ConnectorOptions {
   readonly receiptsOf?: (store: Store) => ReceiptExchange;
 }
 
+const CLOSED = "the connection was closed";
+
 interface Link {
   readonly store: Store;
   readonly peer: PubKey;
@@ -111,8 +113,17 @@ export class Connector {
         resolve(link.session);
       };
       signal.addEventListener("abort", done, { once: true });
-      link.awaited.push(done);
+      // A session that is closed already is not the next attempt.
+      const isEnding = link.session !== undefined;
+      link.awaited.push(() => (isEnding && this.#retriesSoon(link) ? link.awaited.push(done) : done()));
     });
+  }
+
+  /** A peer that closes a session without a reason may prefer a dead one from before this node's restart, but not for long. */
+  #retriesSoon(link: Link): boolean {
+    return (
+      link.session === undefined && link.lastError === CLOSED && this.#waitMs(link) <= 2 * SIMULTANEOUS_MS
+    );
   }
 
   /** Dials missing peers and closes unwanted sessions. */
@@ -268,7 +279,7 @@ export class Connector {
     link.session = undefined;
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - link.startedMs >= STEADY_MS) link.failures = 0;
-    this.#noteFailure(link, end.message ?? "the connection was closed");
+    this.#noteFailure(link, end.message ?? CLOSED);
     if (end.kind !== "fault") return;
     link.notBeforeMs = this.#options.clock.now() + FAULT_PAUSE_MS;
     link.shunnedUntilMs = link.notBeforeMs;

@@ -19,7 +19,7 @@ export const INVITES_BLOCKED_MS = 10 * 60_000;
 /** Peers whose wrong secrets are counted. */
 export const LIMITED_PEERS_MAX = 4096;
 /** How many lost sessions `store sync` tolerates, and how long it waits for a silent peer. */
-export const SYNC_ATTEMPTS_MAX = 4;
+export const SYNC_ATTEMPTS_MAX = 5;
 export const SYNC_WAIT_MS = 60_000;
 export const NODE_NAME_CHARS_MAX = 64;
 /** Events that are queued for a slow listener. */
