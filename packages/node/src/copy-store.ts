@@ -38,7 +38,7 @@ async function copyWrites(from: Store, to: Store, signal: AbortSignal | undefine
   const newIds = new Map<string, IntentionId>();
   const newIdOf = (id: Uint8Array) => newIds.get(bytesKey(id)) ?? id;
   const pacer = from.pacer(signal);
-  const lastWseq = from.log.head.wseq;
+  const { wseq: lastWseq, chainHash } = from.log.head;
   for (let step = nextStep(from); step.length > 0; step = nextStep(from, step.at(-1)!.intention.id)) {
     const writing: Promise<unknown>[] = [];
     for (const { wseq, intention } of step) {
@@ -50,6 +50,12 @@ async function copyWrites(from: Store, to: Store, signal: AbortSignal | undefine
     }
     await Promise.all(writing);
     await pacer.pause();
+    // Redated writes have other ids, so the walk could miss them.
+    if (from.log.head.wseq < lastWseq || !equalBytes(from.log.chainHashAt(lastWseq), chainHash))
+      throw new LatticeError(
+        "unavailable",
+        "writes were redated or taken back during the copy: copy the store again",
+      );
   }
 }
 
