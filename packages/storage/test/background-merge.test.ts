@@ -104,3 +104,16 @@ it("if both the other thread and the journal fail, exactly the durable rows stay
   await expect(storage.flush()).rejects.toThrow("no room");
   expectRows(storage, { a: "durable" });
 });
+
+it("a lazy storage can be rolled back while a flush waits for the previous merge", async () => {
+  const storage = open(temporaryDirectory(), "lazy");
+  write(storage, { a: "1", b: "1" });
+  const [merge] = await Promise.all([holdMerge(), storage.flush()]);
+  write(storage, { a: "2", c: "2" });
+  const flushed = storage.flush();
+  await new Promise((resolve) => setImmediate(resolve));
+  merge.goOn();
+  storage.rollback();
+  await flushed;
+  expectRows(storage, { a: "1", b: "1" });
+});

@@ -161,6 +161,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   async flush(): Promise<void> {
     if (this.#isCheckpointed) this.#transactor.assertOpen();
     else await this.#transactor.flush();
+    // This bounds the overlay. It is not part of the commit, during which the storage cannot be rolled back.
+    if (this.#merging && this.#merger.isDue) await this.#merging;
   }
 
   get rollbackCount(): number {
@@ -336,10 +338,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   async #mergeOrDrop(): Promise<void> {
     const merger = this.#merger;
-    if (!merger.isDue) return;
-    // The next flush merges, because the source of what is written during this wait may not be durable.
-    if (this.#merging) await this.#merging;
-    else if (merger.prefersBackground) {
+    if (!merger.isDue || this.#merging) return;
+    if (merger.prefersBackground) {
       this.#merging = merger
         .tryMergeInBackground(undefined)
         // The next merge runs in this thread and reports the error.
