@@ -39,6 +39,9 @@ export function newBytes(length: number): Uint8Array {
   if (length <= HEAP_BYTES_MAX || length > SHARED_BYTES_MAX) return new Uint8Array(length);
   if (slabUsed + length > slab.byteLength) {
     slab = new ArrayBuffer(SLAB_BYTES);
+    // Sending one array to another thread must not take the bytes of the others. Browsers have no such mark.
+    // oxlint-disable-next-line no-restricted-properties
+    globalThis.process?.getBuiltinModule?.("node:worker_threads").markAsUntransferable(slab);
     slabUsed = 0;
   }
   const out = new Uint8Array(slab, slabUsed, length);
