@@ -302,7 +302,10 @@ export class Store<Client = unknown> implements AsyncDisposable {
   async release(): Promise<void> {
     // Another copy of this log may have sent these writes with other timestamps. They are on their way here.
     if (this.#replica.isBehindItself) return;
-    if (this.#guard(() => this.#replica.withheld.release())) await this.#commits.commit();
+    const { withheld, offered } = this.#replica;
+    const hasReleased = this.#guard(() => withheld.release());
+    // An earlier release may still be on its way to the disk. Until then, peers would take this node for up to date.
+    if (hasReleased || offered.hidden !== offered.unoffered) await this.#commits.commit();
   }
 
   /** See `Withheld.releaseAll`. */
