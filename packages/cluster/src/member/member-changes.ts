@@ -62,7 +62,15 @@ export class MemberChanger implements MemberChanges {
   }
 
   async remove(id: bigint): Promise<void> {
-    await this.#ask({ operation: REMOVE, id: numberOf(id), isLearner: false, peerUrls: NO_URLS });
+    const member = memberId(numberOf(id));
+    const isListed = (): boolean => membersOf(this.#options.machine.membership).includes(member);
+    const wasListed = isListed();
+    try {
+      await this.#ask({ operation: REMOVE, id: member, isLearner: false, peerUrls: NO_URLS });
+    } catch (error) {
+      // A leader that removes itself can be disconnected before its answer arrives.
+      if (!wasListed || isListed()) throw error;
+    }
   }
 
   async update(id: bigint, peerUrls: readonly string[]): Promise<void> {

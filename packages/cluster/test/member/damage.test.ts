@@ -43,7 +43,13 @@ test("a member with a damaged log logs the place, and returns as a new voter wit
   });
   expect(listed.map(({ name }) => name).toSorted()).toEqual(["m1", "m2", "m3"]);
   expect(listed.some((each) => each.id === BigInt(id))).toBe(false);
-  await until(() => (back.member.status().membership.voters.includes(back.member.id) ? true : undefined));
+  // Until joint consensus has ended, both old voters are needed.
+  await until(() =>
+    members.all.every(({ member }) => {
+      const { voters, outgoing } = member.status().membership;
+      return voters.includes(back.member.id) && outgoing.length === 0;
+    }),
+  );
   // The new member votes: without a third one, these two are a majority.
   const other = members.all.find(({ name }) => name !== back.name)!;
   await members.stop(other.name);

@@ -126,7 +126,7 @@ test("a transaction is all or nothing, and one that only reads creates no revisi
 });
 
 test("compacted history is gone, and all members have the same hash", async () => {
-  for (let at = 0; at < 300; at++) await put(seat, `c${at % 7}`, String(at));
+  await Promise.all(Array.from({ length: 300 }, (_, at) => put(seat, `c${at % 7}`, String(at))));
   const { header } = await put(seat, "c", "last");
   await seat.client.ask(pb.KV, "Compact", { revision: header!.revision, physical: true });
   expect(await refusal(range(seat, "c1", { revision: header!.revision - 1n }))).toBe(

@@ -115,13 +115,18 @@ export class Members implements AsyncDisposable {
   }
 }
 
+/** Shorter than the limit of a test, whose error would not say what it waited for. */
+const HANG_MS = 120_000;
+
 /** Polls until `look` returns a value. */
 export async function until<T>(look: () => T | undefined | Promise<T | undefined>): Promise<T> {
-  for (;;) {
+  const hang = new Error(`this never happened: ${String(look)}`);
+  for (const signal = AbortSignal.timeout(HANG_MS); !signal.aborted;) {
     const found = await look();
     if (found !== undefined && found !== false) return found;
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
+  throw hang;
 }
 
 export async function freePort(): Promise<number> {

@@ -31,6 +31,15 @@ function addAtLast(seat: RunningSeat, address: string, isLearner = false): Promi
   });
 }
 
+/** Retries a change. An attempt that lost its leader may have taken effect, and the next one is then refused for that. */
+async function changeAtLast(seat: RunningSeat, method: string, id: bigint): Promise<void> {
+  await until(() =>
+    askCluster(seat, method, { id }).catch(({ details }: { details: string }) =>
+      /member not found$|can only promote a learner member$/.test(details),
+    ),
+  );
+}
+
 async function listed(seat: RunningSeat): Promise<string[]> {
   const { members } = await askCluster<Listed>(seat, "MemberList", { linearizable: true });
   return members.map(({ name, isLearner }) => `${name}${isLearner ? " (learner)" : ""}`).toSorted();
@@ -89,18 +98,8 @@ test("a member that was offline follows a leader that was added meanwhile", asyn
   const address = await members.addressOf("m4");
   const { member } = await addAtLast(third, address, true);
   const added = await members.start("m4", { join: [await members.addressOf("m3")] });
-  await until(() =>
-    askCluster(third, "MemberPromote", { id: member!.id }).then(
-      () => true,
-      () => undefined,
-    ),
-  );
-  await until(() =>
-    askCluster(third, "MemberRemove", { id: BigInt(second.member.id) }).then(
-      () => true,
-      () => undefined,
-    ),
-  );
+  await changeAtLast(third, "MemberPromote", member!.id);
+  await changeAtLast(third, "MemberRemove", BigInt(second.member.id));
   await second.member.ended;
   await until(async () => {
     if (added.member.status().leader === added.member.id) return true;
