@@ -1,27 +1,103 @@
-import { newBytes } from "@lattice/model";
+/** Encodes protobuf messages in one buffer. The writer of protobuf-ts allocates several for each nested message. */
+import { copyBytes, utf8 } from "@lattice/model";
 import { BinaryWriter, type BinaryWriteOptions, type IMessageType } from "@protobuf-ts/runtime";
 
-const ENCODER = new TextEncoder();
-const WRITING: BinaryWriteOptions = {
-  writeUnknownFields: true,
-  writerFactory: () => new SlabWriter(ENCODER),
-};
+/** A buffer that has grown beyond this is not used again. */
+const KEPT_BYTES_MAX = 1 << 20;
+const VARINT_BYTES_MAX = 8;
+const WRITING: BinaryWriteOptions = { writeUnknownFields: true, writerFactory: () => new BinaryWriter() };
 
-/** Returns the same bytes as `type.toBinary(message)`, which allocates a buffer for each nested message. */
+let idle: FlatWriter | undefined;
+
+/** Returns the same bytes as `type.toBinary(message)`; see `newBytes` for their memory. */
 export function encodeMessage<T extends object>(type: IMessageType<T>, message: T): Uint8Array {
-  return type.internalBinaryWrite(message, WRITING.writerFactory(), WRITING).finish();
+  const writer = idle ?? new FlatWriter();
+  // A writer that throws is left with part of a message.
+  idle = undefined;
+  const bytes = type.internalBinaryWrite(message, writer, WRITING).finish();
+  if (bytes.length <= KEPT_BYTES_MAX) idle = writer;
+  return bytes;
 }
 
-class SlabWriter extends BinaryWriter {
+/** Rare types and invalid values are left to the inherited methods, which write to `buf` or call `raw`. */
+class FlatWriter extends BinaryWriter {
+  #bytes = new Uint8Array(1 << 10);
+  #end = 0;
+  /** Where each unfinished nested message begins. One byte before it is kept for its length. */
+  readonly #starts: number[] = [];
+
+  override uint32(value: number): this {
+    if (typeof value === "number" && value >>> 0 === value) this.#append(value);
+    else super.uint32(value);
+    return this;
+  }
+
+  override uint64(value: string | number | bigint): this {
+    if (typeof value === "number" && value >= 0 && Number.isSafeInteger(value)) this.#append(value);
+    else super.uint64(value);
+    return this;
+  }
+
+  override string(value: string): this {
+    if (typeof value === "string") this.bytes(utf8(value));
+    else super.string(value);
+    return this;
+  }
+
+  override raw(chunk: Uint8Array): this {
+    this.#reserve(chunk.length);
+    this.#bytes.set(chunk, this.#end);
+    this.#end += chunk.length;
+    return this;
+  }
+
+  override fork(): this {
+    this.#reserve(1);
+    this.#starts.push(++this.#end);
+    return this;
+  }
+
+  override join(): this {
+    this.#reserve(VARINT_BYTES_MAX);
+    const start = this.#starts.pop()!;
+    const length = this.#end - start;
+    const missing = Math.floor((31 - Math.clz32(length | 1)) / 7);
+    if (missing > 0) this.#bytes.copyWithin(start + missing, start, this.#end);
+    this.#end = this.#writeVarint(length, start - 1) + length;
+    return this;
+  }
+
   override finish(): Uint8Array {
-    const chunks = this["chunks"] as Uint8Array[];
-    const out = newBytes(chunks.reduce((sum, { length }) => sum + length, this.buf.length));
-    let at = 0;
-    for (const chunk of chunks) {
-      out.set(chunk, at);
-      at += chunk.length;
+    this.#reserve(0);
+    const bytes = copyBytes(this.#bytes.subarray(0, this.#end));
+    this.#end = 0;
+    return bytes;
+  }
+
+  #append(value: number): void {
+    this.#reserve(VARINT_BYTES_MAX);
+    this.#end = this.#writeVarint(value, this.#end);
+  }
+
+  /** Returns the position after it. */
+  #writeVarint(value: number, start: number): number {
+    let at = start;
+    let rest = value;
+    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) this.#bytes[at++] = rest | 0x80;
+    this.#bytes[at] = rest;
+    return at + 1;
+  }
+
+  /** Takes over what inherited methods have written, and makes room for `count` more bytes. */
+  #reserve(count: number): void {
+    const needed = this.#end + this.buf.length + count;
+    if (needed > this.#bytes.length) {
+      const larger = new Uint8Array(2 * needed);
+      larger.set(this.#bytes);
+      this.#bytes = larger;
     }
-    for (const byte of this.buf) out[at++] = byte;
-    return out;
+    if (this.buf.length === 0) return;
+    for (const byte of this.buf) this.#bytes[this.#end++] = byte;
+    this.buf = [];
   }
 }

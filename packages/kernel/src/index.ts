@@ -11,6 +11,7 @@ export {
 export { loadIdentity, loadIdentitySeed, placeIdentitySeed, readIdentitySeed } from "./identity.ts";
 export { directoryPlace, storePaths, type DirectoryPlaceOptions } from "./directory-place.ts";
 export { durableTips } from "./durable-tips.ts";
+export { encodeMessage } from "./encode-message.ts";
 export type { FingerprintTree } from "./fingerprint-tree.ts";
 export { latestAccepted, type Offered } from "./ingest.ts";
 export { emptyReport, type IngestReport } from "./ingest-report.ts";

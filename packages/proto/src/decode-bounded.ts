@@ -1,4 +1,4 @@
-import { BinaryReader, type IMessageType } from "@protobuf-ts/runtime";
+import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protobuf-ts/runtime";
 
 /**
  * Decodes a message from an untrusted sender. Each field creates an object, and an empty one takes only two
@@ -11,9 +11,13 @@ export function decodeBounded<T extends object>(
   bytes: Uint8Array,
   fieldCountMax: number,
 ): T {
-  const readerFactory = (input: Uint8Array) => new BoundedReader(input, fieldCountMax);
-  return type.fromBinary(bytes, { readUnknownField: false, readerFactory });
+  return type.internalBinaryRead(new BoundedReader(bytes, fieldCountMax), bytes.length, READING);
 }
+
+const READING: BinaryReadOptions = {
+  readUnknownField: false,
+  readerFactory: (bytes) => new BinaryReader(bytes),
+};
 
 /** The same decoder that each reader would otherwise create for itself. */
 const textDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

@@ -11,7 +11,7 @@ import {
   SIGNATURE_BYTES,
 } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
-import type { Offered } from "@lattice/kernel";
+import { encodeMessage, type Offered } from "@lattice/kernel";
 import {
   ADDRESS_CHARS_FIRST_RELEASE,
   ADDRESS_CHARS_MAX,
@@ -25,7 +25,7 @@ import {
 export type Frame = sync.Frame["frame"];
 
 export function encodeFrame(frame: Frame): Uint8Array {
-  return sync.Frame.toBinary({ frame });
+  return encodeMessage(sync.Frame, { frame });
 }
 
 /** Throws `invalid-argument` if `bytes` are not a well-formed frame. */

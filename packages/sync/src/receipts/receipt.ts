@@ -6,7 +6,7 @@ import {
   equalBytes,
   ID_BYTES,
   PUBKEY_BYTES,
-  sha256All,
+  sha256Parts,
   SIGNATURE_BYTES,
   utf8,
   verifySignature,
@@ -14,7 +14,7 @@ import {
   type PubKey,
   type Signer,
 } from "@lattice/model";
-import type { Tip } from "@lattice/kernel";
+import { encodeMessage, type Tip } from "@lattice/kernel";
 import { decodeBounded, sync } from "@lattice/proto";
 import {
   FRAME_FIELD_COUNT_MAX,
@@ -40,7 +40,7 @@ export interface Receipt extends Statement, Readonly<sync.SignedReceipt> {
 
 export function signReceipt(signer: Signer, genesisHash: Hash, statement: Statement): Receipt {
   const fields = { ...statement, member: signer.publicKey, tips: [...statement.tips] };
-  const body = sync.ReceiptBody.toBinary(fields);
+  const body = encodeMessage(sync.ReceiptBody, fields).slice();
   return { ...fields, body, signature: signer.sign(signedBytes(genesisHash, body)) };
 }
 
@@ -94,5 +94,5 @@ function isTip(tip: sync.Tip): tip is Tip {
 }
 
 function signedBytes(genesisHash: Hash, body: Uint8Array): Uint8Array {
-  return concatBytes(CONTEXT, sha256All([genesisHash, body]));
+  return concatBytes(CONTEXT, sha256Parts(genesisHash, body));
 }
