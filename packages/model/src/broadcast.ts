@@ -17,6 +17,10 @@ export class Broadcast<T> {
     this.#options = options;
   }
 
+  get hasListeners(): boolean {
+    return this.#listeners.size > 0;
+  }
+
   publish(item: T): void {
     for (const listener of this.#listeners) listener.push(item);
   }

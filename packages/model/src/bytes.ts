@@ -26,7 +26,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
  */
 const HEAP_BYTES_MAX = 64;
 /** Longer arrays have a buffer of their own. */
-const SHARED_BYTES_MAX = 1024;
+const SHARED_BYTES_MAX = 2048;
 const SLAB_BYTES = 32 << 10;
 let slab = new ArrayBuffer(0);
 let slabUsed = 0;
@@ -80,8 +80,15 @@ export function fromHex(text: string): Uint8Array | undefined {
 
 /** Converts a byte string to a unique `Map` key. Keys sort like the byte strings. */
 export function bytesKey(bytes: Uint8Array): string {
-  return latin1Slice.call(bytes, 0, bytes.length);
+  const { length } = bytes;
+  if (length > HEAP_BYTES_MAX) return latin1Slice.call(bytes, 0, length);
+  // The native function would move a short array out of the heap.
+  const codes = CODES[length]!;
+  for (let at = 0; at < length; at++) codes[at] = bytes[at]!;
+  return String.fromCharCode.apply(undefined, codes);
 }
+
+const CODES = Array.from({ length: HEAP_BYTES_MAX + 1 }, (_, length) => [...new Uint8Array(length)]);
 
 /** Node's internal function, because creating a Buffer would cost more than the conversion. */
 const { latin1Slice } = Buffer.prototype as unknown as {
@@ -96,7 +103,7 @@ export function bytesFromKey(key: string): Uint8Array {
 }
 
 const ENCODER = new TextEncoder();
-const SHORT_ASCII = /^[ -~]{1,64}$/;
+const SHORT_ASCII = /^\p{ASCII}{1,64}$/u;
 
 export function utf8(text: string): Uint8Array {
   return SHORT_ASCII.test(text) ? charCodes(text) : ENCODER.encode(text);

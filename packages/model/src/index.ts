@@ -22,3 +22,4 @@ export { systemClock, systemRandom } from "./system-ports.ts";
 export { isOutOfRoom, systemErrorName } from "./system-error.ts";
 export { decodeText, decodeTextParts, isText } from "./text-input.ts";
 export type * from "./verdict.ts";
+export { versioned } from "./versioned.ts";

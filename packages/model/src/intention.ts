@@ -15,6 +15,7 @@ import { sha256, type Hash } from "./hash.ts";
 import type { Hlc } from "./hlc.ts";
 import { PUBKEY_BYTES, type PubKey } from "./keys.ts";
 import { CONDITION_COUNT_MAX, OPS_BYTES_MAX } from "./limits.ts";
+import { readU32le, readU64le, writeU32le, writeU64le } from "./little-endian.ts";
 import { STORE_ID_BYTES, ZERO_STORE_ID, type StoreId } from "./store-id.ts";
 
 /** 40 bytes: HLC (big-endian) ‖ hash. */
@@ -64,20 +65,19 @@ export type Malformed =
 export function encodeIntention(fields: IntentionFields): Intention {
   const { storeId, author, seq, timestamp, storePrev, condition, ops } = fields;
   const body = newBytes(BODY_BYTES_MIN + condition.length * ID_BYTES + ops.length);
-  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   body[0] = VERSION;
   body.set(storeId, 1);
   body.set(author, 1 + STORE_ID_BYTES);
-  view.setBigUint64(SEQ_AT, BigInt(seq), true);
-  view.setBigUint64(TIMESTAMP_AT, timestamp, true);
+  writeU64le(body, seq, SEQ_AT);
+  writeU64le(body, timestamp, TIMESTAMP_AT);
   body.set(storePrev, PREV_AT);
-  view.setUint32(CONDITION_AT, condition.length, true);
+  writeU32le(body, condition.length, CONDITION_AT);
   let at = CONDITION_AT + 4;
   for (const id of condition) {
     body.set(id, at);
     at += ID_BYTES;
   }
-  view.setUint32(at, ops.length, true);
+  writeU32le(body, ops.length, at);
   body.set(ops, at + 4);
   const hash = sha256(body);
   return {
@@ -101,15 +101,14 @@ export function encodeIntention(fields: IntentionFields): Intention {
 export function decodeIntention(body: Uint8Array): Intention | Malformed {
   if (body.length < BODY_BYTES_MIN) return "length";
   if (body[0] !== VERSION) return "version";
-  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
-  const seqHigh = view.getUint32(SEQ_AT + 4, true);
+  const seqHigh = readU32le(body, SEQ_AT + 4);
   if (seqHigh >= 1 << 21) return "seq";
-  const seq = seqHigh * 2 ** 32 + view.getUint32(SEQ_AT, true);
-  const conditionCount = view.getUint32(CONDITION_AT, true);
+  const seq = seqHigh * 2 ** 32 + readU32le(body, SEQ_AT);
+  const conditionCount = readU32le(body, CONDITION_AT);
   if (conditionCount > CONDITION_COUNT_MAX) return "condition-count";
   const opsAt = CONDITION_AT + 4 + conditionCount * ID_BYTES;
   if (opsAt + 4 > body.length) return "length";
-  const opsLength = view.getUint32(opsAt, true);
+  const opsLength = readU32le(body, opsAt);
   if (opsLength > OPS_BYTES_MAX) return "ops-size";
   if (opsAt + 4 + opsLength !== body.length) return "length";
 
@@ -124,7 +123,7 @@ export function decodeIntention(body: Uint8Array): Intention | Malformed {
   const storeId = body.subarray(1, 1 + STORE_ID_BYTES) as StoreId;
   if (!hasGenesisShape({ seq, storeId, storePrev, conditionCount })) return "genesis-shape";
 
-  const timestamp = view.getBigUint64(TIMESTAMP_AT, true) as Hlc;
+  const timestamp = readU64le(body, TIMESTAMP_AT) as Hlc;
   const hash = sha256(body);
   return {
     storeId,

@@ -17,6 +17,11 @@ export class MemoryReader implements TableReader {
     this.#assertReadable = assertReadable;
   }
 
+  get version(): number {
+    this.#assertReadable();
+    return this.rows.changeCount;
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     this.#assertReadable();
     return this.rows.get(bytesKey(key));

@@ -25,6 +25,10 @@ export class SortedMap<V> {
     return this.#values.size;
   }
 
+  get changeCount(): number {
+    return this.#changes;
+  }
+
   get(key: string): V | undefined {
     return this.#values.get(key);
   }

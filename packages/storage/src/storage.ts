@@ -34,6 +34,8 @@ export interface TableReader {
    */
   range(range?: Range): Iterable<Row>;
   count(): number;
+  /** Differs after every change, also after a rollback. Without it, readers cannot cache what they derive from the rows. */
+  readonly version?: number;
 }
 
 /** Reads and writes one table in a transaction. */

@@ -32,7 +32,7 @@ console.log(
   `others: ${table.get(u64be(0))?.length} ${[...table.range({ gte: u64be(1_000), limit: 10 })].length}`,
 );
 
-storage.transaction((open) => open("t").put(u64be(NUMBER), new Uint8Array(1_000_000)));
+storage.transaction((open) => open("t").put(u64be(NUMBER), new Uint8Array(500_000)));
 await storage.flush().catch((error: LatticeError) => console.log(`flush: ${error.code}`));
 console.log(`others: ${table.get(u64be(0))?.length}`);
 await storage.close();

@@ -134,7 +134,10 @@ describe("a journal", () => {
     const texts = ["one", "two", "three"];
     const ends = await written(whole, texts);
     copyFileSync(whole, cut);
+    const bytes = readFileSync(whole);
     for (let length = ends.at(-1)! + 1; length >= 0; length--) {
+      // Each opening syncs, and all cuts within the zeros between two frames are alike.
+      if (length > 64 && bytes.subarray(length - 64, length + 64).every((byte) => byte === 0)) continue;
       truncateSync(cut, length);
       expect(replayed(cut), `cut to ${length}`).toEqual(
         texts.slice(0, ends.filter((end) => end <= length).length),

@@ -11,6 +11,7 @@
  *     system ops, and only concurrent ones arrive late.
  */
 import {
+  bytesKey,
   compareBytes,
   concatBytes,
   decodeIntention,
@@ -20,6 +21,7 @@ import {
   prefixEnd,
   utf8,
   verifyIntention,
+  versioned,
   type Hash,
   type IntentionId,
   type PubKey,
@@ -288,9 +290,17 @@ export interface Child extends weaver.ChildRow {
 /** Reads the system table. It also provides the roles of a root store. */
 export class SystemState implements RoleSource {
   readonly #read: StateReader;
+  /** Rows that every write or every session reads. Only members are cached, so strangers cannot fill the memory. */
+  readonly #cache: () => {
+    readonly members: Map<string, weaver.MemberRow>;
+    keys?: readonly PubKey[];
+    raises?: readonly weaver.SchemaRaise[];
+  };
 
-  constructor(read: StateReader) {
+  /** `version` must change whenever the table does. */
+  constructor(read: StateReader, version: () => unknown = () => undefined) {
     this.#read = read;
+    this.#cache = versioned(version, () => ({ members: new Map() }));
   }
 
   roleNow(author: PubKey): Role {
@@ -312,10 +322,11 @@ export class SystemState implements RoleSource {
   }
 
   /** Much cheaper than `members`, because it decodes no rows. */
-  memberKeys(): PubKey[] {
-    const keys: PubKey[] = [];
-    for (const [key] of this.#table.range(MEMBER_RANGE)) keys.push(key.subarray(MEMBER.length) as PubKey);
-    return keys;
+  memberKeys(): readonly PubKey[] {
+    return (this.#cache().keys ??= Array.from(
+      this.#table.range(MEMBER_RANGE),
+      ([key]) => key.slice(MEMBER.length) as PubKey,
+    ));
   }
 
   memberCount(): number {
@@ -334,8 +345,7 @@ export class SystemState implements RoleSource {
   }
 
   invite(secretHash: Hash): weaver.InviteRow | undefined {
-    const stored = this.#table.get(concatBytes(INVITE, secretHash));
-    return stored === undefined ? undefined : parse(weaver.InviteRow, stored);
+    return this.#row(concatBytes(INVITE, secretHash), weaver.InviteRow);
   }
 
   children(): Child[] {
@@ -370,14 +380,24 @@ export class SystemState implements RoleSource {
   }
 
   #member(key: PubKey): weaver.MemberRow | undefined {
-    const stored = this.#table.get(concatBytes(MEMBER, key));
-    return stored === undefined ? undefined : readMember(stored);
+    const { members } = this.#cache();
+    const name = bytesKey(key);
+    const known = members.get(name);
+    if (known !== undefined) return known;
+    const row = this.#row(concatBytes(MEMBER, key), weaver.MemberRow);
+    if (row !== undefined) members.set(name, row);
+    return row;
+  }
+
+  #row<Row>(key: Uint8Array, type: RowType<Row>): Row | undefined {
+    const stored = this.#table.get(key);
+    // A copy, since a cached view would keep a shared buffer in memory.
+    return stored && parse(type, stored.slice());
   }
 
   /** All raises of the schema and the level, earliest first; see `agreedAt`. */
   raises(): weaver.SchemaRaise[] {
-    const stored = this.#table.get(SCHEMA_KEY);
-    return stored === undefined ? [] : [...readSchema(stored).raises];
+    return (this.#cache().raises ??= this.#row(SCHEMA_KEY, weaver.SchemaRow)?.raises ?? []).slice();
   }
 
   #rows<Row extends object>(prefix: Uint8Array, type: RowType<Row>) {
@@ -398,18 +418,6 @@ function readOp(read: StateReader, id: IntentionId): weaver.OpRow | undefined {
 interface RowType<Row> {
   readonly typeName: string;
   fromBinary(bytes: Uint8Array): Row;
-}
-
-const readMember = rememberingLast(weaver.MemberRow);
-const readSchema = rememberingLast(weaver.SchemaRow);
-
-/** Returns a decoder for a row that every write reads. Its results must not be changed. */
-function rememberingLast<Row>(type: RowType<Row>): (stored: Uint8Array) => Row {
-  let last: { stored: Uint8Array; row: Row } | undefined;
-  return (stored) => {
-    if (last === undefined || !equalBytes(last.stored, stored)) last = { stored, row: parse(type, stored) };
-    return last.row;
-  };
 }
 
 /** Decodes a stored row. Throws `corrupt` if it is invalid. */

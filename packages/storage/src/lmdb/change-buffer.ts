@@ -79,7 +79,7 @@ export class ChangeBuffer {
     const replaced = new Set<number>();
     for (let place = this.#end; place > from;) {
       place = this.#words[place - 1]!;
-      if (!replaced.delete(place)) places.push(place);
+      if (replaced.size === 0 || !replaced.delete(place)) places.push(place);
       if (this.replacedBy(place) >= from) replaced.add(this.replacedBy(place));
     }
     return places.reverse();

@@ -22,7 +22,7 @@ import { extendFile } from "./extend-file.ts";
 import { noRoom, toLatticeError, toWriteError } from "./fault.ts";
 import { unshareMap } from "../system-calls.ts";
 import { MAP_BYTES } from "../limits.ts";
-import { LmdbTable, type Rows } from "./lmdb-table.ts";
+import { LmdbTable, VALUE_ENCODER, type Rows } from "./lmdb-table.ts";
 import { hasRoomToOpen, prepareFile } from "./prepare-file.ts";
 import { renameDurably, syncDirectory, syncFile } from "../durable-files.ts";
 
@@ -35,6 +35,8 @@ const COPY_SLACK_BYTES = 1 << 20;
 const META_PAGES = 2;
 /** With less space than this, an unclear write error counts as a full disk. */
 const NEARLY_FULL_BYTES = 16 << 20;
+
+const ROW_OPTIONS = { encoding: "binary", keyEncoding: "binary", encoder: VALUE_ENCODER } as const;
 
 export interface LmdbFileOptions {
   readonly path: string;
@@ -367,7 +369,7 @@ function pagesOf({ treeBranchPageCount, treeLeafPageCount, overflowPages }: Tree
 }
 
 function openRows(root: Root, name: string): Rows {
-  return root.openDB<Uint8Array, Uint8Array>({ name, encoding: "binary", keyEncoding: "binary" });
+  return root.openDB<Uint8Array, Uint8Array>({ name, ...ROW_OPTIONS });
 }
 
 function openOrClose<T>(root: Root, body: () => T): T {

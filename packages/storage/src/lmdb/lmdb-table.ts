@@ -299,7 +299,7 @@ function* scan(rows: Rows, span: Span, reading: Reading): Generator<LmdbRow> {
   try {
     let at = cursor.next();
     if (!at.done && from && !from.included && compareBytes(at.value.key, from.key) === 0) at = cursor.next();
-    for (; !at.done; at = cursor.next()) yield { key: plain(at.value.key), value: plain(at.value.value) };
+    for (; !at.done; at = cursor.next()) yield { key: copyOf(at.value.key), value: at.value.value };
   } finally {
     cursor.return?.();
   }
@@ -307,11 +307,6 @@ function* scan(rows: Rows, span: Span, reading: Reading): Generator<LmdbRow> {
 
 function orNone(bound: Bound | undefined): Uint8Array | undefined {
   return bound && bound.key.length > 0 ? bound.key : undefined;
-}
-
-/** Converts a Buffer of the binding, because its `slice` does not copy. */
-function plain(bytes: Uint8Array): Uint8Array {
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 function isPresent(rows: Rows, key: Uint8Array, reading: Reading): boolean {
@@ -324,6 +319,9 @@ function getOwn(rows: Rows, key: Uint8Array, reading: Reading): Uint8Array | und
   const shared = rows.getBinaryFast(key, reading);
   return shared && copyOf(shared);
 }
+
+/** Makes ranges yield plain arrays. The binding would allocate a Buffer for each value, whose `slice` does not copy. */
+export const VALUE_ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: copyOf };
 
 /** Up to this size, a loop is faster than a native copy. */
 const LOOP_BYTES = 64;

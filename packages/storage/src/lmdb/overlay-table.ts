@@ -53,6 +53,11 @@ export class OverlayTable implements Table {
     return this.#frozen ? [this.#frozen, this.#written] : [this.#written];
   }
 
+  get version(): number {
+    this.#transactor.assertReadable();
+    return this.#changes;
+  }
+
   get(key: Uint8Array): Uint8Array | undefined {
     this.#transactor.assertReadable();
     const written = this.#written.find(key);

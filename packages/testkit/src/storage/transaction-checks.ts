@@ -20,6 +20,30 @@ export const transactionChecks: Checks<StorageUnderTest> = {
     expect(seen).toEqual([B, 1, B, [[A, B]]]);
   },
 
+  async "never gives other rows the same version, if its tables have one"(under) {
+    await using storage = await under.open(["t"]);
+    const table = storage.table("t");
+    const rowsByVersion = new Map<number | undefined, unknown>();
+    const look = (): void => {
+      const rows = rowsText(table.range());
+      expect(rowsByVersion.get(table.version) ?? rows).toEqual(rows);
+      if (table.version !== undefined) rowsByVersion.set(table.version, rows);
+    };
+    look();
+    put(storage, "t", A, A);
+    look();
+    const failing = (): void =>
+      storage.transaction((open) => {
+        open("t").delete(A);
+        look();
+        throw new RangeError("on purpose");
+      });
+    expect(failing).toThrow(RangeError);
+    look();
+    storage.rollback();
+    look();
+  },
+
   async "rolls back a transaction that throws"(under) {
     let storage = await under.open(["t", "u"]);
     put(storage, "t", A, A);
