@@ -85,6 +85,7 @@ export class Announcer {
 
   #publish(step: Projected): void {
     const { replica, changes } = this.#options;
+    if (!changes.hasListeners) return;
     const position = this.#options.position(step);
     // An unfinished rebuild is reported when it ends.
     if (step.restarted && !replica.projection.isRebuilding) changes.publish({ kind: "gap", position });

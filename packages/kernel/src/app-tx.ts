@@ -1,9 +1,9 @@
-import { assert, type SetSum } from "@lattice/model";
+import type { SetSum } from "@lattice/model";
 import type { Table } from "@lattice/storage";
-import { allTables, type StateTx, type StoreType } from "@lattice/store";
+import type { StateTx, StoreType } from "@lattice/store";
 import { DigestTable } from "./digest-table.ts";
 import type { PendingSums } from "./pending-sums.ts";
-import { appTable } from "./tables.ts";
+import { appTable, assertDeclared } from "./tables.ts";
 
 /** The tables of a store type in one transaction. `undo` reverts everything since the last `begin`. */
 export class AppTx implements StateTx {
@@ -22,7 +22,7 @@ export class AppTx implements StateTx {
   table(name: string): UndoTable {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
-    assert(allTables(this.#type).includes(name), `store type ${this.#type.type} declares table ${name}`);
+    assertDeclared(this.#type, name);
     const full = appTable(name);
     const opened = new UndoTable(this.#table(full), this.#sums.of(full), this.#undo);
     this.#open.set(name, opened);

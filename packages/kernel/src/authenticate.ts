@@ -48,11 +48,10 @@ export function authenticate(
   report: IngestReport,
 ): Candidate[] {
   const candidates: Candidate[] = [];
-  const batch = offered.map((each) => readOffered(context, each, report));
+  const batch = readBatch(writer, context, offered, report);
   const groups = new Groups(batch);
   for (const item of batch.toReversed()) {
-    if (item === undefined) continue;
-    const { intention, signature, key, prevKey } = item;
+    const { intention, signature, key, prevKey, isHeld } = item;
     const { author, id } = intention;
     const voucher = groups.voucherOf(item);
     const isForgery = (report.rejectedByReason.get("bad-signature") ?? 0) > BAD_SIGNATURES_MAX;
@@ -62,7 +61,6 @@ export function authenticate(
       Object.assign(report, rejected);
       return [];
     }
-    const isHeld = writer.table("index").has(id);
     // Known intentions need no proof. They can only vouch for others that are known too.
     if (!isHeld && voucher === undefined && !verifyIntention(author, intention.hash, signature!)) {
       count(report.rejectedByReason, "bad-signature");
@@ -75,6 +73,7 @@ export function authenticate(
     }
     candidates.push({
       intention,
+      authorKey: item.authorKey,
       key,
       prevKey,
       authentication:
@@ -90,25 +89,39 @@ export function authenticate(
   return dedupe(candidates);
 }
 
-/** Returns undefined, and counts the reason, if the intention is invalid. */
-function readOffered(
+/** Leaves out invalid intentions, and counts the reasons. */
+function readBatch(
+  writer: LogWriter,
   context: IngestContext,
-  { body, signature }: Offered,
+  offered: readonly Offered[],
   report: IngestReport,
-): InBatch | undefined {
-  const intention = decodeIntention(body);
-  const fault = typeof intention === "string" ? intention : staticFault(intention, context);
-  if (typeof intention !== "string" && fault === undefined)
-    return { intention, signature, key: bytesKey(intention.id), prevKey: bytesKey(intention.storePrev) };
-  if (fault !== undefined) count(report.rejectedByReason, fault);
-  return undefined;
+): InBatch[] {
+  const batch: InBatch[] = [];
+  for (const { body, signature } of offered) {
+    const intention = decodeIntention(body);
+    const fault = typeof intention === "string" ? intention : staticFault(intention, context);
+    if (fault !== undefined) count(report.rejectedByReason, fault);
+    if (fault !== undefined || typeof intention === "string") continue;
+    const { id, storePrev } = intention;
+    const last = batch.at(-1);
+    const prev = last !== undefined && equalBytes(last.intention.id, storePrev) ? last : undefined;
+    // The log has no intention without its parents.
+    const isHeld = prev?.isHeld !== false && writer.table("index").has(id);
+    batch.push({
+      intention,
+      signature,
+      authorKey: authorKey(intention.author),
+      key: bytesKey(id),
+      prevKey: prev?.key ?? bytesKey(storePrev),
+      isHeld,
+    });
+  }
+  return batch;
 }
 
 function dedupe(candidates: Candidate[]): Candidate[] {
   candidates.sort((a, b) => compareBytes(a.intention.id, b.intention.id));
-  return candidates.filter(
-    (candidate, at) => at === 0 || !equalBytes(candidate.intention.id, candidates[at - 1]!.intention.id),
-  );
+  return candidates.filter(({ key }, at) => at === 0 || key !== candidates[at - 1]!.key);
 }
 
 /** Whether the intention already floats and this copy adds no signature that was missing. */

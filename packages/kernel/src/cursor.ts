@@ -7,7 +7,7 @@
  * treats a longer row as damaged and rebuilds the state, which is right, because it cannot continue from rows
  * with other layouts.
  */
-import { concatBytes, ID_BYTES, readSeqBe, u64be, type Hash, type IntentionId } from "@lattice/model";
+import { ID_BYTES, newBytes, readSeqBe, writeU64be, type Hash, type IntentionId } from "@lattice/model";
 
 export interface Cursor {
   readonly wseq: number;
@@ -32,7 +32,12 @@ const SHORT_BYTES = 8 + 8 + 32 + ID_BYTES + 8;
 const LONG_BYTES = SHORT_BYTES + 8;
 
 export function encodeCursor({ wseq, systemWseq, chainHash, latestOp, code }: Cursor): Uint8Array {
-  const short = concatBytes(u64be(wseq), u64be(systemWseq), chainHash, latestOp, u64be(code.schema));
+  const short = newBytes(SHORT_BYTES);
+  writeU64be(short, wseq, 0);
+  writeU64be(short, systemWseq, 8);
+  short.set(chainHash, 16);
+  short.set(latestOp, 48);
+  writeU64be(short, code.schema, 48 + ID_BYTES);
   const isWhole = wseq > 0 || systemWseq === 0;
   if (code.systemLayout === 1 && code.typeLayout === 1 && isWhole) return short;
   const long = new Uint8Array(LONG_BYTES);

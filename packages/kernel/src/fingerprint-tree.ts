@@ -28,6 +28,7 @@ const CHILD_BYTES = ID_BYTES + SET_SUM_BYTES;
 /** Two nodes fit into a page of LMDB. */
 const NODE_BYTES_MAX = 1920;
 const HASH_AT = ID_BYTES - HASH_BYTES;
+const KEPT_CHILD_COUNT = 4;
 const NO_NODE = new Uint8Array(0);
 
 /** undefined means unbounded. A bound need not be an id of the set. */
@@ -40,8 +41,10 @@ export class FingerprintTree {
   readonly #row: Uint8Array;
   readonly #itemBytes: number;
   readonly #length: number;
-  /** The two children that were read last, because ranges are asked about in ascending order. */
-  #recent: { readonly at: number; readonly child: FingerprintTree }[] = [];
+  /** The children that were read last. A range that differs is visited again to split it. */
+  readonly #children = new Map<number, FingerprintTree>();
+  /** The last result of `#countBelow`, which is usually the next one too. */
+  #finger = 0;
 
   constructor(table: TableReader, { level, lower }: Place = { level: heightOf(table), lower: ZERO_ID }) {
     this.#table = table;
@@ -106,13 +109,23 @@ export class FingerprintTree {
   /** Counts the items that begin below `bound`. */
   #countBelow(bound: Bound): number {
     if (bound === undefined) return this.#length;
+    const finger = this.#finger;
+    if (
+      (finger === 0 || this.#isBelow(finger - 1, bound)) &&
+      (finger === this.#length || !this.#isBelow(finger, bound))
+    )
+      return finger;
     let low = 0;
     for (let high = this.#length; low < high;) {
       const middle = (low + high) >>> 1;
-      if (compareAt(this.#row, middle * this.#itemBytes, bound) < 0) low = middle + 1;
+      if (this.#isBelow(middle, bound)) low = middle + 1;
       else high = middle;
     }
-    return low;
+    return (this.#finger = low);
+  }
+
+  #isBelow(at: number, bound: IntentionId): boolean {
+    return compareAt(this.#row, at * this.#itemBytes, bound) < 0;
   }
 
   #idAt(at: number): IntentionId {
@@ -120,9 +133,11 @@ export class FingerprintTree {
   }
 
   #child(at: number): FingerprintTree {
-    for (const recent of this.#recent) if (recent.at === at) return recent.child;
+    const known = this.#children.get(at);
+    if (known !== undefined) return known;
     const child = new FingerprintTree(this.#table, { level: this.#level - 1, lower: this.#idAt(at) });
-    this.#recent = [{ at, child }, ...this.#recent.slice(0, 1)];
+    if (this.#children.size === KEPT_CHILD_COUNT) this.#children.delete(this.#children.keys().next().value!);
+    this.#children.set(at, child);
     return child;
   }
 }

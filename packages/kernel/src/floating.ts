@@ -202,7 +202,7 @@ export class FloatingBuffer {
 
   /** The number of floating intentions by one author. */
   countOf(author: PubKey): number {
-    return this.#countByAuthor.get(bytesKey(author)) ?? 0;
+    return this.#count === 0 ? 0 : (this.#countByAuthor.get(bytesKey(author)) ?? 0);
   }
 
   #hasRoom(intention: Intention): boolean {

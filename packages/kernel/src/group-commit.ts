@@ -59,6 +59,12 @@ export class GroupCommit {
     return this.#waiters.length;
   }
 
+  /** Whether the whole log is on disk, projected and offered. Known intentions then change nothing. */
+  get isSettled(): boolean {
+    const { log, projection, offered } = this.#options.replica;
+    return this.#durableWseq === log.head.wseq && !projection.isBehind && offered.hidden === undefined;
+  }
+
   /** Tells others of this outcome once it is on disk. */
   note(outcome: Outcome): void {
     this.#outcomes.push(outcome);

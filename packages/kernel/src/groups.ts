@@ -7,11 +7,11 @@
  * unsigned.
  */
 import { vouchesForPrev, type Intention, type IntentionId } from "@lattice/model";
-import { authorKey } from "./author-key.ts";
 import { GROUP_BYTES_MAX, GROUP_COUNT_MAX } from "./limits.ts";
 
-/** The ids of an intention and of its `storePrev` as keys of maps. Each is looked up several times. */
+/** The author, the id and the `storePrev` of an intention as keys of maps. Each is looked up several times. */
 export interface IdKeys {
+  readonly authorKey: string;
   readonly key: string;
   readonly prevKey: string;
 }
@@ -19,6 +19,8 @@ export interface IdKeys {
 export interface InBatch extends IdKeys {
   readonly intention: Intention;
   readonly signature: Uint8Array | undefined;
+  /** Whether the log has it already. */
+  readonly isHeld: boolean;
 }
 
 interface Size {
@@ -39,13 +41,13 @@ export class Groups {
   /** Open groups, keyed by the intention that would be next in them. */
   readonly #open = new ByAuthor<Group>();
 
-  constructor(batch: readonly (InBatch | undefined)[]) {
+  constructor(batch: readonly InBatch[]) {
     this.#sizes = sizesOf(batch);
   }
 
   /** Returns an intention's voucher, undefined if its own signature must be verified, or `none` for neither. */
-  voucherOf({ intention, signature, key }: InBatch): IntentionId | undefined | "none" {
-    const group = this.#open.of(intention).get(key);
+  voucherOf({ intention, signature, authorKey, key }: InBatch): IntentionId | undefined | "none" {
+    const group = this.#open.of(authorKey).get(key);
     const size = this.#sizes.get(key) ?? { count: 1, bytes: intention.body.length };
     const isRoom =
       group !== undefined &&
@@ -56,8 +58,8 @@ export class Groups {
   }
 
   /** Adds an authenticated intention, which can vouch for the previous one of its author. */
-  add({ intention, key, prevKey }: InBatch, voucher: IntentionId | undefined): void {
-    const open = this.#open.of(intention);
+  add({ intention, authorKey, key, prevKey }: InBatch, voucher: IntentionId | undefined): void {
+    const open = this.#open.of(authorKey);
     const group = (voucher && open.get(key)) ?? { voucher: intention.id, count: 0, bytes: 0 };
     group.count += 1;
     group.bytes += intention.body.length;
@@ -65,13 +67,11 @@ export class Groups {
   }
 }
 
-function sizesOf(batch: readonly (InBatch | undefined)[]): Map<string, Size> {
+function sizesOf(batch: readonly InBatch[]): Map<string, Size> {
   const sizes = new Map<string, Size>();
   const unsignedBy = new ByAuthor<Size>();
-  for (const item of batch) {
-    if (item === undefined) continue;
-    const { intention, signature, key, prevKey } = item;
-    const unsigned = unsignedBy.of(intention);
+  for (const { intention, signature, authorKey, key, prevKey } of batch) {
+    const unsigned = unsignedBy.of(authorKey);
     const below = vouchesForPrev(intention) ? unsigned.get(prevKey) : undefined;
     const size = {
       count: (below?.count ?? 0) + 1,
@@ -86,9 +86,9 @@ function sizesOf(batch: readonly (InBatch | undefined)[]): Map<string, Size> {
 class ByAuthor<V> {
   readonly #maps = new Map<string, Map<string, V>>();
 
-  of({ author }: Intention): Map<string, V> {
-    let map = this.#maps.get(authorKey(author));
-    if (map === undefined) this.#maps.set(authorKey(author), (map = new Map()));
+  of(authorKey: string): Map<string, V> {
+    let map = this.#maps.get(authorKey);
+    if (map === undefined) this.#maps.set(authorKey, (map = new Map()));
     return map;
   }
 }

@@ -130,9 +130,10 @@ function relatedFloating(
 }
 
 function toCandidate(floating: Floating): Candidate {
-  const { id, storePrev } = floating.intention;
+  const { author, id, storePrev } = floating.intention;
   return {
     ...floating,
+    authorKey: authorKey(author),
     key: bytesKey(id),
     prevKey: bytesKey(storePrev),
     spare: undefined,
@@ -216,13 +217,20 @@ interface Judged {
 function settle(writer: LogWriter, context: IngestContext, candidates: readonly Candidate[]): Judged {
   const judged = judgeOnce(writer, context, candidates);
   const { accepted } = judged;
-  if (accepted.values().every((candidate) => isVouchedFor(candidate, accepted))) return judged;
+  if (areVouchedFor(accepted)) return judged;
   markUnsigned(accepted);
   return judgeOnce(writer, context, candidates);
 }
 
-function isVouchedFor({ authentication }: Candidate, accepted: ReadonlyMap<string, Candidate>): boolean {
-  return authentication.kind === "signature" || accepted.has(bytesKey(authentication.id));
+function areVouchedFor(accepted: ReadonlyMap<string, Candidate>): boolean {
+  // The members of a group share one array.
+  let found: IntentionId | undefined;
+  for (const { authentication } of accepted.values()) {
+    if (authentication.kind === "signature" || authentication.id === found) continue;
+    if (!accepted.has(bytesKey(authentication.id))) return false;
+    found = authentication.id;
+  }
+  return true;
 }
 
 /**
@@ -299,7 +307,7 @@ function holdOf(
     return { reason: "future", parents: [] };
   }
   // This comes first, so that a non-member cannot make this node fetch anything.
-  if (!isWriter(context, intention.author)) return { reason: "not-a-member", parents: [] };
+  if (!isWriter(context, candidate)) return { reason: "not-a-member", parents: [] };
   const cited = accepted.has(candidate.prevKey) ? intention.condition : parentsOf(intention);
   const parents = cited.filter((id) => !accepted.has(bytesKey(id)) && !writer.table("index").has(id));
   if (parents.length > 0) return { reason: "parent-missing", parents };
@@ -311,8 +319,10 @@ function wasHereBefore({ self, citedByOwn }: IngestContext, { author, id }: Inte
 }
 
 /** Looks up each author once per step, since memberships do not change within a step. */
-function isWriter({ roles, writers }: IngestContext, author: PubKey): boolean {
-  const key = authorKey(author);
+function isWriter(
+  { roles, writers }: IngestContext,
+  { intention: { author }, authorKey: key }: Candidate,
+): boolean {
   let known = writers.get(key);
   if (known === undefined) {
     known = mayWrite(roles.roleNow(author));

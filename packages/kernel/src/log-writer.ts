@@ -30,6 +30,12 @@ import { decodeTip, encodeTip, TIP_BYTES, type Tip } from "./tips.ts";
 
 const NOTHING = new Uint8Array(0);
 
+/** What a transaction has added to the log. */
+export interface Appended {
+  readonly head: LogHead;
+  readonly records: readonly Witnessed[];
+}
+
 export class LogWriter {
   readonly #table: (name: string) => Table;
   readonly #witness: Table;
@@ -37,15 +43,19 @@ export class LogWriter {
   readonly #chain: Table;
   readonly #setSum: SetSum;
   /** Cached tips of the authors in this transaction, with their changes. */
-  readonly #tips = new Map<string, AuthorTip | undefined>();
+  readonly #tips = new Map<string, AuthorTip>();
+  /** The one that was used last, because intentions come in runs by one author. */
+  #lastTip: AuthorTip | undefined;
   /** Changed tips of forked authors, other than the main one; undefined if removed. */
   readonly #branches = new Map<string, Tip | undefined>();
-  /** Changed heads; undefined if removed. */
-  readonly #heads = new Map<string, IntentionId | undefined>();
-  readonly #appended = new Map<number, Witnessed>();
+  /** The latest intention is a head, but its row waits, because the next one usually continues it. */
+  #latest: IntentionId | undefined;
+  readonly #appended: Witnessed[] = [];
   #wseq: number;
   #chainHash: Hash;
   #maxTimestamp: bigint;
+  /** Whether `sign` has changed a record. */
+  hasSigned = false;
 
   constructor(table: (name: string) => Table, head: LogHead) {
     this.#table = table;
@@ -82,9 +92,10 @@ export class LogWriter {
     this.#moveTip(intention);
     this.#removeHead(storePrev);
     for (const parent of condition) this.#removeHead(parent);
-    this.#heads.set(bytesKey(id), id);
+    this.#putLatestHead();
+    this.#latest = id;
     this.#setSum.add(hash);
-    this.#appended.set(this.#wseq, {
+    this.#appended.push({
       wseq: this.#wseq,
       wallMs,
       chainHash: this.#chainHash,
@@ -98,6 +109,7 @@ export class LogWriter {
   /** Adds a signature to a record of this or an earlier transaction. */
   sign(witnessed: Witnessed, signature: Uint8Array): void {
     const key = u64be(witnessed.wseq);
+    this.hasSigned = true;
     const record = decodeWitness(this.#table("witness").get(key)!);
     assert(record !== undefined, "log 1: a record that was just read is there");
     this.#table("witness").put(key, encodeWitness({ ...record, signature }));
@@ -116,23 +128,17 @@ export class LogWriter {
     return toWitnessed(key, row);
   }
 
-  finish(): {
-    head: LogHead;
-    heads: ReadonlyMap<string, IntentionId | undefined>;
-    appended: ReadonlyMap<number, Witnessed>;
-  } {
+  /** Returns undefined if nothing was appended. */
+  finish(): Appended | undefined {
+    if (this.#appended.length === 0) return undefined;
     for (const main of this.#tips.values()) {
-      if (main?.isNew === true)
-        this.#table("tips").put(main.tip.author, encodeTip(main.tip, main.hasBranches));
+      if (main.isNew) this.#table("tips").put(main.tip.author, encodeTip(main.tip, main.hasBranches));
     }
     for (const [key, tip] of this.#branches) {
       if (tip === undefined) this.#table("tips").delete(bytesFromKey(key));
       else this.#table("tips").put(bytesFromKey(key), encodeTip(tip, false));
     }
-    for (const [key, id] of this.#heads) {
-      if (id === undefined) this.#table("heads").delete(bytesFromKey(key));
-      else this.#table("heads").put(id, NOTHING);
-    }
+    this.#putLatestHead();
     const head = {
       wseq: this.#wseq,
       chainHash: this.#chainHash,
@@ -140,7 +146,7 @@ export class LogWriter {
       maxTimestamp: this.#maxTimestamp,
     };
     this.#table("meta").put(HEAD_KEY, encodeLogHead(head));
-    return { head, heads: this.#heads, appended: this.#appended };
+    return { head, records: this.#appended };
   }
 
   /** Returns the sequence number of an author's tip; undefined if `id` is not one. */
@@ -151,11 +157,16 @@ export class LogWriter {
   }
 
   #mainTip(author: PubKey): AuthorTip | undefined {
-    const key = authorKey(author);
-    if (this.#tips.has(key)) return this.#tips.get(key);
+    if (this.#lastTip === undefined || !equalBytes(this.#lastTip.tip.author, author))
+      this.#lastTip = this.#tips.get(authorKey(author)) ?? this.#readTip(author);
+    return this.#lastTip;
+  }
+
+  #readTip(author: PubKey): AuthorTip | undefined {
     const row = this.#table("tips").get(author);
-    const main = row && { tip: decodeTip(author, row), hasBranches: row.length > TIP_BYTES, isNew: false };
-    this.#tips.set(key, main);
+    if (row === undefined) return undefined;
+    const main = { tip: decodeTip(author, row), hasBranches: row.length > TIP_BYTES, isNew: false };
+    this.#tips.set(authorKey(author), main);
     return main;
   }
 
@@ -169,22 +180,29 @@ export class LogWriter {
   #moveTip({ author, seq, id, storePrev }: Intention): void {
     const tip = { author, seq, id };
     const main = this.#mainTip(author);
-    if (main === undefined || equalBytes(main.tip.id, storePrev)) {
-      this.#tips.set(authorKey(author), { tip, hasBranches: main?.hasBranches ?? false, isNew: true });
+    if (main === undefined) {
+      this.#tips.set(authorKey(author), { tip, hasBranches: false, isNew: true });
       return;
     }
-    if (!main.hasBranches) this.#tips.set(authorKey(author), { ...main, hasBranches: true, isNew: true });
+    main.isNew = true;
+    if (equalBytes(main.tip.id, storePrev)) {
+      main.tip = tip;
+      return;
+    }
+    main.hasBranches = true;
     const before = concatBytes(author, storePrev);
     if (this.#branches.get(bytesKey(before)) !== undefined) this.#branches.delete(bytesKey(before));
     else if (this.#table("tips").has(before)) this.#branches.set(bytesKey(before), undefined);
     this.#branches.set(bytesKey(concatBytes(author, id)), tip);
   }
 
-  /** A head that was added in this transaction leaves no trace. */
   #removeHead(id: IntentionId): void {
-    const key = bytesKey(id);
-    if (this.#heads.get(key) !== undefined) this.#heads.delete(key);
-    else if (this.#table("heads").has(id)) this.#heads.set(key, undefined);
+    if (this.#latest !== undefined && equalBytes(this.#latest, id)) this.#latest = undefined;
+    else this.#table("heads").delete(id);
+  }
+
+  #putLatestHead(): void {
+    if (this.#latest !== undefined) this.#table("heads").put(this.#latest, NOTHING);
   }
 
   /** The author forks only if it already cited `storePrev`, which is then not a tip any more. */
@@ -213,9 +231,9 @@ export class LogWriter {
  * forked, the row says so, and each other tip has a row of its own, since their number is unlimited.
  */
 interface AuthorTip {
-  readonly tip: Tip;
-  readonly hasBranches: boolean;
-  readonly isNew: boolean;
+  tip: Tip;
+  hasBranches: boolean;
+  isNew: boolean;
 }
 
 function chainKey(author: PubKey, seq: number, wseq: number): Uint8Array {

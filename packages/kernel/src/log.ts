@@ -11,22 +11,23 @@
  *     for it. This node's own records are an exception until `seal`, which always precedes a flush.
  */
 import {
-  bytesKey,
   compareBytes,
   concatBytes,
   equalBytes,
   ID_BYTES,
   idHash,
-  type LatticeError,
+  prefixEnd,
   readSeqBe,
   u64be,
-  prefixEnd,
+  versioned,
   vouchesForPrev,
   type Hash,
   type IntentionId,
+  type LatticeError,
   type PubKey,
 } from "@lattice/model";
 import type { Storage, TableReader } from "@lattice/storage";
+import { Heads } from "./heads.ts";
 import {
   chainHashAfter,
   corrupt,
@@ -53,9 +54,13 @@ export class WitnessLog {
   readonly #storage: Storage;
   #head: LogHead;
   /** Cached, because heads change with every write, which makes ranges over them expensive. */
-  #heads: Map<string, IntentionId> | undefined;
-  /** The records of the last transaction, which the projection and the sessions read next. */
-  #recent: ReadonlyMap<number, Witnessed> = new Map();
+  #heads: Heads | undefined;
+  /** The last records of the log, which the projection and the sessions read next. */
+  #recent: readonly Witnessed[] = [];
+  readonly #tips = versioned(
+    () => this.#table("tips").version,
+    () => Array.from(this.#table("tips").range(), ([key, row]) => decodeTip(key, row)).sort(compareTips),
+  );
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -70,7 +75,7 @@ export class WitnessLog {
   reload(): void {
     this.#head = readHead(this.#storage);
     this.#heads = undefined;
-    this.#recent = new Map();
+    this.#recent = [];
   }
 
   has(id: IntentionId): boolean {
@@ -95,8 +100,8 @@ export class WitnessLog {
 
   /** Throws `corrupt` if the record is damaged or missing. */
   at(wseq: number): Witnessed {
-    const recent = this.#recent.get(wseq);
-    if (recent !== undefined) return recent;
+    const back = this.#head.wseq - wseq;
+    if (back >= 0 && back < this.#recent.length) return this.#recent[this.#recent.length - 1 - back]!;
     const key = u64be(wseq);
     const row = this.#table("witness").get(key);
     if (row === undefined) throw corrupt("witness", key, "the record is missing");
@@ -153,8 +158,8 @@ export class WitnessLog {
   }
 
   heads(): IntentionId[] {
-    this.#heads ??= new Map(this.#readHeads().map((id) => [bytesKey(id), id]));
-    return [...this.#heads.values()].sort(compareBytes);
+    this.#heads ??= new Heads(this.#readHeads());
+    return this.#heads.sorted();
   }
 
   /** Checks that the log has them, because the next write cites them. */
@@ -167,8 +172,7 @@ export class WitnessLog {
 
   /** Sorted by author, then by id. */
   tips(): Tip[] {
-    const tips = [...this.#table("tips").range()].map(([key, row]) => decodeTip(key, row));
-    return tips.sort(compareTips);
+    return this.#tips().slice();
   }
 
   /** Returns several tips if the author forked, and none if the log has nothing by the author. */
@@ -247,18 +251,17 @@ export class WitnessLog {
 
   /** Runs `body` in one storage transaction. If it throws, the log is unchanged. */
   write<T>(body: (writer: LogWriter) => T): T {
-    const result = this.#storage.transaction((table) => {
+    const { value, appended, hasSigned } = this.#storage.transaction((table) => {
       const writer = new LogWriter(table, this.#head);
-      const value = body(writer);
-      return { value, ...writer.finish() };
+      return { value: body(writer), appended: writer.finish(), hasSigned: writer.hasSigned };
     });
-    this.#head = result.head;
-    this.#recent = result.appended;
-    for (const [key, id] of result.heads) {
-      if (id === undefined) this.#heads?.delete(key);
-      else this.#heads?.set(key, id);
+    if (appended !== undefined) {
+      this.#head = appended.head;
+      this.#recent = appended.records;
+      this.#heads?.advance(appended.records);
     }
-    return result.value;
+    if (hasSigned) this.#recent = [];
+    return value;
   }
 
   /** Yields the author's intentions with this `storePrev`, in log order. They all come after `fromWseq`. */

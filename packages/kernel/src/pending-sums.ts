@@ -1,4 +1,14 @@
-import { SetSum } from "@lattice/model";
+import { SetSum, utf8 } from "@lattice/model";
+import type { Table } from "@lattice/storage";
+
+const sumKeys = new Map<string, Uint8Array>();
+
+/** The key in `meta` of a table's sum. */
+export function sumKey(table: string): Uint8Array {
+  let key = sumKeys.get(table);
+  if (key === undefined) sumKeys.set(table, (key = utf8(`sum/${table}`)));
+  return key;
+}
 
 /** The digests of tables as they will be after the current transaction. */
 export class PendingSums {
@@ -22,13 +32,15 @@ export class PendingSums {
     this.#pending.set(name, new SetSum());
   }
 
-  /** Leaves out the sums of tables that were only read. */
-  touched(): Iterable<[string, SetSum]> {
-    return [...this.#pending].filter(([name, sum]) => !sum.equals(this.#kept.get(name)!));
+  /** Stores the sums that have changed. */
+  write(meta: Table): void {
+    this.#pending.forEach((sum, name) => {
+      if (!sum.equals(this.#kept.get(name)!)) meta.put(sumKey(name), sum.encode());
+    });
   }
 
   /** Must be called after the transaction. */
   keep(): void {
-    for (const [name, sum] of this.#pending) this.#kept.set(name, sum);
+    this.#pending.forEach((sum, name) => this.#kept.set(name, sum));
   }
 }

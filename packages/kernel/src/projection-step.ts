@@ -22,10 +22,10 @@ import {
   isLevel,
   LEVEL_BASE,
   STORE_LEVEL,
-  SystemState,
   type GenesisAt,
   type RoleSource,
   type SystemOpAt,
+  type SystemState,
 } from "@lattice/systemstore";
 import { AppTx } from "./app-tx.ts";
 import type { Cursor } from "./cursor.ts";
@@ -66,6 +66,8 @@ export class ProjectionStep {
     type: StoreType;
     log: WitnessLog;
     roles: RoleSource | undefined;
+    /** Must see the writes of this transaction. */
+    system: SystemState;
     cursor: Cursor;
   }) {
     this.#log = options.log;
@@ -76,7 +78,7 @@ export class ProjectionStep {
     this.#type = options.type;
     this.#roles = options.roles;
     this.#system = systemTx(options.table, options.sums);
-    this.#state = new SystemState(this.#system);
+    this.#state = options.system;
   }
 
   get goesOn(): boolean {

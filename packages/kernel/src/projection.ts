@@ -12,12 +12,11 @@
  *     anything is projected.
  */
 import {
-  assert,
-  concatBytes,
   equalBytes,
   SetSum,
   sha256Parts,
   utf8,
+  versioned,
   ZERO_ID,
   type Hash,
   type Intention,
@@ -42,7 +41,7 @@ import { IndexKeeper } from "./index-keeper.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
-import { PendingSums } from "./pending-sums.ts";
+import { PendingSums, sumKey } from "./pending-sums.ts";
 import { genesisAt, ProjectionStep } from "./projection-step.ts";
 import type { Witnessed } from "./records.ts";
 import type { Replaced } from "./replace-in-log.ts";
@@ -51,6 +50,7 @@ import { StepBudget } from "./step-budget.ts";
 import { systemTx } from "./system-tx.ts";
 import {
   appTable,
+  assertDeclared,
   clearTable,
   digestedTables,
   indexTables,
@@ -60,7 +60,6 @@ import {
 } from "./tables.ts";
 
 const CURSOR_KEY = utf8("cursor");
-const SUM_PREFIX = utf8("sum/");
 
 /** What a step of the projection changed. */
 export interface Projected {
@@ -97,7 +96,6 @@ export class Projection {
   readonly #oldRows: RowRemover;
   readonly #log: WitnessLog;
   readonly #type: StoreType;
-  readonly #declared: ReadonlySet<string>;
   readonly #roles: RoleSource | undefined;
   readonly system: SystemState;
   #sums: Map<string, SetSum>;
@@ -107,6 +105,11 @@ export class Projection {
   #refoldCount = 0;
   /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
   #sharedWseq = Infinity;
+  /** Every change of a sum comes with a new cursor. */
+  readonly #digest = versioned(
+    () => this.#cursor,
+    () => sha256Parts(...this.tableSums().flatMap(({ table, sum }) => [utf8(`${table}\0`), sum.encode()])),
+  );
 
   constructor(options: ProjectionOptions) {
     this.#storage = new AuditedStorage(options.storage);
@@ -114,9 +117,8 @@ export class Projection {
     this.#oldRows = new RowRemover([POISON_TABLE, ...allTables(options.type).map(appTable)]);
     this.#log = options.log;
     this.#type = options.type;
-    this.#declared = new Set(allTables(options.type));
     this.#roles = options.roles;
-    this.system = new SystemState({ table: (name) => this.#storage.table(name) });
+    this.system = new SystemState(this.#storage, () => this.#storage.table("system").version);
     this.#cursor = this.#readCursor();
     this.#indexes = this.#readIndexes();
     this.#sums = this.#readSums();
@@ -143,7 +145,7 @@ export class Projection {
   /** The store type's own tables. */
   readonly app: StateReader = {
     table: (name) => {
-      assert(this.#declared.has(name), `store type ${this.#type.type} declares table ${name}`);
+      assertDeclared(this.#type, name);
       return this.#storage.table(appTable(name));
     },
   };
@@ -242,6 +244,7 @@ export class Projection {
         log: this.#log,
         type: this.#type,
         roles: this.#roles,
+        system: this.system,
         cursor: this.#cursor,
       });
       step.paused = this.#paused;
@@ -261,7 +264,7 @@ export class Projection {
         step.projectSystem(this.#read(step.systemWseq + 1, budget));
       if (step.restart) forgetApp(sums, this.#type);
       const { systemWseq, latestOp } = step;
-      const cursor = { ...this.#cursor, wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
+      const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
       return { step, cursor: this.#write(table, sums, cursor) };
     });
     this.#keep(done.cursor, sums);
@@ -360,7 +363,7 @@ export class Projection {
 
   /** A hash of the digests of all tables (weaver.md §8). */
   digest(): Hash {
-    return sha256Parts(...this.tableSums().flatMap(({ table, sum }) => [utf8(`${table}\0`), sum.encode()]));
+    return this.#digest().slice() as Hash;
   }
 
   /** Returns at most `limit` stored rows with keys greater than `after`. */
@@ -392,17 +395,21 @@ export class Projection {
     const sums = new PendingSums(this.#sums);
     const filling = this.#storage.transaction((table) => {
       const next = this.#indexes.fill(table, sums, encodeCursor(this.#cursor));
-      writeSums(table(META_TABLE), sums);
+      sums.write(table(META_TABLE));
       return next;
     });
-    sums.keep();
+    this.#keep({ ...this.#cursor }, sums);
     this.#indexes.noteFilled(filling);
     return true;
   }
 
-  #outcome(what: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
+  #outcome({
+    events,
+    systemChanged,
+    restarted,
+  }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
     const { wseq } = this.#cursor;
-    return { ...what, wseq, chainHash: this.#log.chainHashAt(wseq) };
+    return { events, systemChanged, restarted, wseq, chainHash: this.#log.chainHashAt(wseq) };
   }
 
   #write(
@@ -415,7 +422,7 @@ export class Projection {
     const row = encodeCursor(cursor);
     meta.put(CURSOR_KEY, row);
     this.#indexes.mark(meta, row);
-    writeSums(meta, sums);
+    sums.write(meta);
     return cursor;
   }
 
@@ -445,7 +452,7 @@ export class Projection {
     const meta = this.#storage.table(META_TABLE);
     const sums = new Map<string, SetSum>();
     for (const name of [...digestedTables(this.#type), ...indexTables(this.#type)]) {
-      const row = meta.get(concatBytes(SUM_PREFIX, utf8(name)));
+      const row = meta.get(sumKey(name));
       sums.set(name, (row && SetSum.decode(row)) ?? new SetSum());
     }
     return sums;
@@ -467,8 +474,4 @@ function codeOf({ schema, layout = 1 }: StoreType): Code {
 /** Resets the sums of the store type's tables and of the poison table. Their rows are removed later, in steps. */
 function forgetApp(sums: PendingSums, type: StoreType): void {
   for (const name of [POISON_TABLE, ...allTables(type).map(appTable)]) sums.reset(name);
-}
-
-function writeSums(meta: Table, sums: PendingSums): void {
-  for (const [name, sum] of sums.touched()) meta.put(concatBytes(SUM_PREFIX, utf8(name)), sum.encode());
 }

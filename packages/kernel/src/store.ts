@@ -257,6 +257,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     }
     const app = { schema, payload: encodeMessage(type.payload, payload) };
     const submitting = this.#submit({ op: { oneofKind: "app", app } }, onWritten);
+    if (raising === undefined) return await submitting;
     // One flush writes both, so they are durable together or not at all.
     const [submitted] = await Promise.all([submitting, raising]);
     return submitted;
@@ -280,7 +281,11 @@ export class Store<Client = unknown> implements AsyncDisposable {
 
   /** Takes intentions from a peer. Resolves when the accepted ones are on disk. */
   async ingest(offered: readonly Offered[]): Promise<IngestReport> {
-    const outcome = this.#guard(() => this.#noteOutcome(this.#replica.ingest(offered)));
+    const isSettled = this.#guard(() => this.#commits.isSettled);
+    const outcome = this.#guard(() => this.#replica.ingest(offered));
+    // Every member passes on what it gets, so most batches bring nothing new.
+    if (isSettled && outcome.report.duplicateCount === offered.length) return outcome.report;
+    this.#noteOutcome(outcome);
     await this.#commits.commit();
     return outcome.report;
   }

@@ -1,4 +1,5 @@
 /** The names of a store's tables (weaver.md §4). */
+import { assert } from "@lattice/model";
 import { SYSTEM_TABLES } from "@lattice/systemstore";
 import type { Table } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
@@ -31,6 +32,12 @@ export function appTable(name: string): string {
 
 /** A new string would be hashed again for each lookup of its table. */
 const appTables = new Map<string, string>();
+
+export function assertDeclared({ type, tables, indexes }: StoreType, name: string): void {
+  // The text is not put together for every read.
+  if (!tables.includes(name))
+    assert(indexes?.tables.includes(name) === true, `store type ${type} declares table ${name}`);
+}
 
 export function digestedTables(type: StoreType): string[] {
   return [POISON_TABLE, ...SYSTEM_TABLES, ...type.tables.map(appTable)];

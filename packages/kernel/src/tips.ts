@@ -7,6 +7,7 @@ import {
   readSeqBe,
   sha256All,
   u64be,
+  writeU64be,
   type Hash,
   type IntentionId,
   type PubKey,
@@ -25,13 +26,17 @@ export function compareTips(a: Tip, b: Tip): number {
 }
 
 export function frontierDigestOf(tips: readonly Tip[]): Hash {
-  return sha256All(tips.flatMap(({ author, seq, id }) => [author, u64be(seq), id]));
+  return sha256All(tips.map(({ author, seq, id }) => concatBytes(author, u64be(seq), id)));
 }
 
 export const TIP_BYTES = 8 + ID_BYTES;
 
 export function encodeTip({ seq, id }: Tip, hasBranches: boolean): Uint8Array {
-  return concatBytes(u64be(seq), id, hasBranches ? Uint8Array.of(1) : new Uint8Array(0));
+  const row = new Uint8Array(hasBranches ? TIP_BYTES + 1 : TIP_BYTES);
+  writeU64be(row, seq, 0);
+  row.set(id, 8);
+  if (hasBranches) row[TIP_BYTES] = 1;
+  return row;
 }
 
 export function decodeTip(key: Uint8Array, row: Uint8Array): Tip {

@@ -107,6 +107,26 @@ async function settle(): Promise<void> {
   for (let n = 0; n < 200; n++) await Promise.resolve();
 }
 
+describe("a batch that the store already has", () => {
+  it("does not touch the disk, but waits while its first copy is on the way there", async () => {
+    const source = await open();
+    await put1(source.store, "one");
+    const [batch] = toBatches(source.store.log, [2]);
+    const { store, logDisk } = await open({ signer: signerNamed("other") });
+    logDisk.held = true;
+    const ingesting = store.ingest(batch!.items);
+    const repeated = store.ingest(batch!.items).then(() => store.durableWseq);
+    await settle();
+    logDisk.held = false;
+    logDisk.release();
+    await ingesting;
+    expect(await repeated).toBe(2);
+    const { flushes } = logDisk;
+    expect((await store.ingest(batch!.items)).duplicateCount).toBe(1);
+    expect(logDisk.flushes).toBe(flushes);
+  });
+});
+
 describe("an acknowledged write", () => {
   it("is on disk, and is not reported to anyone before that", async () => {
     const { store, log, logDisk } = await open();

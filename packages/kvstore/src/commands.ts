@@ -98,12 +98,14 @@ function replace(key: Uint8Array, heads: readonly Head[], value: Uint8Array | un
   return value === undefined ? { key, supersedes } : { key, value, supersedes };
 }
 
-async function submit(context: Context, writes: readonly KvWrite[]): Promise<Written> {
+async function submit(context: Context, writes: KvWrite[]): Promise<Written> {
   if (writes.length === 0) return { hash: new Uint8Array() };
   checkWrites(writes);
+  if (writes.every(({ supersedes }) => supersedes.length < HEAD_COUNT_MAX))
+    return { hash: (await context.submit({ writes })).hash };
   const merges = writes.flatMap((write) => mergeHeads(context, write));
-  const last = merges.length === 0 ? writes : writes.map((write) => supersedeAll(context, write));
-  const [{ hash }] = await Promise.all([context.submit({ writes: [...last] }), ...merges]);
+  const last = writes.map((write) => supersedeAll(context, write));
+  const [{ hash }] = await Promise.all([context.submit({ writes: last }), ...merges]);
   return { hash };
 }
 

@@ -53,7 +53,9 @@ export function replaceIds({ writes }: KvOp, newIdOf: (id: Uint8Array) => Uint8A
 /** Keeps only the last write of each key. */
 export function latestWrites<Write extends Pick<KvWrite, "key">>(writes: readonly Write[]): readonly Write[] {
   if (writes.length < 2) return writes;
-  return [...new Map(writes.map((write) => [bytesKey(write.key), write])).values()];
+  const latest = new Map<string, Write>();
+  for (const write of writes) latest.set(bytesKey(write.key), write);
+  return latest.size === writes.length ? writes : [...latest.values()];
 }
 
 function isVisible({ before, after }: RegisterChange): boolean {

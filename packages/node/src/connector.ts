@@ -129,15 +129,16 @@ export class Connector {
   /** Dials missing peers and closes unwanted sessions. */
   evaluate(): void {
     if (this.#isClosed) return;
-    const wanted = new Set<string>();
+    const wanted = new Set<Link>();
     for (const store of this.#options.stores()) {
       for (const peer of this.#options.peersOf(store)) {
-        wanted.add(linkKey(store, peer));
-        this.#maybeDial(this.#link(store, peer));
+        const link = this.#link(store, peer);
+        wanted.add(link);
+        this.#maybeDial(link);
       }
     }
     for (const [key, link] of this.#links) {
-      if (wanted.has(key)) continue;
+      if (wanted.has(link)) continue;
       this.#links.delete(key);
       letGo(link);
     }

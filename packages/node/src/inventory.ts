@@ -14,7 +14,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Offered, Redating } from "@lattice/kernel";
-import { sync } from "@lattice/proto";
+import { decodeBounded, sync } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
 
 /** The tables of the inventory's storage. */
@@ -68,7 +68,7 @@ export class Inventory {
     const row = this.#storage.table("peers").get(peer);
     if (row === undefined) return [];
     try {
-      return sync.PeerAddresses.fromBinary(row).addresses;
+      return decodeBounded(sync.PeerAddresses, row, row.length).addresses;
     } catch {
       // Peers send their addresses again.
       return [];

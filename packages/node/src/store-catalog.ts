@@ -65,7 +65,9 @@ export class StoreCatalog {
 
   /** All open stores. */
   open(): Store[] {
-    return [...this.#entries.values()].flatMap(({ store }) => store ?? []);
+    const stores: Store[] = [];
+    for (const { store } of this.#entries.values()) if (store !== undefined) stores.push(store);
+    return stores;
   }
 
   /** Returns the entry of a store's root; undefined if this node lacks a store in between. */

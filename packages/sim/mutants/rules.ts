@@ -155,8 +155,8 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "fork-tip-replaced",
     file: LOG_WRITER,
-    find: "if (main === undefined || equalBytes(main.tip.id, storePrev)) {",
-    replace: "if (main === undefined || seq > main.tip.seq) {",
+    find: "if (equalBytes(main.tip.id, storePrev)) {",
+    replace: "if (seq > main.tip.seq) {",
     about: "the longest branch of a fork always becomes the author's tip",
   },
   {
@@ -175,9 +175,9 @@ export const ruleMutants: readonly Mutant[] = [
   },
   {
     name: "heads-cache-stale",
-    file: LOG,
-    find: "if (id === undefined) this.#heads?.delete(key);",
-    replace: "if (id === undefined) continue;",
+    file: "packages/kernel/src/heads.ts",
+    find: "else this.#others.delete(bytesKey(id));",
+    replace: "",
     about: "cited heads remain heads until the store is reopened",
   },
 ];

@@ -104,8 +104,8 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "batch-first-write-wins",
     file: KV_OP,
-    find: "new Map(writes.map((write) => [bytesKey(write.key), write]))",
-    replace: "new Map(writes.toReversed().map((write) => [bytesKey(write.key), write]))",
+    find: "for (const write of writes) latest.set",
+    replace: "for (const write of writes.toReversed()) latest.set",
     about: "if a batch writes a key several times, the first write wins",
     escapes: "no batch writes a key twice",
   },

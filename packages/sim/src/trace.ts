@@ -8,11 +8,13 @@ export interface TimelineEntry {
 }
 
 const TIMELINE_COUNT_MAX = 20_000;
+const UNHASHED_BYTES_MAX = 32 << 10;
 
 export class Trace {
   readonly #hash: Hash = createHash("sha256");
-  /** Text waits for the next packet, because each update of the hash is a native call. */
-  #unhashed = "";
+  /** Events wait here, because each update of the hash is a native call. */
+  readonly #unhashed = Buffer.alloc(UNHASHED_BYTES_MAX);
+  #end = 0;
   readonly keepsTimeline: boolean;
   readonly #counts = new Map<string, number>();
   #timeline: TimelineEntry[] = [];
@@ -23,10 +25,18 @@ export class Trace {
 
   /** Adds frequent events to the hash only. */
   note(atMs: number, text: string, bytes?: Uint8Array): void {
-    this.#unhashed += `${atMs} ${text}\n`;
-    if (bytes === undefined || bytes.length === 0) return;
-    this.#hash.update(this.#unhashed).update(bytes);
-    this.#unhashed = "";
+    if (this.#end + 8 + text.length + (bytes?.length ?? 0) > UNHASHED_BYTES_MAX) {
+      this.#hash
+        .update(this.#unhashed.subarray(0, this.#end))
+        .update(`${atMs} ${text}`)
+        .update(bytes ?? "");
+      this.#end = 0;
+      return;
+    }
+    let end = this.#unhashed.writeDoubleLE(atMs, this.#end);
+    for (let at = 0; at < text.length; at++) this.#unhashed[end++] = text.charCodeAt(at);
+    if (bytes !== undefined) this.#unhashed.set(bytes, end);
+    this.#end = end + (bytes?.length ?? 0);
   }
 
   tell(atMs: number, who: string, text: string): void {
@@ -51,6 +61,6 @@ export class Trace {
   }
 
   digest(): string {
-    return this.#hash.copy().update(this.#unhashed).digest("hex").slice(0, 32);
+    return this.#hash.copy().update(this.#unhashed.subarray(0, this.#end)).digest("hex").slice(0, 32);
   }
 }

@@ -181,7 +181,7 @@ export class World {
   }
 
   logWatch(machine: Machine, store: Store): LogWatch {
-    const key = bytesKey(store.genesisHash);
+    const key = storeKeyOf(store);
     const logs = this.#logsOf(machine);
     let watch = logs.get(key);
     if (watch === undefined) {
@@ -300,8 +300,8 @@ export class World {
   }
 
   #logsOf(machine: Machine): Map<string, LogWatch> {
-    const logs = this.#logs.get(machine) ?? new Map<string, LogWatch>();
-    this.#logs.set(machine, logs);
+    let logs = this.#logs.get(machine);
+    if (logs === undefined) this.#logs.set(machine, (logs = new Map()));
     return logs;
   }
 
@@ -335,6 +335,15 @@ export class World {
     if (this.isLiar(machine)) this.authors.isLiar(machine.key);
     return machine;
   }
+}
+
+const storeKeys = new WeakMap<Store, string>();
+
+/** Cached, because each step checks stores. */
+function storeKeyOf(store: Store): string {
+  let key = storeKeys.get(store);
+  if (key === undefined) storeKeys.set(store, (key = bytesKey(store.genesisHash)));
+  return key;
 }
 
 /** Whether the error was caused by a programming error, even if it was wrapped in a declared one. */

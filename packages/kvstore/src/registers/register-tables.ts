@@ -29,12 +29,19 @@ export function openRegisters(tx: StateTx, name: string): Registers {
   return new Tables(tx, name);
 }
 
+let lastGraves = { of: "", name: "" };
+
+/** Every write needs this name, and a new string would be hashed again. */
+function gravesOf(name: string): string {
+  if (lastGraves.of !== name) lastGraves = { of: name, name: `${name}-graves` };
+  return lastGraves.name;
+}
+
 /** Opens tables when they are used, because most reads and writes need only the first. */
 class Tables<Table> {
   readonly rows: Table;
   readonly #state: { table(name: string): Table };
   readonly #name: string;
-  #graves: Table | undefined;
 
   constructor(state: { table(name: string): Table }, name: string) {
     this.rows = state.table(name);
@@ -63,6 +70,6 @@ class Tables<Table> {
   }
 
   get graves(): Table {
-    return (this.#graves ??= this.#state.table(`${this.#name}-graves`));
+    return this.#state.table(gravesOf(this.#name));
   }
 }

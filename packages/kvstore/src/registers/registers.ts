@@ -55,7 +55,7 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { damagedState, type StateTable } from "@lattice/store";
-import { compareHeads, compareTime, decodeRow, encodeRow, type Head } from "./head.ts";
+import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
 import { HEAD_COUNT_MAX } from "../limits.ts";
 import { addLoser, removeLoser } from "./losers.ts";
 import { isConflicted, toRegister, type Register } from "./read-registers.ts";
@@ -113,6 +113,7 @@ export function applyWrite(registers: Registers, key: Uint8Array, write: Registe
   const row = { winner, loserCount };
   registers.rows.put(key, encodeRow(row));
   const change = { before, after: toRegister(registers, key, row) };
+  if (isPlain(before) && isPlain(row)) return change;
   noteKey(registers, "removed", key, change);
   noteConflict(registers, key, change);
   return change;
@@ -153,6 +154,11 @@ function decodeCount(bytes: Uint8Array): number {
 export function noteConflict(registers: Registers, key: Uint8Array, change: RegisterChange): void {
   noteKey(registers, "conflicts", key, change);
   noteKey(registers, "revived", key, change);
+}
+
+/** Whether the key is in none of the tables of keys. */
+function isPlain(row: Row | undefined): boolean {
+  return row === undefined || (row.loserCount === 0 && row.winner.value !== undefined);
 }
 
 function isRemoved(register: Register): boolean {

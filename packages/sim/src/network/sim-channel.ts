@@ -3,7 +3,7 @@
  * The other end restores their order and decodes frames with the code that ships. A channel that breaks can
  * deliver a part of a frame.
  */
-import { LatticeError, type PubKey } from "@lattice/model";
+import { concatBytes, LatticeError, type PubKey } from "@lattice/model";
 import {
   checkFrameLength,
   encodeFrame,
@@ -169,7 +169,7 @@ export class SimChannel implements Channel {
         room = 0;
       }
     }
-    const packet = new Uint8Array(Buffer.concat(parts));
+    const packet = concatBytes(...parts);
     this.#queueBytes -= packet.length;
     return packet;
   }
