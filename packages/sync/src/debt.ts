@@ -20,11 +20,25 @@ export function* owedPositions(log: WitnessLog, owed: readonly Owed[], untilWseq
     .map((start) => new Chain(log, start, { untilWseq, stepCount }))
     .filter((chain) => chain.nextWseq !== undefined)
     .toSorted((a, b) => b.nextWseq! - a.nextWseq!);
+  const firstWseq = chains.at(-1)?.nextWseq ?? Infinity;
+  // A peer that is new, or was offline, lacks the whole end of the log.
+  if (leastCountOf(log, owed) === log.head.wseq - firstWseq + 1) {
+    for (let wseq = firstWseq; wseq <= untilWseq; wseq++) yield wseq;
+    return;
+  }
   for (let chain = chains.pop(); chain !== undefined; chain = chains.pop()) {
     yield chain.nextWseq!;
     chain.advance();
     if (chain.nextWseq !== undefined) chains.splice(placeOf(chains, chain.nextWseq), 0, chain);
   }
+}
+
+/** Counts the owed records, but only one branch of a fork. */
+function leastCountOf(log: WitnessLog, owed: readonly Owed[]): number {
+  return owed.reduce((sum, { author, fromSeq }) => {
+    const [tip] = log.tipsOf(author);
+    return sum + Math.max(0, (tip?.seq ?? 0) - Math.max(1, fromSeq) + 1);
+  }, 0);
 }
 
 /** Returns where to insert a chain into `chains`, which is in descending order. */

@@ -73,8 +73,7 @@ export class ReceiptExchange {
     link.noteWantedByPeer(wanted);
     for (const signed of receipts) this.#add(link, signed);
     if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, link);
-    if (this.#cancelTimer === undefined && this.#links.values().some(({ hasNews }) => hasNews))
-      this.#schedule();
+    if (this.#cancelTimer === undefined && link.hasNews) this.#schedule();
   }
 
   /** Asks the members to send receipts without delay for a short time. */
@@ -102,11 +101,13 @@ export class ReceiptExchange {
     const receipt = decodeReceipt(signed);
     if (receipt === undefined)
       throw new LatticeError("invalid-argument", "the peer sent a malformed receipt");
-    if (!this.#accepted.has(bytesKey(receipt.member))) return;
+    const key = bytesKey(receipt.member);
+    if (!this.#accepted.has(key)) return;
     link.noteReceived(receipt);
     if (!this.book.add(receipt, link.peer)) return;
     if (equalBytes(receipt.member, this.#options.store.author)) this.#schedule();
     else this.#options.onReceipt(receipt);
+    for (const each of this.#links) if (this.#cancelTimer === undefined && each.needs(key)) this.#schedule();
   }
 
   #hurry(hops: number, from: ReceiptLink | undefined): void {

@@ -43,7 +43,17 @@ export class ReceiptLink {
 
   /** Whether the peer needs a receipt of another member. */
   get hasNews(): boolean {
-    return this.#news().next().done !== true;
+    return this.#news().length > 0;
+  }
+
+  /** Whether the peer needs the receipt of the member with this `bytesKey`. */
+  needs(key: string): boolean {
+    const receipt = this.#options.book.others.get(key);
+    if (receipt === undefined) return false;
+    const known = this.#known.get(key);
+    // The answer to an outdated receipt travels back to its member, which may have lost what the later one names.
+    const isAnswer = known !== undefined && (known.isFromPeer || equalBytes(receipt.member, this.peer));
+    return (isAnswer || this.#wantedByPeer.has(key)) && isLater(receipt, known?.receipt);
   }
 
   /** Sends a frame if the peer needs a receipt, or if this node wants those of other members than before. */
@@ -80,13 +90,13 @@ export class ReceiptLink {
     return { receipts, wanted: [...this.#wanted], hurryHops };
   }
 
-  *#news(): Generator<Receipt> {
-    for (const [key, receipt] of this.#options.book.others) {
-      const known = this.#known.get(key);
-      // The answer to an outdated receipt travels back to its member, which may have lost what the later one names.
-      const isAnswer = known !== undefined && (known.isFromPeer || equalBytes(receipt.member, this.peer));
-      if ((isAnswer || this.#wantedByPeer.has(key)) && isLater(receipt, known?.receipt)) yield receipt;
-    }
+  #news(): Receipt[] {
+    const news: Receipt[] = [];
+    const { others } = this.#options.book;
+    for (const key of this.#known.keys()) if (this.needs(key)) news.push(others.get(key)!);
+    for (const key of this.#wantedByPeer)
+      if (!this.#known.has(key) && this.needs(key)) news.push(others.get(key)!);
+    return news;
   }
 
   #request(): void {
