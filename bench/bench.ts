@@ -43,6 +43,8 @@ const HELP = `Usage: pnpm bench [NAME ...]
 Measures performance on this machine. Without a name it runs all benchmarks except cluster and peers:
   ${Object.keys(benches).join(", ")}
 
+With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is built there.
+
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
   --only PART      load, failover, footprint or lists

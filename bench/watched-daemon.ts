@@ -7,8 +7,7 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { connect, type LatticeClient } from "@lattice/api";
 
-/** Another build can be measured for comparison. */
-const LATTICE = process.env["BENCH_LATTICE"] ?? join(import.meta.dirname, "../apps/cli/dist/lattice.js");
+const LATTICE = join(import.meta.dirname, "../apps/cli/dist/lattice.js");
 
 /** On a signal, prints the longest pause since the last one. A pause shows only at the tick after it. */
 const WATCHER = `
@@ -46,9 +45,12 @@ export class WatchedDaemon implements AsyncDisposable {
   }
 
   /** The watcher wakes the daemon all the time. Without it, `peaks` must not be called. */
-  static async start(directory: string, { hasWatcher = true } = {}): Promise<WatchedDaemon> {
+  static async start(
+    directory: string,
+    { hasWatcher = true, program = LATTICE } = {},
+  ): Promise<WatchedDaemon> {
     const watcher = `--import=data:text/javascript,${encodeURIComponent(hasWatcher ? WATCHER : "")}`;
-    const child = spawn(process.execPath, [watcher, LATTICE, "--daemon", "--data", directory], {
+    const child = spawn(process.execPath, [watcher, program, "--daemon", "--data", directory], {
       env: { ...process.env, LATTICE_LISTEN: "127.0.0.1", LATTICE_WEB: "off", LATTICE_LOG_LEVEL: "error" },
       stdio: ["ignore", "pipe", "inherit"],
     });
@@ -59,6 +61,14 @@ export class WatchedDaemon implements AsyncDisposable {
 
   get pid(): number {
     return this.#process.pid!;
+  }
+
+  /** The processor time so far, of all threads and of the main one. */
+  get cpuMs(): { readonly all: number; readonly main: number } {
+    return {
+      all: cpuMsIn(`/proc/${this.pid}/stat`),
+      main: cpuMsIn(`/proc/${this.pid}/task/${this.pid}/stat`),
+    };
   }
 
   /** Returns the peaks since the last call. */
@@ -81,4 +91,10 @@ export class WatchedDaemon implements AsyncDisposable {
       /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${this.#process.pid}/status`, "utf8")) ?? [];
     this.#megabytes = Math.max(this.#megabytes, Math.round(Number(kibibytes) / 1024));
   }
+}
+
+/** Linux counts user and system time in hundredths of a second. */
+function cpuMsIn(stat: string): number {
+  const fields = readFileSync(stat, "utf8").split(") ")[1]!.split(" ");
+  return 10 * (Number(fields[11]) + Number(fields[12]));
 }
