@@ -32,6 +32,10 @@ const shared = {
     // The generated code contains enums.
     "--experimental-transform-types",
     "--disable-warning=ExperimentalWarning",
+    // A worker keeps all packages loaded, which each full collection walks through. So it collects less often.
+    "--min-semi-space-size=32",
+    "--initial-old-space-size=512",
+    "--external-memory-accounted-in-global-limit",
   ],
   setupFiles: ["test/set-up-worker.ts"],
 };

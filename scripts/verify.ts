@@ -20,6 +20,8 @@ const { values } = parseArgs({ options: { long: { type: "boolean", default: fals
 if (values.long) process.env["LATTICE_LONG_TESTS"] = "1";
 // The generator of code starts several times.
 process.env["NODE_COMPILE_CACHE"] ??= join(root, "node_modules/.cache/node");
+// The compiler and the linter are written in Go. They take more memory with this, and a quarter less time.
+process.env["GOGC"] ??= "400";
 /** For meshes. Raft and clusters get a third of that each. */
 const searchSeconds = values.long ? 120 : 6;
 

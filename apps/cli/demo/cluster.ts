@@ -12,7 +12,7 @@ interface MemberStatus {
   readonly hash?: string;
 }
 
-const WRITES = 10;
+const WRITES = 6;
 const PATIENCE_MS = 60_000;
 
 const directory = scratchDirectory();

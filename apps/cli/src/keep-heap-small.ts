@@ -15,6 +15,6 @@ export function keepHeapSmall(): void {
   process.on("worker", (worker) => worker.once("online", stopYoungGrowth));
 }
 
-function stopYoungGrowth(): void {
+export function stopYoungGrowth(): void {
   setFlagsFromString("--semi-space-growth-factor=1");
 }

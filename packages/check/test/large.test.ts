@@ -129,7 +129,7 @@ describe("a search that does not end in time", () => {
   });
 
   it("gives up when it reaches its memory limit", () => {
-    const { partitions } = checkHistory(registerModel, endless, { configurationsMax: 2 ** 20 });
+    const { partitions } = checkHistory(registerModel, endless, { configurationsMax: 2 ** 16 });
     expect(partitions).toEqual([expect.objectContaining({ verdict: "unknown", because: "memory" })]);
   });
 

@@ -24,14 +24,20 @@ function broken(bounds: Partial<Bounds>, rules: Partial<Rules>) {
 }
 
 describe("a small cluster", { timeout: 120_000 }, () => {
-  it("is explored completely, deterministically and without violations", () => {
-    const options = { bounds: { ...tiny, entries: 1 }, progressEvery: 500 };
-    const [first, again] = [explore(options), explore(options)];
+  it("is explored completely and without violations", () => {
+    const first = explore({ bounds: { ...tiny, entries: 1 }, progressEvery: 500 });
     expect(first.found).toBeUndefined();
     expect(first.isExhausted).toBe(true);
     expect(first.figures.states).toBeGreaterThan(50_000);
     expect(first.figures.progressed).toBeGreaterThan(100);
-    expect(again.figures).toEqual(first.figures);
+  });
+
+  it("is explored in the same way each time", () => {
+    const options = {
+      bounds: { ...tiny, entries: process.env["LATTICE_LONG_TESTS"] ? 1 : 0 },
+      progressEvery: 500,
+    };
+    expect(explore(options).figures).toEqual(explore(options).figures);
   });
 
   it.each<Partial<Bounds>>([

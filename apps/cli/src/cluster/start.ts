@@ -1,11 +1,11 @@
 /** `lattice cluster start`: runs a member until it is interrupted or removed from the cluster. */
-import { setFlagsFromString } from "node:v8";
 import type { ClusterMember, ClusterMemberOptions, Log } from "@lattice/cluster";
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { ToldError, UsageError } from "../errors.ts";
 import { parseListenAddress } from "../invocation.ts";
+import { stopYoungGrowth } from "../keep-heap-small.ts";
 import { oneLine } from "../print/text.ts";
 import { aborted } from "../signals.ts";
 import { packageVersion } from "../version.ts";
@@ -30,7 +30,7 @@ export async function startMember(context: Context, args: CommandArguments): Pro
 }
 
 async function runMember(context: Context, options: ClusterMemberOptions): Promise<void> {
-  keepHeapSmall();
+  stopYoungGrowth();
   const { startClusterMember, timingOf } = await import("@lattice/cluster");
   const member = await startClusterMember({ ...options, ...checked(() => timingOf(options)) });
   announce(context, member, options);
@@ -50,14 +50,6 @@ function checked<T>(check: () => T): T {
   } catch (error) {
     throw new UsageError(LatticeError.from(error).message);
   }
-}
-
-/**
- * After many writes, V8 enlarges its space for young objects to 32 MiB and never shrinks it. A member creates
- * much garbage and keeps little. With a smaller space, V8 collects more often, at the same total cost.
- */
-function keepHeapSmall(): void {
-  setFlagsFromString("--semi-space-growth-factor=1");
 }
 
 function announce(

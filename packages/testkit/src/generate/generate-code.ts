@@ -23,7 +23,9 @@ export function generateCode({ workspace, inputs, into, keepsDescriptor = false 
     const template = join(scratch, "buf.gen.json");
     const opt = ["long_type_bigint", "client_generic", "generate_dependencies", "ts_nocheck"];
     const local = [process.execPath, programOf("@protobuf-ts/plugin", "protoc-gen-ts")];
-    writeFileSync(template, JSON.stringify({ version: "v2", plugins: [{ local, out: resolve(into), opt }] }));
+    // By default, buf starts the plugin again for each folder.
+    const plugins = [{ local, out: resolve(into), opt, strategy: "all" }];
+    writeFileSync(template, JSON.stringify({ version: "v2", plugins }));
     rmSync(into, { recursive: true, force: true });
     runBuf(workspace, "generate", ...inputs, "--template", template);
     if (!keepsDescriptor) removeDescriptor(into);
