@@ -21,7 +21,7 @@ const VALUES = {
   BYTES: fc.uint8Array({ maxLength: 200, size: "max" }),
 };
 
-const Every: MessageType<any> = new MessageType("Every", [
+const Every: MessageType<Record<string, unknown>> = new MessageType("Every", [
   ...Object.keys(VALUES).map((name, at) => ({
     ...{ no: at + 1, name, localName: name, kind: "scalar" as const },
     ...{ T: ScalarType[name as keyof typeof VALUES], L: LongType.BIGINT },
@@ -30,7 +30,7 @@ const Every: MessageType<any> = new MessageType("Every", [
   { no: 3000, name: "nested", kind: "message", T: () => Every, repeat: RepeatType.UNPACKED },
 ]);
 
-function anyMessage(depth: number): fc.Arbitrary<object> {
+function anyMessage(depth: number): fc.Arbitrary<Record<string, unknown>> {
   const nested = depth === 0 ? fc.constant([]) : fc.array(anyMessage(depth - 1), { maxLength: 2 });
   return fc.record({ ...VALUES, packed: fc.array(fc.integer()), nested });
 }

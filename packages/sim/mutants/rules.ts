@@ -4,7 +4,6 @@ import type { Mutant } from "./mutant.ts";
 const INGEST = "packages/kernel/src/ingest.ts";
 const AUTHENTICATE = "packages/kernel/src/authenticate.ts";
 const REPLICA = "packages/kernel/src/replica.ts";
-const LOG = "packages/kernel/src/log.ts";
 const LOG_WRITER = "packages/kernel/src/log-writer.ts";
 
 export const ruleMutants: readonly Mutant[] = [
