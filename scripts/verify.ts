@@ -70,7 +70,7 @@ function buildBundles(): Promise<Outcome> {
   return run(["pnpm", ...filters, "run", "build"]);
 }
 
-/** What is checked in is what would be generated, file by file. */
+/** Checks that each committed generated file matches the generator's output. */
 async function verifyGenerated(): Promise<Outcome> {
   const fresh = join(scratch, "generated");
   const outcome = await run(["node", "scripts/generate.ts", "--into", fresh]);

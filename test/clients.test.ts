@@ -35,7 +35,7 @@ type Command = readonly [program: string, ...words: string[]];
 
 interface Language {
   readonly name: string;
-  /** Of the page's code block. */
+  /** The language tag of the page's code block. */
   readonly fence: string;
   /** The tests are skipped if it is not installed. */
   readonly tool: string;
@@ -149,7 +149,7 @@ const WRONG_TOKEN =
   'unauthenticated: wrong token: open the link from "lattice node link", or send "Authorization: Bearer" with the content of lattice.token';
 const NO_NODE = 'unavailable: no node answers on port N: start it with "lattice --daemon", or check the port';
 
-/** What test/clients/cases.py and Cases.kt print. */
+/** The expected output of test/clients/cases.py and Cases.kt. */
 const CASES = [
   ...["two words", "a/b//c", "Käse", "100%?#&+", "..", 'say "hi"\\'],
   "a/b//c",
@@ -162,7 +162,7 @@ const CASES = [
   "",
 ];
 
-/** What they print about the streams of `brokenServer`. */
+/** Their expected output for the streams of `brokenServer`. */
 const CHANGES = [
   "p1 a",
   "p2 a",

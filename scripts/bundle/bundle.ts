@@ -5,7 +5,7 @@ import { lazyCommonJs, parserOnly, requiredHttp } from "./adapted-packages.ts";
 import { nativeCode } from "./native-code.ts";
 
 export interface BundleOptions {
-  /** Of the package that the bundle is published in. */
+  /** The name of the package that the bundle is published in. */
   readonly name: string;
   readonly entries: Readonly<Record<string, string>>;
   readonly outdir: string;

@@ -21,7 +21,7 @@ export interface Trial {
   readonly name: string;
   /** Runs in an empty folder. */
   readonly install: readonly string[];
-  /** What may be installed at most. */
+  /** Upper limits for the installation. */
   readonly limits?: Installed;
   readonly uses: readonly Use[];
   /** Whether it runs only on request. */
@@ -31,7 +31,7 @@ export interface Trial {
 interface TarballTrial extends Pick<Trial, "limits" | "uses"> {
   /** Default: the names of the packages. */
   readonly name?: string;
-  /** Of this repository, without `@lattice/`. */
+  /** Names of packages in this repository, without `@lattice/`. */
   readonly packages: readonly string[];
   /** From the registry. */
   readonly also?: readonly string[];

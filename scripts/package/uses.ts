@@ -1,4 +1,4 @@
-/** What users do with installed packages. */
+/** Exercises the installed packages as a user would. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";

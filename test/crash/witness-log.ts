@@ -1,4 +1,4 @@
-/** What must hold for the log of every store, no matter when its node was killed. */
+/** Invariants of the log of every store, no matter when its node was killed. */
 import type { CrashNode } from "./crash-node.ts";
 import { expectNone } from "./fault.ts";
 

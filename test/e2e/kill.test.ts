@@ -43,7 +43,7 @@ it("a node that is killed again and again under load keeps every acknowledged wr
   expect(await digestOf(node)).toBe(digest);
 });
 
-/** What was written, and what is known to be on disk. */
+/** Tracks the writes, and which of them are known to be on disk. */
 class Written {
   readonly #acknowledged = new Map<string, string>();
   readonly #valuesTried = new Map<string, Set<string>>();

@@ -76,7 +76,7 @@ const payload = fc.constantFrom(
   Buffer.alloc(0),
 );
 const increment = fc.constantFrom(0, 1, 30, 1_000, 2 ** 31 - 1);
-/** What a faulty client might send. */
+/** Frames that a faulty client might send. */
 const anyFrame: fc.Arbitrary<Buffer> = fc.oneof(
   {
     weight: 6,

@@ -1,4 +1,4 @@
-/** What a command can use: its session and the options of its line. */
+/** The context of a command: its session and the options of its line. */
 import type { LatticeClient } from "@lattice/api";
 import type { daemon } from "@lattice/proto";
 import type { Output } from "./output.ts";

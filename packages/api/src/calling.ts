@@ -1,4 +1,4 @@
-/** What a client with its own transport needs. Runs in browsers. */
+/** The entry point for clients with their own transport. Runs in browsers. */
 export { abortError, oneLine } from "./call-error.ts";
 export { clientOf, type Caller, type LatticeClient } from "./client.ts";
 export { MESSAGE_BYTES_MAX } from "./limits.ts";

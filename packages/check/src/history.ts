@@ -1,5 +1,5 @@
 /**
- * What clients observed of an object: the input of the checker.
+ * The operations that clients observed on an object: the input of the checker.
  *
  * Times can come from any clock that all clients share, for example milliseconds or line numbers of a log.
  * Operation A comes before B if A returned before B was called. If both times are equal, A and B count as

@@ -6,7 +6,7 @@ export interface ByteBudgetOptions {
   readonly bytesMax: number;
   /** The budget of all connections. */
   readonly whole?: ByteBudget;
-  /** What a connection may buffer regardless of the others. */
+  /** The bytes that a connection may buffer regardless of the others. */
   readonly shareBytes?: number;
 }
 

@@ -22,7 +22,7 @@ export const ANSWER_BYTES_AHEAD = 16 << 20;
 export const ANSWER_BYTES_MAX = 256 << 20;
 /** Answers up to this size are never refused because of others. */
 export const SMALL_ANSWER_BYTES = 64 << 10;
-/** What each connection may buffer regardless of the others, once for requests and once for answers. */
+/** The bytes each connection may buffer regardless of the others, once for requests and once for answers. */
 export const CONNECTION_BYTES_SHARE = 8 << 20;
 /**
  * Buffered requests and answers of all connections. Beyond this, connections that exceed their share are

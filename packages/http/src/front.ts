@@ -45,7 +45,7 @@ export interface FrontOptions {
   readonly limits: HttpLimits;
 }
 
-/** What is known about a request while it is handled. */
+/** The state of a request while it is handled. */
 interface Asking {
   /**
    * Label for metrics and the log. It never contains text from the client, so the number of labels is

@@ -1,4 +1,4 @@
-/** What the members of a store agree to need: the schema of its type, and its level (see `STORE_LEVEL`). */
+/** The versions that a store requires of its members: the schema of its type, and its level (see `STORE_LEVEL`). */
 import { LatticeError } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { LEVEL_BASE, mayAdminister } from "@lattice/systemstore";

@@ -1,4 +1,4 @@
-/** What became of intentions that were offered to a store. */
+/** The outcomes of intentions that were offered to a store. */
 import type { HoldReason, Intention, IntentionId, PubKey, RejectReason } from "@lattice/model";
 
 /** The outcome of one `ingest`. */

@@ -42,7 +42,7 @@ export const PIPELINE_STEP_MS = 10;
 export const RAISE_AHEAD_MS = 5_000;
 /** Records at the end of the log that are checked whenever the store is opened. */
 export const TAIL_CHECK_COUNT = 16;
-/** What one signature of this node may vouch for. Such a group is always sent as a whole (weaver.md §6). */
+/** The largest group that this node covers with one signature. A group is always sent whole (weaver.md §6). */
 export const UNSIGNED_COUNT_MAX = 512;
 export const UNSIGNED_BYTES_MAX = 256 << 10;
 
@@ -51,7 +51,7 @@ export const SENT_COUNT_MAX = 512;
 export const SENT_BYTES_MAX = 384 << 10;
 /** Writes that come in the same batch as their author's admission float first, which costs several times as much. */
 export const AFTER_ADMISSION_COUNT_MAX = 64;
-/** What one signature may vouch for in a received batch. The first release makes groups of this size. */
+/** The largest signed group accepted in a received batch. The first release makes groups of this size. */
 export const GROUP_COUNT_MAX = 1024;
 export const GROUP_BYTES_MAX = 2 << 20;
 /**

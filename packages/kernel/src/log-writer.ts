@@ -30,7 +30,7 @@ import { decodeTip, encodeTip, TIP_BYTES, type Tip } from "./tips.ts";
 
 const NOTHING = new Uint8Array(0);
 
-/** What a transaction has added to the log. */
+/** A transaction's additions to the log. */
 export interface Appended {
   readonly head: LogHead;
   readonly records: readonly Witnessed[];

@@ -61,7 +61,7 @@ import {
 
 const CURSOR_KEY = utf8("cursor");
 
-/** What a step of the projection changed. */
+/** The changes made by one step of the projection. */
 export interface Projected {
   /** The events that the store type's `apply` returned. */
   readonly events: readonly unknown[];

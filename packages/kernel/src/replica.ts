@@ -61,7 +61,7 @@ export interface ReplicaOptions {
   readonly roles?: RoleSource | undefined;
 }
 
-/** What a call changed. */
+/** The changes made by one call. */
 export interface Outcome {
   readonly report: IngestReport;
   readonly projected: readonly Projected[];

@@ -15,7 +15,7 @@ export async function syncStores(a: Store, b: Store): Promise<void> {
       sessions.push(store);
       await store.beginSession();
     }
-    // What one copy receives can make it accept earlier writes, which the other may lack.
+    // New intentions can make a copy accept earlier writes, which the other may lack.
     while ((await send(a, b)) + (await send(b, a)) > 0);
   } finally {
     for (const store of sessions) store.endSession();

@@ -71,7 +71,7 @@ function selects({ prefix, one }: Selection, key: Uint8Array): boolean {
   return key.length >= prefix.length && equalBytes(key.subarray(0, prefix.length), prefix);
 }
 
-/** What the watcher last sent about a key, without the value. */
+/** The last update that the watcher sent for a key, without the value. */
 interface Told {
   readonly winner: HeadName;
   readonly shown: HeadName;

@@ -1,4 +1,4 @@
-/** What happens on a node, for people and programs that watch it. */
+/** The events of a node, for people and programs that watch it. */
 import { Broadcast, type PubKey, type StoreId } from "@lattice/model";
 import { EVENTS_KEPT_MAX, EVENTS_PENDING_MAX } from "./limits.ts";
 

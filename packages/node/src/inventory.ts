@@ -1,5 +1,5 @@
 /**
- * What a node stores besides the stores themselves (`meta.db`): the list of its stores, its name, and its
+ * A node's metadata (`meta.db`): the list of its stores, its name, and its
  * peers' last addresses and receipts.
  */
 import {
@@ -37,7 +37,7 @@ export interface StoreRow {
   readonly genesis?: Offered | undefined;
 }
 
-/** What a node supports, according to its sessions. */
+/** The versions that a node supports, according to its sessions. */
 export interface Software {
   /** See `STORE_LEVEL`; 0 for the first release. */
   readonly level: number;
@@ -82,7 +82,7 @@ export class Inventory {
     this.#storage.flush().catch(() => undefined);
   }
 
-  /** What a peer's software supported when it was last connected; undefined if it never was. */
+  /** The versions that a peer supported when it was last connected; undefined if it never was. */
   software(peer: PubKey): Software | undefined {
     const stored = this.setting(softwareKey(peer));
     return stored === undefined ? undefined : decodeSoftware(stored);

@@ -93,7 +93,7 @@ export class Node implements AsyncDisposable {
   #cancelReconsider: (() => void) | undefined;
   #closed: Promise<void> | undefined;
   readonly events: NodeEvents;
-  /** Who holds which writes. */
+  /** Tracks which members hold which writes. */
   readonly holdings: Holdings;
   readonly startedMs: number;
   readonly exporter: Exporter;

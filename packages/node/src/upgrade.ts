@@ -23,7 +23,7 @@ export interface MemberReadiness {
   readonly readiness: "ready" | "waiting" | "unknown";
 }
 
-/** What an upgrade raises, and how ready the other members are. */
+/** The versions that an upgrade raises, and how ready the other members are. */
 export interface Upgrade {
   readonly schema: Step;
   readonly level: Step;

@@ -35,7 +35,7 @@ import type { MonotonicClock } from "./monotonic-clock.ts";
 import { encodeRequests, requestsIn } from "./request-group.ts";
 import type { StateMachine } from "./state-machine.ts";
 
-/** What a member reports about itself. */
+/** The version information that a member reports about itself. */
 export interface MemberVersion {
   /** The highest version that its release supports. */
   readonly supported: number;

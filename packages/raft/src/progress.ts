@@ -1,5 +1,5 @@
 /**
- * What the leader knows about a follower. The states are those of etcd's raft.
+ * The leader's view of a follower. The states are those of etcd's raft.
  *
  *  probe      it is unknown where the logs diverge; one message at a time
  *  replicate  the logs match up to `match`; entries are pipelined within a window

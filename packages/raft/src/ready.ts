@@ -1,5 +1,5 @@
 /**
- * What a member wants done. The driver does it in this order, and waits only where stated:
+ * A member's pending work. The driver does it in this order, and waits only where stated:
  *
  *  1. Send `messages`.
  *  2. Carry out `write`, in the order of `writeId`: store its data and chunks, and replace the state machine's state with

@@ -2,7 +2,7 @@ import type { MemberId, Term } from "./ids.ts";
 import type { MemberState } from "./member-state.ts";
 import type { Message } from "./message.ts";
 
-/** What differs between followers, candidates and leaders (Raft §5.1). */
+/** The behaviour that differs between followers, candidates and leaders (Raft §5.1). */
 export interface Role {
   readonly name: "follower" | "pre-candidate" | "candidate" | "leader";
   /** Handles a message of the current term, except vote requests. */

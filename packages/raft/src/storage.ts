@@ -53,7 +53,7 @@ export interface Persisted {
 }
 
 export interface RaftStorage extends AsyncDisposable {
-  /** What was found when the storage was opened. */
+  /** The state found when the storage was opened. */
   readonly persisted: Persisted;
   /**
    * Resolves when the write is durable. Rejects with `disk-full`, `internal` or `closed` (rule 3). If the

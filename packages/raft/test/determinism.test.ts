@@ -54,18 +54,18 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-const lives = fc.record({
+const scenarios = fc.record({
   steps: fc.array(step, { minLength: 80, maxLength: 300 }),
   lease: fc.constantFrom(undefined, { driftMax: 0.1 }),
 });
 
-interface Life {
+interface Scenario {
   readonly steps: readonly Step[];
   readonly lease: { readonly driftMax: number } | undefined;
 }
 
 /** Runs random steps on a cluster of three members and a fourth that may join. */
-function live({ steps, lease }: Life, isChanceDrawn = false): World {
+function runScenario({ steps, lease }: Scenario, isChanceDrawn = false): World {
   const options = { lease, chunkBytesMax: 3, messageEntriesMax: 2, inflightMessagesMax: 2 };
   const world = new World({ voters: [1, 2, 3], options, isChanceDrawn });
   world.join(4);
@@ -116,8 +116,8 @@ function perform(world: World, each: Step): void {
 
 it("property: the same calls give the same answers, whatever state the member is in", () => {
   fc.assert(
-    fc.property(lives, (life) => {
-      for (const member of live(life, true).members.values()) {
+    fc.property(scenarios, (scenario) => {
+      for (const member of runScenario(scenario, true).members.values()) {
         const twin = member.twin();
         for (const { run, answer } of member.calls) expect(run(twin)).toEqual(answer);
         expect(twin.status()).toEqual(member.raft.status());
@@ -129,9 +129,9 @@ it("property: the same calls give the same answers, whatever state the member is
 
 it("property: a clone answers as the original does, and neither affects the other", () => {
   fc.assert(
-    fc.property(lives, fc.nat(), (life, at) => {
+    fc.property(scenarios, fc.nat(), (scenario, at) => {
       // The random numbers are fixed, because original and clone would share a generator.
-      for (const member of live(life).members.values()) {
+      for (const member of runScenario(scenario).members.values()) {
         const original = member.twin();
         const { calls } = member;
         const moment = at % (calls.length + 1);
@@ -151,8 +151,8 @@ it("property: a clone answers as the original does, and neither affects the othe
 it("property: random faults violate no invariant, and a leader is elected once they stop", () => {
   let committed = 0;
   fc.assert(
-    fc.property(lives, (life) => {
-      const world = live(life, true);
+    fc.property(scenarios, (scenario) => {
+      const world = runScenario(scenario, true);
       for (const member of world.members.values()) member.releaseDisk();
       world.run(6000);
       const { leader } = world;

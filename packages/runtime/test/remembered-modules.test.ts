@@ -7,7 +7,7 @@ import { folder, typeNamed } from "./modules.ts";
 
 const { getuid } = process;
 
-/** What a node gets if it starts with this file and these modules. */
+/** Loads store types like a node that starts with this file and these modules. */
 async function start(file: string, ...named: string[]) {
   const { types, warnings } = await gatherStoreTypes({ file, named, known });
   return { types: types.map(({ type }) => type).toSorted(), warnings };

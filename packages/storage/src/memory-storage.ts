@@ -19,7 +19,7 @@ export interface MemoryStorageOptions {
    */
   readonly disk?: () => Promise<void>;
   /**
-   * What makes transactions durable: `flush()` or only `checkpoint()`. With the latter, a failed checkpoint
+   * The call that makes transactions durable: `flush()` or only `checkpoint()`. With the latter, a failed checkpoint
    * rolls nothing back, and `close()` makes nothing durable. Default: "flush".
    */
   readonly durability?: "flush" | "checkpoint";

@@ -23,6 +23,6 @@ export interface ContestResolution {
   /** Name of the command in camelCase, such as `resolve`. */
   readonly method: string;
   readonly request: object;
-  /** What the command does, for people. */
+  /** A human-readable description of the command. */
   readonly text: string;
 }

@@ -3,7 +3,7 @@ import type { Op, StateReader } from "./state.ts";
 
 // Properties, not methods, so that handlers can destructure a context: `{ read, changes }`.
 
-/** What a query can use. */
+/** The context passed to a query. */
 export interface QueryContext<Payload> {
   readonly read: StateReader;
   /**
@@ -19,7 +19,7 @@ export interface Submitted {
   readonly hash: Hash;
 }
 
-/** What a command can use. Until its first `await`, nobody else writes to the store. */
+/** The context passed to a command. Until its first `await`, nobody else writes to the store. */
 export interface CommandContext<Payload> extends QueryContext<Payload> {
   /** This node's key, which signs the operation. */
   readonly author: PubKey;
@@ -41,7 +41,7 @@ export interface Gap {
   readonly position: Uint8Array;
 }
 
-/** What a stream can use. */
+/** The context passed to a stream. */
 export interface StreamContext<Payload, Event> extends QueryContext<Payload> {
   /** Returns the current position, to pass to `opsSince` later. 16 opaque bytes, valid only on this node. */
   readonly position: () => Uint8Array;

@@ -36,7 +36,7 @@ export function appendTips(tips: Tip[], part: readonly sync.Tip[]): void {
 }
 
 /**
- * What this node has to send to a peer with the frontier `theirs`, per author:
+ * The intentions that this node has to send to a peer with the frontier `theirs`, per author:
  * - This node has the peer's tips: what follows them.
  * - The peer has nothing: the whole chain.
  * - This node does not have one of the peer's tips: nothing. Either the peer is ahead, or the author forked, which the

@@ -16,7 +16,7 @@ import {
 } from "./limits.ts";
 import { PeerClock } from "./peer-clock.ts";
 
-/** What a newcomer needs to create its copy of the store and to find its peers. */
+/** The data that a new member needs to create its copy of the store and to find its peers. */
 export interface JoinGrant {
   readonly genesis: Offered;
   readonly peers: readonly sync.PeerAddresses[];

@@ -29,7 +29,7 @@ interface CatchingUp {
   readonly isPeerDone: boolean;
 }
 
-/** What this node's hello described. The log may have grown since. */
+/** The log as this node's hello described it. The log may have grown since. */
 interface OwnHello {
   readonly wseq: number;
   readonly fingerprint: Uint8Array;

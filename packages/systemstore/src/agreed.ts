@@ -1,5 +1,5 @@
 /**
- * What the members of a store have agreed on: the schema of its type, and its level, which is the version of
+ * The agreed versions of a store: the schema of its type, and its level, which is the version of
  * Lattice that they need.
  *
  * Both are raised with `SetSchema`, because it is the only op that makes released software wait for an

@@ -18,7 +18,7 @@ import { roleName, type Role } from "./roles.ts";
 
 const HEAD = "lattice1";
 const CHECKSUM_BYTES = 4;
-/** What mail programs and wrong encodings add: spaces, invisible marks and parts of a byte order mark. */
+/** Characters that mail programs and wrong encodings add: spaces, invisible marks and parts of a byte order mark. */
 const INVISIBLE = /[\s\p{Cf}\ufffd]+/gu;
 const ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 

@@ -1,4 +1,4 @@
-/** What differs between clusters is masked. */
+/** Values that differ between clusters are masked. */
 export interface Exchange {
   /** As a person would type it. */
   readonly asked: string;

@@ -29,7 +29,7 @@ export interface Command {
   readonly summary: string;
   readonly positionals?: readonly Positional[];
   readonly flags?: readonly Flag[];
-  /** What `--json` prints: the name of a message in daemon.proto or etcd's protos, or a description. */
+  /** The output of `--json`: the name of a message in daemon.proto or etcd's protos, or a description. */
   readonly json?: JsonAnswer;
   /** The command ends on its own after a signal and may take its time. */
   readonly endsItself?: boolean;

@@ -1,11 +1,11 @@
 /** The result of one check of `node doctor`. */
 export interface Finding {
-  /** What was checked, in one or two words. */
+  /** The name of the check, in one or two words. */
   readonly check: string;
   /** `problem` means that something does not work; `warning`, that it works but needs attention. */
   readonly verdict: "ok" | "warning" | "problem";
   readonly text: string;
-  /** What to do; empty if nothing. */
+  /** Advice for the user; empty if no action is needed. */
   readonly remedy: string;
 }
 

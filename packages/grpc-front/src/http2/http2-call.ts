@@ -16,7 +16,7 @@ import type { Status } from "../status.ts";
 import { STREAM_WINDOW_BYTES } from "./limits.ts";
 import { ReceiveWindow } from "./receive-window.ts";
 
-/** What a call needs from its connection. */
+/** The part of a connection that its calls use. */
 export interface CallHost {
   readonly peer: Peer;
   readonly longAnswerPlaces: LongAnswerPlaces;

@@ -9,7 +9,7 @@ import type { Peer } from "../peer.ts";
 import { encodeStatusMessage } from "../status-message.ts";
 import { LATTICE_CODE, type Status } from "../status.ts";
 
-/** What a call needs from its connection. */
+/** The part of a connection that its calls use. */
 export interface NativeCallHost {
   readonly peer: Peer;
   readonly longAnswerPlaces: LongAnswerPlaces;

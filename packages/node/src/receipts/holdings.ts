@@ -28,7 +28,7 @@ export interface HoldingsOptions {
   readonly seenMs: (peer: PubKey) => number;
 }
 
-/** What another member holds of this node's log. */
+/** The part of this node's log that another member holds. */
 export interface MemberHolding extends Member {
   /** Undefined if the member cannot confirm anything, because there is no receipt from it. */
   readonly lackedCount: number | undefined;
@@ -43,7 +43,7 @@ export interface MemberHolding extends Member {
   readonly isAway: boolean;
 }
 
-/** Who holds what of one store. */
+/** The replication status of one store. */
 export interface StoreHoldings {
   /** All members except this node. */
   readonly members: readonly MemberHolding[];

@@ -16,7 +16,7 @@ export class Authors {
   /** Authors that may write twice at one position, because their disk was copied or restored. */
   readonly #forkers = new Set<string>();
   readonly #liars = new Set<string>();
-  /** What the logs of each machine ever contained. */
+  /** Everything that the logs of each machine ever contained. */
   readonly #readBy = new Map<string, Set<string>>();
   readonly #losers = new Set<string>();
   readonly #forgotten = new Set<string>();

@@ -54,7 +54,7 @@ export class LogWatch {
   #chainHash: Uint8Array | undefined;
   /** Positions of durable writes of this machine that were not sent to anybody yet. */
   #unoffered: number[] = [];
-  /** What the log hid from peers when `#unoffered` was last updated. */
+  /** The intentions that the log hid from peers when `#unoffered` was last updated. */
   #hidden: object | undefined | "unknown" = "unknown";
   readonly #sent: Set<string>;
   /** The positions of redated intentions, by each hash that they have had. */

@@ -2,7 +2,7 @@
  * Explores every possible order of events in a small cluster, breadth first, and checks each state. The
  * members run the code that ships; the network and the disks are as bad as Raft allows.
  *
- * What can happen:
+ * These steps are possible:
  *  - Any message in flight is delivered. Nothing waits for a message, so a lost message is one that is never delivered, and
  *    needs no event of its own. Delivering a message twice is a fault.
  *  - The oldest pending write of a member becomes durable, and the messages that waited for it are sent.

@@ -11,7 +11,7 @@ import type { Range } from "../storage.ts";
 import { ChangeBuffer, NONE } from "./change-buffer.ts";
 import type { JournalRow } from "./journal-frame.ts";
 
-/** What a key counts for besides its bytes, because a merge takes time for each. */
+/** The fixed cost of a key besides its bytes, because a merge takes time for each. */
 const KEY_COST_BYTES = 80;
 const KEY_COUNT_MIN = 8;
 /** Keeps others from choosing keys with the same slot. */

@@ -1,5 +1,5 @@
 /**
- * What an operator does while the cluster is under load.
+ * Administrative actions taken while the cluster is under load.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { calls, type MemberProcess } from "../../../../packages/testkit/src/clusters/index.ts";
