@@ -4,18 +4,18 @@
  * An answer can be in transit for a while, which makes the peer's clock seem behind. So the estimate is the
  * smallest offset that fits the facts: a slow connection is not a wrong clock.
  */
-import type { Clock } from "@lattice/model";
+import { steadyNow, type Clock } from "@lattice/model";
 import { CLOCK_SET_MS } from "./limits.ts";
 
 export class PeerClock {
   readonly #clock: Clock;
-  /** When this node asked. The peer read its clock after that. */
+  /** When this node asked, by a clock that nobody can set. The peer read its clock after that. */
   #askedMs: number | undefined;
   #aheadMs: number | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#askedMs = clock.now();
+    this.#askedMs = steadyNow(clock);
   }
 
   /** This node's time, as sent to the peer. */
@@ -24,15 +24,13 @@ export class PeerClock {
   }
 
   noteAsked(): void {
-    this.#askedMs ??= this.#clock.now();
+    this.#askedMs ??= steadyNow(this.#clock);
   }
 
   /** Returns the offset, given the time in the peer's answer. Negative if the peer's clock is behind. */
   aheadMs(peerMs: number): number {
-    const nowMs = this.#clock.now();
-    const leastMs = peerMs - nowMs;
-    // If this node's clock was set back since the question, the time that the answer took is unknown.
-    const mostMs = Math.max(leastMs, peerMs - (this.#askedMs ?? nowMs));
+    const leastMs = peerMs - this.#clock.now();
+    const mostMs = leastMs + Math.max(0, steadyNow(this.#clock) - (this.#askedMs ?? Infinity));
     this.#askedMs = undefined;
     this.#aheadMs = Math.min(mostMs, Math.max(leastMs, 0));
     return this.#aheadMs;

@@ -66,3 +66,15 @@ describe("a peer's clock", () => {
     await end();
   });
 });
+
+it("a clock that is set ahead between a question and its answer is not taken for a slow connection", () => {
+  const time = { wallMs: 1_000_000, steadyMs: 0 };
+  const peerClock = new PeerClock({
+    now: () => time.wallMs,
+    steadyMs: () => time.steadyMs,
+    after: () => () => {},
+  });
+  time.wallMs += 3_600_000 + 20;
+  time.steadyMs += 20;
+  expect(peerClock.aheadMs(1_000_010)).toBe(-3_600_000 + 10);
+});
