@@ -1,11 +1,10 @@
 /** A cluster within this process, with a raw gRPC client for each member. */
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startClusterMember, type ClusterMember } from "../../src/index.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
+import { freePort, until } from "../member/members.ts";
 
 export interface StartedMember {
   readonly member: ClusterMember;
@@ -33,7 +32,7 @@ export class Members implements AsyncDisposable {
       snapshotCount,
     );
     await Promise.all(names.map((name) => members.start(name)));
-    await members.of(names[0]!).client.untilServing();
+    await members.#untilLed();
     return members;
   }
 
@@ -53,7 +52,7 @@ export class Members implements AsyncDisposable {
       initial: { members: Object.fromEntries(peers) },
       snapshotCount: this.#snapshotCount,
       passwordCost: 4,
-      electionTimeoutMs: 300,
+      electionTimeoutMs: 1_000,
       heartbeatMs: 50,
     });
     const started = { member, client: new GrpcClient(`127.0.0.1:${member.ports.client}`) };
@@ -61,7 +60,18 @@ export class Members implements AsyncDisposable {
     return started;
   }
 
+  /** Resolves when the other members, if there are any, agree on a leader among them. */
   async stop(name: string): Promise<void> {
+    await this.#stop(name);
+    if (this.#started.size > 0) await this.#untilLed();
+  }
+
+  async #untilLed(): Promise<void> {
+    const all = [...this.#started.values()].map(({ member }) => member);
+    await until(() => all.some(({ id }) => all.every((member) => member.status().leader === id)));
+  }
+
+  async #stop(name: string): Promise<void> {
     const { member, client } = this.of(name);
     this.#started.delete(name);
     client.close();
@@ -69,17 +79,7 @@ export class Members implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#started.keys()].map((name) => this.stop(name)));
+    await Promise.all([...this.#started.keys()].map((name) => this.#stop(name)));
     rmSync(this.#directory, { recursive: true, force: true });
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  await once(server, "close");
-  if (address === null || typeof address === "string") throw new Error("no port");
-  return address.port;
 }
