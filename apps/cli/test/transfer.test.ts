@@ -115,11 +115,43 @@ describe("CSV", () => {
     ["key;value\na;1,5", ["--decimal", "keep"], { a: "1,5" }],
     ["key;value\na;1,234", [], { a: "1,234" }],
     ["key;value\na;1,234", ["--decimal", "comma"], { a: "1.234" }],
+    [
+      "key;value\nratio;1,5\nhost;192.168.100.200\npi;3.141",
+      [],
+      { ratio: "1,5", host: "192.168.100.200", pi: "3.141" },
+    ],
+    ["key;value\nphone;123 456 789\nratio;1,5", [], { phone: "123 456 789", ratio: "1,5" }],
+    ["key;ratio;ports\na;1,5;80,443", [], { a: '{"ratio":"1.5","ports":"80,443"}' }],
+    ["key;value\na;1.234,50\nb;2.000", ["--decimal", "comma"], { a: "1234.50", b: "2000" }],
+    ["a,x;y\nb,z;w", ["--header", "0", "--delimiter", ","], { a: "x;y", b: "z;w" }],
+    ['id,text\ndoc,"name;id;x\na;1;p\nb;2;q"', [], { doc: "name;id;x\na;1;p\nb;2;q" }],
+    ["setting,value\nhost,a\nport,b\n\nid,abc\nx,y", [], { host: "a", port: "b", id: "abc", x: "y" }],
+    ['name,text,n\na,"x\ny",1\nid,abc,2', ["--value", "text"], { a: "x\ny", id: "abc" }],
+    ["Report,March\n\nkey,value\na,b", [], { a: "b" }],
+    ["Report,March\n\nsku,name\na,b", ["--key", "sku"], { a: "b" }],
     ['disk,5"\npear,green', ["--header", "0"], { disk: '5"', pear: "green" }],
     ["a,b,c\nx,y,z", ["--key", "C", "--value", "1"], { z: "x" }],
     ["key,value\na,1\nb\na,2", ["--skip-invalid"], { a: "2" }],
   ])("%j with %j", async (content, flags, entries) => {
-    expect(await imported("csv", content, flags)).toMatchObject({ code: 0, entries });
+    const result = await imported("csv", content, flags);
+    expect([result.code, result.entries]).toEqual([0, entries]);
+  });
+
+  it("names the cell that keeps a column from getting decimal points", async () => {
+    expect(await imported("csv", "key;value\na;1.234,50\nb;2.000")).toMatchObject({
+      err: expect.stringContaining('"2.000" in line 3 is ambiguous; --decimal comma reads it as 2000'),
+      entries: { a: "1.234,50", b: "2.000" },
+    });
+  });
+
+  it("is split at tabs if it is TSV", async () => {
+    const { entries } = await imported("tsv", "name\tsize, cm\nann\tS, 10", ["--header", "1"]);
+    expect(entries).toEqual({ ann: "S, 10" });
+  });
+
+  it("is refused if two delimiters fit equally well", async () => {
+    const { code, err, entries } = await imported("csv", "a,x;y\nb,z;w", ["--header", "0"]);
+    expect([code, err, entries]).toEqual([1, expect.stringContaining('";" or ",": add --delimiter'), {}]);
   });
 
   it.each([
@@ -127,6 +159,9 @@ describe("CSV", () => {
     ['key,value\na,1\nb,"open\nc,3\n', "line 3: a quote"],
     ['key,value\na,"open\nb,"x"\nc,3\n', "line 2: a quote"],
     ["apple,red\npear,green\n", "line 1 may be column names or data"],
+    ["name\tsize, cm\nann\tS, 10", 'the delimiter may be tab or ","'],
+    ["host,a\nport,b\n\nid,abc\nx,y", "the column names may be in line 1 or 4"],
+    ["host,a\nkey,value\nx,y", "the column names may be in line 1 or 2"],
     ["city,sales\nRome,1\nRome,2\n", "duplicates, as in lines 2 and 3"],
     [
       Buffer.concat([Buffer.from("key,value\na,é\nb,"), Buffer.of(0xe9)]),
@@ -154,9 +189,26 @@ describe("plain files", () => {
   it("keep all digits and all fields of JSON", async () => {
     const { entries } = await imported(
       "jsonl",
-      '{"id":9007199254740993,"value":1.10,"unit":"m"}\n{"key":"a","value":[1]}',
+      '{"id":9007199254740993,"value":1.10,"unit":"m"}\n{"id":"a","value":[1]}',
     );
     expect(entries).toEqual({ "9007199254740993": '{"value":1.10,"unit":"m"}', a: "[1]" });
+  });
+
+  it("take all keys of JSON Lines from the same field", async () => {
+    const lines = '{"id":1,"n":"A"}\n{"id":2,"key":"C"}\n{"key":"D","n":"B"}';
+    const { err, entries } = await imported("jsonl", lines, ["--skip-invalid"]);
+    expect(entries).toEqual({ 1: '{"n":"A"}', 2: '{"key":"C"}' });
+    expect(err).toContain('line 3: "id" is missing');
+  });
+
+  it.each(["csv", "tsv"])("bring back values that are tables themselves as %s", async (format) => {
+    const tables = [";", ",", "\t", "|"].map((each) => "name;id;x\na;1;p\nb;2;q".replaceAll(";", each));
+    for (const value of [...tables, `\n\nkey;value\n${'"a";1,5\n'.repeat(7000)}`]) {
+      const prefix = newPrefix();
+      await node.run(["put", `${prefix}doc`, value]);
+      const { out } = await node.run(["store", "export", "-", "--format", format, "--prefix", prefix]);
+      expect((await imported(format, out)).entries).toEqual({ [`${prefix}doc`]: value });
+    }
   });
 
   it("name each invalid line, also one that only the store refuses", async () => {
@@ -187,27 +239,55 @@ describe("plain files", () => {
       node.run(["--hex", "-"], { input: samples.map((each) => `get hex:${hex(prefix)}${each}\n`).join("") });
     expect(await read(to + from)).toEqual({ ...(await read(from)), code: 0 });
   });
+});
 
-  it("resume after the last batch that was written", async () => {
+describe("an interrupted import", () => {
+  /** The rows fill two batches. */
+  const fileWith = (value: string): string =>
+    fileOf(`${value}.csv`, `key,value\n${numbered(410, (at) => `${at},${value}`)}`);
+  const allWith = (value: string): Record<string, string> =>
+    Object.fromEntries(Array.from({ length: 410 }, (_, at) => [at, value]));
+
+  async function interrupted(
+    files: string[],
+    batchCount: number,
+  ): Promise<{ prefix: string; argv: string[] }> {
     const prefix = newPrefix();
-    const argv = [
-      "store",
-      "import",
-      fileOf("a.csv", `key,value\n${numbered(410, (at) => `${at},v`)}`),
-      "--prefix",
-      prefix,
-    ];
+    const argv = ["store", "import", ...files, "--prefix", prefix];
     let callCount = 0;
     const call: Dynamic["call"] = (request) =>
-      ++callCount > 1
+      ++callCount > batchCount
         ? Promise.reject(new LatticeError("unavailable", "gone"))
         : node.client.dynamic.call(request);
     expect((await node.run(argv, { dynamic: { call } })).err).toContain("line 402: gone");
-    expect(JSON.parse((await node.run([...argv, "--json"])).out)).toMatchObject({
-      total_count: 410,
-      written_count: 10,
-    });
-    expect(Object.keys(await entriesOf(prefix))).toHaveLength(410);
+    return { prefix, argv };
+  }
+
+  it("resumes after the last batch that was written", async () => {
+    const { prefix, argv } = await interrupted([fileWith("v")], 1);
+    const { out } = await node.run([...argv, "--json"]);
+    expect(JSON.parse(out)).toMatchObject({ total_count: 410, written_count: 10 });
+    expect(await entriesOf(prefix)).toEqual(allWith("v"));
+  });
+
+  it("still lets the last file win", async () => {
+    const { prefix, argv } = await interrupted([fileWith("old"), fileWith("new")], 3);
+    await node.run(argv);
+    expect(await entriesOf(prefix)).toEqual(allWith("new"));
+  });
+
+  it("starts again if another import replaced its rows", async () => {
+    const { prefix, argv } = await interrupted([fileWith("v1")], 1);
+    await node.run(["store", "import", fileWith("v2"), "--prefix", prefix]);
+    await node.run(argv);
+    expect(await entriesOf(prefix)).toEqual(allWith("v1"));
+  });
+
+  it("resumes at the first row that the store no longer holds", async () => {
+    const { prefix, argv } = await interrupted([fileWith("v")], 1);
+    await node.run(["delete", `${prefix}300`]);
+    expect((await node.run(argv)).err).toContain("resuming after line 301;");
+    expect(await entriesOf(prefix)).toEqual(allWith("v"));
   });
 });
 

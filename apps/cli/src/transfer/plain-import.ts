@@ -1,5 +1,5 @@
 /** Imports one JSON Lines or CSV file. It checks all lines before it writes the first one. */
-import { counted, LatticeError } from "@lattice/model";
+import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { escapeText } from "../print/text.ts";
@@ -12,6 +12,7 @@ import { readJsonLines } from "./read-json-lines.ts";
 import { RepeatedKeys } from "./repeated-keys.ts";
 import { ResumePoint } from "./resume-point.ts";
 import type { RowSource } from "./row-source.ts";
+import { StoredEntries } from "./stored-entries.ts";
 import { openText } from "./text-file.ts";
 
 /** Invalid lines that a failing import lists. With `--skip-invalid`, all are listed. */
@@ -56,7 +57,7 @@ export class PlainImport {
   async #import(store: KeyValueStore, format: PlainFormat): Promise<number> {
     const args = this.#args;
     const text = await openText(this.#file, args.value("encoding"));
-    const source = format === "jsonl" ? readJsonLines(text, args) : await readCsv(text, args);
+    const source = format === "jsonl" ? readJsonLines(text, args) : await readCsv(text, args, format);
     for (const note of [...text.notes, ...source.notes]) this.#note(note);
     await this.#check(source);
     if (args.has("dry-run")) return 0;
@@ -96,7 +97,7 @@ export class PlainImport {
   }
 
   async #write(source: RowSource, store: KeyValueStore, resume: ResumePoint): Promise<number> {
-    const doneLine = this.#args.has("restart") ? 0 : resume.read();
+    const doneLine = await this.#doneLine(source, store, resume);
     if (doneLine > 0) this.#note(`resuming after line ${doneLine}; --restart imports all lines again`);
     const writer = new BatchWriter(store, {
       written: (line) => resume.write(line),
@@ -107,6 +108,14 @@ export class PlainImport {
     await writer.finish();
     resume.remove();
     return writer.writtenCount;
+  }
+
+  /** Any later write may have replaced imported rows, even one from an earlier file of the same command. */
+  async #doneLine(source: RowSource, store: KeyValueStore, resume: ResumePoint): Promise<number> {
+    const confirmedLine = this.#args.has("restart") ? 0 : resume.read();
+    if (confirmedLine === 0) return 0;
+    const stored = await StoredEntries.read(store.pages(utf8(this.#args.value("prefix") ?? "")));
+    return stored.lastMatchingLine(source.rows("comparing"), confirmedLine);
   }
 
   #onRefused(line: number, { code, message }: LatticeError): void {

@@ -1,7 +1,7 @@
 /** Reads entries from JSON Lines: one object per line. */
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { findKeyName, findName, toRow, type Fields, type Row } from "./entry-fields.ts";
+import { findKeyName, findName, toRow, type Fields, type Mapping, type Row } from "./entry-fields.ts";
 import type { RowSource } from "./row-source.ts";
 import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
@@ -17,6 +17,7 @@ export function readJsonLines(file: TextFile, args: CommandArguments): RowSource
 
 async function* rowsOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Row[]> {
   let line = 0;
+  let key = args.value("key");
   const read = (text: string): Row | [] => {
     line++;
     if (text.trim() === "") return [];
@@ -26,7 +27,11 @@ async function* rowsOf(file: TextFile, args: CommandArguments, activity: string)
         "expected one JSON object per line; convert an array with: jq -c '.[]'",
       );
     const fields = file.problemOf(text) ?? parseObject(text.trim());
-    return typeof fields === "string" ? { line, problem: fields } : rowOf(line, fields, args);
+    if (typeof fields === "string") return { line, problem: fields };
+    // One field holds the keys of the whole file, even if later lines have both "key" and "id".
+    key ??= findKeyName(Object.keys(fields));
+    if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
+    return rowOf(line, fields, { key, value: args.value("value"), prefix: args.value("prefix") ?? "" });
   };
   let rest = "";
   for await (const part of file.parts(activity)) {
@@ -61,15 +66,12 @@ function keepDigits(_name: string, value: unknown, context?: { source: string })
   return typeof value === "number" ? rawJSON(context!.source) : value;
 }
 
-function rowOf(line: number, fields: Fields, args: CommandArguments): Row {
+function rowOf(line: number, fields: Fields, { key, value, prefix }: Mapping): Row {
   const names = Object.keys(fields);
-  const key = args.value("key") ?? findKeyName(names);
-  if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
   const given = fields[`${key}_base64`] ?? fields[key];
   if (given !== undefined && typeof given !== "string" && !isRawJSON(given))
     return { line, problem: `the key ("${key}") must be text or a number` };
   const named = findName(names, "value") ?? "value";
   const isPair = names.every((name) => [key, `${key}_base64`, named, "value_base64"].includes(name));
-  const value = args.value("value") ?? (isPair ? named : undefined);
-  return toRow(line, fields, { key, value, prefix: args.value("prefix") ?? "" });
+  return toRow(line, fields, { key, value: value ?? (isPair ? named : undefined), prefix });
 }

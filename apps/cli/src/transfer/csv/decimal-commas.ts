@@ -2,15 +2,15 @@
 import type { CsvRecord } from "./records.ts";
 
 const COMMA_NUMBER = /^[-+]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
-/** `1,234` is a little more than one in Germany, and more than a thousand in England. */
-const AMBIGUOUS = /^[-+]?[1-9]\d{0,2},\d{3}$/;
+/** `1,234` may be more than a thousand, `3.141` a fraction, and `192.168.100.200` not a number at all. */
+const AMBIGUOUS = /^[-+]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
 
 export interface CommaColumn {
   readonly index: number;
-  /** A cell with a comma, and its line. */
+  /** The first ambiguous cell, or else the first one with a comma, and its line. */
   readonly example: string;
   readonly line: number;
-  /** Whether one of its commas cannot separate thousands. */
+  /** Whether none of its cells is ambiguous. */
   readonly isCertain: boolean;
 }
 
@@ -20,19 +20,24 @@ export async function findCommaColumns(
   columns: readonly number[],
 ): Promise<CommaColumn[]> {
   const numeric = new Map<number, CommaColumn | undefined>(columns.map((index) => [index, undefined]));
+  const withCommas = new Set<number>();
   for await (const some of records) {
     for (const { line, cells } of some) {
       for (const [index, found] of numeric) {
         const cell = cells[index]?.trim() ?? "";
         if (!/\d/.test(cell)) continue;
+        if (cell.includes(",")) withCommas.add(index);
+        const isCertain = !AMBIGUOUS.test(cell);
+        const isExample = isCertain ? found === undefined && cell.includes(",") : found?.isCertain !== false;
         if (!COMMA_NUMBER.test(cell)) numeric.delete(index);
-        else if (cell.includes(",") && found?.isCertain !== true)
-          numeric.set(index, { index, example: cell, line, isCertain: !AMBIGUOUS.test(cell) });
+        else if (isExample) numeric.set(index, { index, example: cell, line, isCertain });
       }
     }
     if (numeric.size === 0) break;
   }
-  return [...numeric.values()].filter((found) => found !== undefined);
+  return [...numeric.values()]
+    .filter((found) => found !== undefined)
+    .filter(({ index }) => withCommas.has(index));
 }
 
 /** Turns `1.234,50` into `1234.50`. Leaves cells that are not numbers unchanged. */

@@ -3,7 +3,6 @@ import { LatticeError } from "@lattice/model";
 import { findKeyName, findName } from "../entry-fields.ts";
 import { csvRecords, extentOf, type CsvRecord, type Dialect } from "./records.ts";
 
-/** In the order of preference. Commas come late, because they also occur in text and numbers. */
 const DELIMITERS = ["\t", ";", ",", "|"];
 const SAMPLE_COUNT = 200;
 const TITLE_COUNT_MAX = 30;
@@ -12,6 +11,7 @@ const FIGURE = /^[^\p{L}\d]*\d[^\p{L}]*$/u;
 
 /** What the user has chosen. */
 export interface LayoutChoice {
+  readonly format: "csv" | "tsv";
   readonly delimiter: string | undefined;
   readonly headerLine: number | undefined;
   readonly key: string | undefined;
@@ -30,35 +30,28 @@ export interface Layout extends Dialect {
 interface Reading {
   readonly delimiter: string;
   readonly records: readonly CsvRecord[];
-  readonly header: CsvRecord | undefined;
-  /** 2 if the header names the key, 1 if it looks like a header, 0 if it may be data. */
-  readonly certainty: number;
+  readonly header: CsvRecord;
   /** The rows that have as many cells as the header. */
   readonly fitCount: number;
 }
 
 export async function findLayout(sample: string, choice: LayoutChoice): Promise<Layout> {
   const declared = /^"?sep=(.)"?[,;\t]*[\r\n]/i.exec(sample)?.[1];
-  const known = choice.delimiter ?? declared;
+  const known = choice.delimiter ?? declared ?? (choice.format === "tsv" ? "\t" : undefined);
   const readings: Reading[] = [];
   for (const delimiter of known === undefined ? DELIMITERS : [known]) {
     const records = await sampleRecords(sample, delimiter);
-    readings.push(readingOf(records.slice(declared === undefined ? 0 : 1), delimiter, choice));
+    const reading = readingOf(records.slice(declared === undefined ? 0 : 1), delimiter, choice);
+    if (reading !== undefined) readings.push(reading);
   }
-  const rank = ({ certainty, fitCount }: Reading): number =>
-    (certainty === 2 ? SAMPLE_COUNT : certainty) + fitCount;
-  const { delimiter, records, header, certainty } = readings.toSorted((a, b) => rank(b) - rank(a))[0]!;
-  if (header === undefined) throw noTable(choice);
+  const best = bestReading(readings, choice);
+  const { delimiter, records, header } = best;
   const trim = isPadded(header);
   if (choice.headerLine === 0) {
     const names = Array.from({ length: Math.max(2, ...records.map(extentOf)) }, (_, at) => String(at + 1));
     return { delimiter, trim, names, firstLine: records[0]!.line, header: undefined, hasTitle: false };
   }
-  if (certainty === 0 && choice.headerLine === undefined)
-    throw new LatticeError(
-      "invalid-argument",
-      `line ${header.line} may be column names or data: add --header ${header.line} for names, or --header 0 for data`,
-    );
+  if (choice.headerLine === undefined) assertEvidentHeader(best, choice);
   return {
     delimiter,
     trim,
@@ -80,18 +73,60 @@ async function sampleRecords(sample: string, delimiter: string): Promise<CsvReco
   return records;
 }
 
-function readingOf(records: readonly CsvRecord[], delimiter: string, choice: LayoutChoice): Reading {
+function readingOf(
+  records: readonly CsvRecord[],
+  delimiter: string,
+  choice: LayoutChoice,
+): Reading | undefined {
   const table = records.filter(({ cells }) => cells.length > 1);
   const { headerLine } = choice;
   const header =
     headerLine === undefined
       ? findHeader(table, choice)
       : table.find(({ line }) => headerLine === 0 || line === headerLine);
-  if (header === undefined) return { delimiter, records, header, certainty: 0, fitCount: 0 };
+  if (header === undefined) return undefined;
   const below = table.filter(({ line }) => line > header.line);
   const fitCount = 1 + below.filter(({ cells }) => cells.length === header.cells.length).length;
-  const certainty = namesKey(header, choice) ? 2 : Number(looksLikeHeader(header, below));
-  return { delimiter, records, header, certainty, fitCount };
+  return { delimiter, records, header, fitCount };
+}
+
+function bestReading(readings: readonly Reading[], choice: LayoutChoice): Reading {
+  const plausible = readings.filter(({ header }) => !readings.some((other) => isWithinCell(header, other)));
+  const [best, second] = plausible.toSorted((a, b) => rankOf(b, choice) - rankOf(a, choice));
+  if (best === undefined) throw noTable(choice);
+  if (second === undefined || rankOf(second, choice) < rankOf(best, choice)) return best;
+  const names = [best, second].map(({ delimiter }) => (delimiter === "\t" ? "tab" : `"${delimiter}"`));
+  throw new LatticeError("invalid-argument", `the delimiter may be ${names.join(" or ")}: add --delimiter`);
+}
+
+/** A cell of several lines may contain a table of its own. */
+function isWithinCell({ line }: CsvRecord, { records, header }: Reading): boolean {
+  return records.some((row) => header.line < row.line && row.line <= line && line < row.lastLine);
+}
+
+function rankOf({ records, header, fitCount }: Reading, choice: LayoutChoice): number {
+  if (choice.headerLine === 0 || !namesKey(header, choice)) return fitCount;
+  // Every export starts like this, and nothing in its values may outweigh that.
+  return header === records[0] && hasLabel(header, "value") ? Infinity : SAMPLE_COUNT + fitCount;
+}
+
+/** Throws if the header, or a row above it, may be data. */
+function assertEvidentHeader({ records, header }: Reading, choice: LayoutChoice): void {
+  const { line } = header;
+  const above = records.filter((record) => record.line < line);
+  const below = records.filter((record) => record.line > line && record.cells.length > 1);
+  const rival = above.find((record) => extentOf(record) >= extentOf(header));
+  const startsTable = isAfterGap(header, above.at(-1)) && hasLabel(header, choice.key ?? "value");
+  if (rival !== undefined && !startsTable)
+    throw new LatticeError(
+      "invalid-argument",
+      `the column names may be in line ${rival.line} or ${line}: add --header with the line, or --header 0 if all lines are data`,
+    );
+  if (!namesKey(header, choice) && !looksLikeHeader(header, below))
+    throw new LatticeError(
+      "invalid-argument",
+      `line ${line} may be column names or data: add --header ${line} for names, or --header 0 for data`,
+    );
 }
 
 /** Rows above the header are narrower than the table, or an empty line follows them. */
@@ -102,14 +137,20 @@ function findHeader(table: readonly CsvRecord[], choice: LayoutChoice): CsvRecor
   const firstWide = top.find((record) => extentOf(record) >= width);
   const named = top.filter((record, at) => {
     if (extentOf(record) < 2 || !namesKey(record, choice)) return false;
-    const isAfterGap = at > 0 && top[at - 1]!.line < record.line - 1;
-    return (
-      record.line <= (firstWide?.line ?? Infinity) ||
-      isAfterGap ||
-      findName(labelsOf(record), "value") !== undefined
-    );
+    if (firstWide === undefined || record.line <= firstWide.line) return true;
+    // Below a header such as `setting,value`, "id" and "key" are ordinary keys.
+    if (hasLabel(firstWide, "value")) return false;
+    return isAfterGap(record, top[at - 1]) || hasLabel(record, "value");
   });
   return named.find((record) => extentOf(record) >= width) ?? named[0] ?? firstWide;
+}
+
+function isAfterGap({ line }: CsvRecord, previous: CsvRecord | undefined): boolean {
+  return previous !== undefined && previous.lastLine < line - 1;
+}
+
+function hasLabel(record: CsvRecord, label: string): boolean {
+  return findName(labelsOf(record), label) !== undefined;
 }
 
 function namesKey(record: CsvRecord, { key }: LayoutChoice): boolean {
@@ -129,7 +170,7 @@ function looksLikeHeader(header: CsvRecord, below: readonly CsvRecord[]): boolea
     const filled = below.map(({ cells }) => cells[at] ?? "").filter((cell) => cell.trim() !== "");
     return label !== "" && filled.length > 0 && filled.every((cell) => FIGURE.test(cell));
   };
-  return findName(labels, "value") !== undefined || labels.some(hasFigures);
+  return hasLabel(header, "value") || labels.some(hasFigures);
 }
 
 function isPadded(record: CsvRecord): boolean {

@@ -9,11 +9,15 @@ import { findCommaColumns, withDecimalPoint } from "./decimal-commas.ts";
 import { findLayout, type Layout, type LayoutChoice } from "./layout.ts";
 import { csvRecords, extentOf, type CsvRecord } from "./records.ts";
 
-export async function readCsv(file: TextFile, args: CommandArguments): Promise<RowSource> {
+export async function readCsv(
+  file: TextFile,
+  args: CommandArguments,
+  format: "csv" | "tsv",
+): Promise<RowSource> {
   const decimal = args.value("decimal");
   if (decimal !== undefined && decimal !== "comma" && decimal !== "keep")
     throw new UsageError(`--decimal: "${decimal}" is not one of: comma, keep`);
-  const table = new CsvTable(file, await findLayout(await sampleOf(file), choiceOf(args)), args);
+  const table = new CsvTable(file, await findLayout(await sampleOf(file), choiceOf(args, format)), args);
   if (decimal !== "keep") await table.findDecimalCommas({ isDeclared: decimal === "comma" });
   return table;
 }
@@ -23,14 +27,19 @@ async function sampleOf(file: TextFile): Promise<string> {
   throw new LatticeError("invalid-argument", "the file is empty");
 }
 
-function choiceOf(args: CommandArguments): LayoutChoice {
+function choiceOf(args: CommandArguments, format: "csv" | "tsv"): LayoutChoice {
   const delimiter = args.value("delimiter")?.replace(/^(tab|\\t)$/i, "\t");
   if (delimiter !== undefined && !/^[^"\r\n]$/u.test(delimiter))
     throw new UsageError('--delimiter needs one character other than a quote, or "tab"');
   const header = args.value("header");
   if (header !== undefined && !/^\d+$/.test(header))
     throw new UsageError("--header needs a line number, or 0 if the file has no header");
-  return { delimiter, headerLine: header === undefined ? undefined : Number(header), key: args.value("key") };
+  return {
+    format,
+    delimiter,
+    headerLine: header === undefined ? undefined : Number(header),
+    key: args.value("key"),
+  };
 }
 
 class CsvTable implements RowSource {
@@ -67,15 +76,14 @@ class CsvTable implements RowSource {
     // An export must come back byte for byte.
     if (isDeclared || names.includes("value_base64")) return;
     const found = await findCommaColumns(this.#records("reading"), columns);
-    // Spreadsheets that write decimal commas separate cells by something else.
-    const isCertain = delimiter !== "," && found.some((column) => column.isCertain);
-    for (const { index, example, line } of found) {
-      const cell = `"${example}" in column "${names[index]}", line ${line},`;
-      if (isCertain) this.#commaColumns.add(index);
+    for (const { index, example, line, isCertain } of found) {
+      // Spreadsheets that write decimal commas separate cells by something else.
+      const converts = isCertain && delimiter !== ",";
+      if (converts) this.#commaColumns.add(index);
       this.notes.push(
-        isCertain
-          ? `numbers like ${cell} get a decimal point; --decimal keep leaves them as written`
-          : `numbers like ${cell} stay as written; --decimal comma gives them a decimal point`,
+        converts
+          ? `numbers like "${example}" in column "${names[index]}", line ${line}, get a decimal point; --decimal keep leaves them as written`
+          : `column "${names[index]}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}`,
       );
     }
   }

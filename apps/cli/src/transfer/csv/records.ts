@@ -13,6 +13,7 @@ export interface Dialect {
 export interface CsvRecord {
   /** The number of its first line. */
   readonly line: number;
+  readonly lastLine: number;
   readonly cells: readonly string[];
 }
 
@@ -31,7 +32,8 @@ export async function* csvRecords(
     const breakCount = cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAKS)?.length ?? 0), 0);
     // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows.
     if (breakCount > 0 && cells.some((cell) => cell.startsWith('"'))) parse(raw, strict);
-    if (cells.some((cell) => cell.trim() !== "") || /"\s+"/.test(raw)) records.push({ line, cells });
+    if (cells.some((cell) => cell.trim() !== "") || /"\s+"/.test(raw))
+      records.push({ line, lastLine: line + breakCount, cells });
     line += 1 + breakCount;
   };
   const relaxed = { relax_quotes: true, raw: true, max_record_size: RECORD_LENGTH_MAX };

@@ -1,0 +1,55 @@
+/** Finds out which rows of a file a store already holds. It keeps an 8-byte hash of each entry. */
+import { createHash } from "node:crypto";
+import type { Row } from "./entry-fields.ts";
+import type { Entry } from "./key-value-store.ts";
+
+export class StoredEntries {
+  readonly #sortedHashes: BigUint64Array;
+
+  private constructor(sortedHashes: BigUint64Array) {
+    this.#sortedHashes = sortedHashes;
+  }
+
+  /** Leaves out keys with conflicts, because an import resolves them. */
+  static async read(pages: AsyncIterable<readonly Entry[]>): Promise<StoredEntries> {
+    let hashes = new BigUint64Array(0);
+    let count = 0;
+    for await (const entries of pages) {
+      if (count + entries.length > hashes.length) {
+        const grown = new BigUint64Array(2 * count + entries.length);
+        grown.set(hashes);
+        hashes = grown;
+      }
+      for (const entry of entries) if (entry.conflicted !== true) hashes[count++] = hashOf(entry);
+    }
+    return new StoredEntries(hashes.subarray(0, count).toSorted());
+  }
+
+  /** Returns the line up to which the store holds every valid row, or 0. */
+  async lastMatchingLine(rows: AsyncIterable<readonly Row[]>, lineMax: number): Promise<number> {
+    let line = 0;
+    for await (const some of rows) {
+      for (const row of some) {
+        if ("problem" in row) continue;
+        if (row.line > lineMax || !this.#has(row.entry)) return line;
+        line = row.line;
+      }
+    }
+    return line;
+  }
+
+  #has(entry: Entry): boolean {
+    const hash = hashOf(entry);
+    let [low, high] = [0, this.#sortedHashes.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#sortedHashes[middle]! < hash) low = middle + 1;
+      else high = middle;
+    }
+    return this.#sortedHashes[low] === hash;
+  }
+}
+
+function hashOf({ key, value }: Entry): bigint {
+  return createHash("sha256").update(`${key.length}:`).update(key).update(value).digest().readBigUInt64BE();
+}
