@@ -1,14 +1,15 @@
 /**
  * Measures the response time of a single command, and of a command at the prompt. Both use a running daemon.
  */
-import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { execFileSync, spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { median, report } from "./report.ts";
+import { median, perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
 const LATTICE = fileURLToPath(new URL("../apps/cli/dist/lattice.js", import.meta.url));
 const ROUNDS = 31;
+const SCRIPT_LINES = 50_000;
 const PROMPT = /lattice:[0-9a-f]{4}> $/;
 
 export async function benchCli(): Promise<void> {
@@ -38,6 +39,11 @@ async function measure(data: string): Promise<void> {
     report("lattice get as a separate command", `${get} ms (Node alone ${node})`, "≤ 250 ms");
     const answers = await atThePrompt(env);
     report("get at the prompt, until the next prompt", `${median(answers).toFixed(1)} ms`, "≤ 20 ms");
+    const input = Array.from({ length: SCRIPT_LINES }, (_, at) => `put key/${at} ${"v".repeat(256)}\n`).join(
+      "",
+    );
+    const scriptMs = timed(() => execFileSync(process.execPath, [LATTICE, "-"], { env, input }));
+    report("lines of a script, each a durable put", rate(perSecond(SCRIPT_LINES, scriptMs)), "-");
   } finally {
     daemon.kill("SIGTERM");
     await once(daemon, "exit");
