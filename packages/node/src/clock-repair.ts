@@ -87,9 +87,10 @@ export class ClockRepair {
     if (check.isRight === undefined) await this.#ask(root);
     if (check.isRight !== true) return;
     this.#setBack(root);
-    const redating = this.#plan(root);
     // Without a connected member, the writes cannot be sent anyway.
-    if (redating === undefined || this.#liveSessions(root).length === 0) return;
+    if (this.#liveSessions(root).length === 0) return;
+    const redating = this.#plan(root);
+    if (redating === undefined) return;
     await this.#options.inventory.putRedating(root.genesisHash, redating);
     await this.#redate(root, redating);
   }
