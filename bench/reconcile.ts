@@ -18,7 +18,7 @@ interface Cost {
   /** The time of one side: half of the whole session, with storing what was missing. */
   cpuMs: number;
   roundTrips: number;
-  /** Of all messages that look for the difference, in both directions. */
+  /** The size of all messages that look for the difference, in both directions. */
   bytes: number;
 }
 

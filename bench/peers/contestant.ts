@@ -1,8 +1,8 @@
-/** What the comparison needs from each library. */
+/** The interface of each library in the comparison. */
 import type { Entry } from "./entries.ts";
 
 export interface Contestant {
-  /** What a finished write guarantees. */
+  /** The guarantee of a finished write. */
   readonly durability: string;
   openHost(directory: string): Promise<Host>;
   openGuest(directory: string): Promise<Guest>;

@@ -2,7 +2,7 @@ import type { Row } from "./entry-fields.ts";
 
 /** The rows of a JSON Lines or CSV file. */
 export interface RowSource {
-  /** What was guessed or changed, one line each. */
+  /** Guesses and changes, one line each. */
   readonly notes: readonly string[];
   /** The column that became the key only because it is the first one. */
   readonly guessedKey?: string | undefined;

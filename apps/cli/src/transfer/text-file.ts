@@ -11,7 +11,7 @@ export const RECORD_LENGTH_MAX = 4 << 20;
 export interface TextFile {
   /** A hash of the bytes. */
   readonly digest: string;
-  /** What was guessed, one line each. */
+  /** Guesses, one line each. */
   readonly notes: readonly string[];
   parts(activity: string): AsyncIterable<string>;
   /** Returns a problem if part of this text could not be decoded. */

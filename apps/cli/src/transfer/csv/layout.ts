@@ -9,7 +9,7 @@ const TITLE_COUNT_MAX = 30;
 /** Numbers, amounts, dates and times. */
 const FIGURE = /^[^\p{L}\d]*\d[^\p{L}]*$/u;
 
-/** What the user has chosen. */
+/** The choices of the user. */
 export interface LayoutChoice {
   readonly format: "csv" | "tsv";
   readonly delimiter: string | undefined;

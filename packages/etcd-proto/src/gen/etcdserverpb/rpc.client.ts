@@ -120,7 +120,7 @@ export interface IKVClient {
      */
     txn(input: TxnRequest, options?: RpcOptions): UnaryCall<TxnRequest, TxnResponse>;
     /**
-     * Forgets what was superseded up to a revision.
+     * Removes superseded values up to a revision.
      *
      * @generated from protobuf rpc: Compact
      */
@@ -166,7 +166,7 @@ export class KVClient implements IKVClient, ServiceInfo {
         return stackIntercept<TxnRequest, TxnResponse>("unary", this._transport, method, opt, input);
     }
     /**
-     * Forgets what was superseded up to a revision.
+     * Removes superseded values up to a revision.
      *
      * @generated from protobuf rpc: Compact
      */
@@ -210,7 +210,7 @@ export interface ILeaseClient {
      */
     leaseGrant(input: LeaseGrantRequest, options?: RpcOptions): UnaryCall<LeaseGrantRequest, LeaseGrantResponse>;
     /**
-     * Deletes all keys that hang on it.
+     * Deletes all keys that are attached to the lease.
      *
      * @generated from protobuf rpc: LeaseRevoke
      */
@@ -245,7 +245,7 @@ export class LeaseClient implements ILeaseClient, ServiceInfo {
         return stackIntercept<LeaseGrantRequest, LeaseGrantResponse>("unary", this._transport, method, opt, input);
     }
     /**
-     * Deletes all keys that hang on it.
+     * Deletes all keys that are attached to the lease.
      *
      * @generated from protobuf rpc: LeaseRevoke
      */
@@ -366,13 +366,13 @@ export interface IMaintenanceClient {
      */
     defragment(input: DefragmentRequest, options?: RpcOptions): UnaryCall<DefragmentRequest, DefragmentResponse>;
     /**
-     * Of everything the member holds.
+     * Hashes everything that the member holds.
      *
      * @generated from protobuf rpc: Hash
      */
     hash(input: HashRequest, options?: RpcOptions): UnaryCall<HashRequest, HashResponse>;
     /**
-     * Of the keys and their history up to a revision.
+     * Hashes the keys and their history up to a revision.
      *
      * @generated from protobuf rpc: HashKV
      */
@@ -421,7 +421,7 @@ export class MaintenanceClient implements IMaintenanceClient, ServiceInfo {
         return stackIntercept<DefragmentRequest, DefragmentResponse>("unary", this._transport, method, opt, input);
     }
     /**
-     * Of everything the member holds.
+     * Hashes everything that the member holds.
      *
      * @generated from protobuf rpc: Hash
      */
@@ -430,7 +430,7 @@ export class MaintenanceClient implements IMaintenanceClient, ServiceInfo {
         return stackIntercept<HashRequest, HashResponse>("unary", this._transport, method, opt, input);
     }
     /**
-     * Of the keys and their history up to a revision.
+     * Hashes the keys and their history up to a revision.
      *
      * @generated from protobuf rpc: HashKV
      */

@@ -25,13 +25,13 @@ export interface ResponseHeader {
      */
     clusterId: bigint;
     /**
-     * Of the member that answers.
+     * The id of the member that answers.
      *
      * @generated from protobuf field: uint64 member_id = 2
      */
     memberId: bigint;
     /**
-     * Of the key space when the request was done. In a watch, that of its events or progress.
+     * The revision of the key space when the request was done. In a watch, that of its events or progress.
      *
      * @generated from protobuf field: int64 revision = 3
      */
@@ -52,7 +52,7 @@ export interface RangeRequest {
      */
     key: Uint8Array;
     /**
-     * First key that is no longer meant. Empty: this one key. "\0": all from the key on.
+     * The end of the range, exclusive. Empty: this one key. "\0": all from the key on.
      *
      * @generated from protobuf field: bytes range_end = 2
      */
@@ -78,7 +78,7 @@ export interface RangeRequest {
      */
     sortTarget: RangeRequest_SortTarget;
     /**
-     * From what this member has at hand, which may be stale.
+     * Reads this member's own state, which may be stale.
      *
      * @generated from protobuf field: bool serializable = 7
      */
@@ -165,13 +165,13 @@ export interface RangeResponse {
      */
     kvs: KeyValue[];
     /**
-     * Whether the limit kept keys back.
+     * Whether more keys follow after the limit.
      *
      * @generated from protobuf field: bool more = 3
      */
     more: boolean;
     /**
-     * Of all keys in the range, whatever the limit.
+     * The number of all keys in the range, regardless of the limit.
      *
      * @generated from protobuf field: int64 count = 4
      */
@@ -332,7 +332,7 @@ export interface ResponseOp {
  */
 export interface Compare {
     /**
-     * What the key's own must be towards what is given here.
+     * How the key's field must compare with the given value.
      *
      * @generated from protobuf field: etcdserverpb.Compare.CompareResult result = 1
      */
@@ -382,7 +382,7 @@ export interface Compare {
         oneofKind: undefined;
     };
     /**
-     * Holds if it holds for all keys of the range.
+     * The comparison must be true for all keys of the range.
      *
      * @generated from protobuf field: bytes range_end = 64
      */
@@ -477,7 +477,7 @@ export interface CompactionRequest {
      */
     revision: bigint;
     /**
-     * Answers only once what is forgotten has left the disk.
+     * Answers only when the old values are removed from the disk.
      *
      * @generated from protobuf field: bool physical = 2
      */
@@ -536,19 +536,19 @@ export interface WatchCreateRequest {
      */
     rangeEnd: Uint8Array;
     /**
-     * Inclusive; 0 for what comes from now on.
+     * Inclusive; 0 for new events only.
      *
      * @generated from protobuf field: int64 start_revision = 3
      */
     startRevision: bigint;
     /**
-     * Now and then an empty response where there were no events.
+     * Sends an empty response periodically while there are no events.
      *
      * @generated from protobuf field: bool progress_notify = 4
      */
     progressNotify: boolean;
     /**
-     * What is not to be sent.
+     * The kinds of events to leave out.
      *
      * @generated from protobuf field: repeated etcdserverpb.WatchCreateRequest.FilterType filters = 5
      */
@@ -558,7 +558,7 @@ export interface WatchCreateRequest {
      */
     prevKv: boolean;
     /**
-     * Chosen by the server where it is 0.
+     * Chosen by the server if it is 0.
      *
      * @generated from protobuf field: int64 watch_id = 7
      */
@@ -620,7 +620,7 @@ export interface WatchResponse {
      */
     canceled: boolean;
     /**
-     * Not 0 where the watch wanted revisions that are compacted; then it is the first that can be had.
+     * The first available revision, if the watch asked for compacted ones; otherwise 0.
      *
      * @generated from protobuf field: int64 compact_revision = 5
      */
@@ -653,7 +653,7 @@ export interface LeaseGrantRequest {
      */
     ttl: bigint;
     /**
-     * Chosen by the server where it is 0.
+     * Chosen by the server if it is 0.
      *
      * @generated from protobuf field: int64 id = 2 [json_name = "ID"]
      */
@@ -720,7 +720,7 @@ export interface LeaseKeepAliveResponse {
      */
     id: bigint;
     /**
-     * 0 where there is no such lease any more.
+     * 0 if there is no such lease any more.
      *
      * @generated from protobuf field: int64 ttl = 3 [json_name = "TTL"]
      */
@@ -754,7 +754,7 @@ export interface LeaseTimeToLiveResponse {
      */
     id: bigint;
     /**
-     * Seconds left; -1 where there is no such lease.
+     * Seconds left; -1 if there is no such lease.
      *
      * @generated from protobuf field: int64 ttl = 3 [json_name = "TTL"]
      */
@@ -1032,7 +1032,7 @@ export interface StatusResponse {
      */
     dbSize: bigint;
     /**
-     * 0 where none is known.
+     * 0 if none is known.
      *
      * @generated from protobuf field: uint64 leader = 4
      */
@@ -1069,7 +1069,7 @@ export interface StatusResponse {
     release?: MemberRelease;
 }
 /**
- * Which software a member runs, and what that makes of the cluster.
+ * The software version of a member, and the version of the cluster.
  *
  * @generated from protobuf message etcdserverpb.MemberRelease
  */
@@ -1147,7 +1147,7 @@ export interface HashKVResponse {
      */
     hash: number;
     /**
-     * Two hashes can be compared only where these are equal.
+     * Two hashes can be compared only if these are equal.
      *
      * @generated from protobuf field: int64 compact_revision = 3
      */

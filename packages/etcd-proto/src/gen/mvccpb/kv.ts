@@ -20,19 +20,19 @@ export interface KeyValue {
      */
     key: Uint8Array;
     /**
-     * Of the put that made the key; a delete and another put make it anew.
+     * The revision of the put that created the key. A put after a delete creates it again.
      *
      * @generated from protobuf field: int64 create_revision = 2
      */
     createRevision: bigint;
     /**
-     * Of the last put.
+     * The revision of the last put.
      *
      * @generated from protobuf field: int64 mod_revision = 3
      */
     modRevision: bigint;
     /**
-     * How many puts since it was made; 0 for a key that is gone.
+     * The number of puts since the key was created; 0 for a deleted key.
      *
      * @generated from protobuf field: int64 version = 4
      */
@@ -63,7 +63,7 @@ export interface Event {
      */
     kv?: KeyValue;
     /**
-     * What was there before, for those who ask for it.
+     * The previous value, if the watch asked for it.
      *
      * @generated from protobuf field: mvccpb.KeyValue prev_kv = 3
      */

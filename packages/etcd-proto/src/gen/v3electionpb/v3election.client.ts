@@ -28,7 +28,7 @@ export interface IElectionClient {
      */
     campaign(input: CampaignRequest, options?: RpcOptions): UnaryCall<CampaignRequest, CampaignResponse>;
     /**
-     * Changes the value of one who leads, without another election.
+     * Changes the leader's value, without another election.
      *
      * @generated from protobuf rpc: Proclaim
      */
@@ -67,7 +67,7 @@ export class ElectionClient implements IElectionClient, ServiceInfo {
         return stackIntercept<CampaignRequest, CampaignResponse>("unary", this._transport, method, opt, input);
     }
     /**
-     * Changes the value of one who leads, without another election.
+     * Changes the leader's value, without another election.
      *
      * @generated from protobuf rpc: Proclaim
      */

@@ -53,7 +53,7 @@ export interface LeaderKey {
      */
     name: Uint8Array;
     /**
-     * Below the name; whoever holds it leads as long as it exists.
+     * A key below the name. Its owner leads as long as it exists.
      *
      * @generated from protobuf field: bytes key = 2
      */

@@ -35,7 +35,7 @@ export interface LockResponse {
      */
     header?: ResponseHeader;
     /**
-     * Exists as long as the lock is held; what Unlock takes.
+     * Exists as long as the lock is held. Pass it to Unlock.
      *
      * @generated from protobuf field: bytes key = 2
      */

@@ -678,7 +678,7 @@ export interface CopyStoreRequest {
      */
     store: string;
     /**
-     * Of the new store.
+     * The name of the new store.
      *
      * @generated from protobuf field: string name = 2
      */
@@ -850,7 +850,7 @@ export interface StoreStatus {
      */
     warnings: string[];
     /**
-     * Who holds what. Absent if the node runs the first release.
+     * The writes that each member holds. Absent if the node runs the first release.
      *
      * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
      */
@@ -1390,7 +1390,7 @@ export interface ExplainRequest {
      */
     store: string;
     /**
-     * What to explain, as defined by the store type. For a key-value store, a key.
+     * The item to explain, as defined by the store type. For a key-value store, a key.
      *
      * @generated from protobuf field: bytes subject = 2
      */
@@ -1500,7 +1500,7 @@ export interface Resolution {
      */
     message: Uint8Array;
     /**
-     * What the call does, to show to people.
+     * A description of the call, for people.
      *
      * @generated from protobuf field: string text = 3
      */
@@ -1552,7 +1552,7 @@ export interface Peer {
      */
     seenMs: bigint;
     /**
-     * What it holds, as in MemberReceipt.summary. Empty for this node.
+     * The writes that it holds, as in MemberReceipt.summary. Empty for this node.
      *
      * @generated from protobuf field: string copy = 10
      */
@@ -1623,7 +1623,7 @@ export interface ReceiptsReply {
     stableFrontier: AuthorTip[];
 }
 /**
- * What a member holds, according to its latest receipt.
+ * The writes that a member holds, according to its latest receipt.
  *
  * @generated from protobuf message lattice.daemon.v1.MemberReceipt
  */

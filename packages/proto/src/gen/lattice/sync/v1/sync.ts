@@ -341,7 +341,7 @@ export interface SignedReceipt {
      */
     body: Uint8Array;
     /**
-     * Of "lattice/receipt/1" followed by SHA-256 over the genesis hash and the body.
+     * Signs "lattice/receipt/1" followed by SHA-256 over the genesis hash and the body.
      *
      * @generated from protobuf field: bytes signature = 2
      */
