@@ -69,7 +69,8 @@ export class MemberChanger implements MemberChanges {
       await this.#ask({ operation: REMOVE, id: member, isLearner: false, peerUrls: NO_URLS });
     } catch (error) {
       // A leader that removes itself can be disconnected before its answer arrives.
-      if (!wasListed || isListed()) throw error;
+      const isRefusal = error instanceof EtcdError && error.code === EtcdError.of("memberNotFound").code;
+      if (isRefusal || !wasListed || isListed()) throw error;
     }
   }
 
