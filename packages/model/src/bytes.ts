@@ -14,6 +14,7 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 const LOOP_BYTES = 48;
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true;
   if (a.length !== b.length) return false;
   if (a.length > LOOP_BYTES) return Buffer.compare(a, b) === 0;
   for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;

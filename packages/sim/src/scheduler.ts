@@ -14,6 +14,9 @@ export interface Scheduler {
   after(ms: number, label: string, run: () => void): () => void;
 }
 
+/** The label of events that only schedule others. They are not steps, because no node can notice them. */
+export const INTERNAL = "internal";
+
 interface SimEvent {
   readonly label: string;
   run: (() => void) | undefined;
@@ -39,7 +42,8 @@ export class EventQueue implements Scheduler {
 
   /** Runs the next event and returns its label, or undefined if there is none. */
   async step(): Promise<string | undefined> {
-    const event = this.#events.take(({ run }) => run !== undefined);
+    let event = this.#events.take(isPending);
+    for (; event?.label === INTERNAL; event = this.#events.take(isPending)) event.run!();
     if (event === undefined) return undefined;
     this.#stepCount += 1;
     event.run!();
@@ -48,7 +52,25 @@ export class EventQueue implements Scheduler {
   }
 }
 
+function isPending({ run }: SimEvent): boolean {
+  return run !== undefined;
+}
+
+/** Node runs all promise callbacks between two immediates, so many steps can share one turn of the event loop. */
+const STEPS_PER_TURN = 64;
+const waiting: (() => void)[] = [];
+let immediateCount = 0;
+
 /** Resolves when all pending promise callbacks have run. */
 export function settled(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => {
+    if (waiting.push(resolve) <= immediateCount) return;
+    for (let count = 0; count < STEPS_PER_TURN; count++) setImmediate(wakeNext);
+    immediateCount += STEPS_PER_TURN;
+  });
+}
+
+function wakeNext(): void {
+  immediateCount -= 1;
+  waiting.shift()?.();
 }

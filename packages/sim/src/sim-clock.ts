@@ -42,13 +42,13 @@ export class ClockError {
 export class SimClock implements Clock {
   readonly #scheduler: Scheduler;
   readonly #error: ClockError;
-  readonly #owner: string;
+  readonly #label: string;
   #isAlive = true;
 
   constructor(options: { scheduler: Scheduler; error: ClockError; owner: string }) {
     this.#scheduler = options.scheduler;
     this.#error = options.error;
-    this.#owner = options.owner;
+    this.#label = `timer ${options.owner}`;
   }
 
   now(): number {
@@ -60,7 +60,7 @@ export class SimClock implements Clock {
   }
 
   after(ms: number, callback: () => void): () => void {
-    return this.#scheduler.after(ms / this.#error.rate, `timer ${this.#owner}`, () => {
+    return this.#scheduler.after(ms / this.#error.rate, this.#label, () => {
       if (this.#isAlive) callback();
     });
   }

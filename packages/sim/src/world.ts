@@ -59,7 +59,7 @@ export class World {
    * with their only disk are removed.
    */
   readonly acknowledged = new Map<string, Map<string, Machine>>();
-  readonly #byName = new Map<string, Machine>();
+  readonly #touched = new Map<string, readonly Machine[]>();
   readonly #logs = new Map<Machine, Map<string, LogWatch>>();
   readonly #mirrors: MirrorWatch[] = [];
   #violation: Violation | undefined;
@@ -278,8 +278,12 @@ export class World {
 
   /** If a label ends with the name of a machine, the event affects only that machine. */
   #touchedBy(label: string): readonly Machine[] {
-    const machine = this.#byName.get(label.slice(label.lastIndexOf(" ") + 1));
-    return machine === undefined ? this.machines : [machine];
+    const known = this.#touched.get(label);
+    if (known !== undefined) return known;
+    const machine = this.machines.find(({ name }) => label.endsWith(` ${name}`));
+    const touched = machine === undefined ? this.machines : [machine];
+    this.#touched.set(label, touched);
+    return touched;
   }
 
   #checkBounds(): void {
@@ -331,7 +335,6 @@ export class World {
       ...(copyOf && { signer: copyOf.signer }),
     });
     this.machines.push(machine);
-    this.#byName.set(name, machine);
     if (this.isLiar(machine)) this.authors.isLiar(machine.key);
     return machine;
   }

@@ -14,7 +14,7 @@ const checked = new WeakSet<Receipt>();
 
 /** Must be called after each step. `LogWatch` checks that durable intentions stay. */
 export function checkOwnReceipt(machine: Machine, store: Store): void {
-  const receipt = machine.node?.receiptOf(store, machine.key);
+  const receipt = machine.node?.receiptOf(store, store.author);
   if (receipt === undefined || checked.has(receipt) || machine.isDamaged) return;
   checked.add(receipt);
   const early = receipt.tips.find(({ id }) => (store.log.wseqOf(id) ?? Infinity) > store.durableWseq);

@@ -27,6 +27,8 @@ export interface SearchOptions<P, R extends SeedAnswer> {
 }
 
 const PLAN_TIMEOUT_MS = 15 * 60_000;
+/** Most of a simulated world then dies before it is copied. */
+const YOUNG_GENERATION_MB = 384;
 
 export function workerModule(name: WorkerName): URL {
   // The built package runs JavaScript, the sources run TypeScript.
@@ -47,7 +49,9 @@ export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, 
   const work = async (): Promise<void> => {
     let worker: Worker | undefined;
     for (let plan = next(); plan !== undefined; plan = next()) {
-      worker ??= new Worker(options.module);
+      worker ??= new Worker(options.module, {
+        resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
+      });
       const answer = await ask<R>(worker, plan, planTimeoutMs);
       const hasCrashed = typeof answer === "string";
       if (options.stopsAtFailure && (hasCrashed || answer.check !== undefined)) isOver = true;

@@ -15,6 +15,9 @@ export interface SeedResult {
   readonly message: string | undefined;
 }
 
+// Nodes create many expected errors. Repeating a seed shows the stack of an unexpected one.
+if (parentPort !== null) Error.stackTraceLimit = 0;
+
 async function runPlan(plan: Plan): Promise<SeedResult> {
   const outcome = await simulate({ plan, workloads: shippedWorkloads });
   const { traceHash, stepCount, simulatedMs, rounds, counts, violation } = outcome;

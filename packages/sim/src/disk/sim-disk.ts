@@ -36,10 +36,12 @@ export class SimDisk {
   readonly #files = new Map<string, File>();
   #fault: DiskFault = "none";
   #bootCount = 0;
+  readonly #label: string;
   flushMs: readonly [from: number, to: number] = [0.1, 2];
 
   constructor(options: SimDiskOptions) {
     this.#options = options;
+    this.#label = `disk ${options.owner}`;
   }
 
   get fault(): DiskFault {
@@ -143,10 +145,10 @@ export class SimDisk {
 
   /** Takes the time of one write, and fails as one would. */
   sync(): Promise<void> {
-    const { scheduler, random, owner } = this.#options;
+    const { scheduler, random } = this.#options;
     const [from, to] = this.flushMs;
     return new Promise((resolve, reject) => {
-      scheduler.after(random.spread(from, to), `disk ${owner}`, () => {
+      scheduler.after(random.spread(from, to), this.#label, () => {
         if (this.#fault === "full") reject(new LatticeError("disk-full", "the disk is full"));
         else if (this.#fault === "failing") reject(new LatticeError("internal", "the disk failed"));
         else resolve();

@@ -4,7 +4,7 @@
  */
 import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import type { Prng } from "../prng.ts";
-import type { Scheduler } from "../scheduler.ts";
+import { INTERNAL, type Scheduler } from "../scheduler.ts";
 import type { Trace } from "../trace.ts";
 import { GOOD_CONDITIONS, type Conditions } from "./conditions.ts";
 import { SimChannel, type Way } from "./sim-channel.ts";
@@ -32,15 +32,22 @@ interface Ends {
   readonly channel: SimChannel;
 }
 
+/** One direction between two hosts. */
+interface Route {
+  readonly from: HostId;
+  readonly label: string;
+  conditions: Conditions | undefined;
+  cutSinceMs: number | undefined;
+  busyUntilMs: number;
+}
+
 export class SimNetwork {
   readonly #options: SimNetworkOptions;
   readonly #transports = new Map<HostId, SimTransport>();
   /** Hosts whose machine is on, with or without a node. */
   readonly #on = new Set<HostId>();
   readonly #ends = new Set<Ends>();
-  readonly #conditions = new Map<string, Conditions>();
-  readonly #cuts = new Map<string, number>();
-  readonly #busyUntilMs = new Map<string, number>();
+  readonly #routes = new Map<string, Route>();
   #base: Conditions = GOOD_CONDITIONS;
 
   constructor(options: SimNetworkOptions) {
@@ -85,33 +92,31 @@ export class SimNetwork {
   }
 
   setConditions(from: HostId, to: HostId, conditions: Conditions | undefined): void {
-    if (conditions === undefined) this.#conditions.delete(way(from, to));
-    else this.#conditions.set(way(from, to), conditions);
+    this.#route(from, to).conditions = conditions;
   }
 
   cut(from: HostId, to: HostId): void {
-    const key = way(from, to);
-    if (this.#cuts.has(key)) return;
+    const route = this.#route(from, to);
+    if (route.cutSinceMs !== undefined) return;
     const sinceMs = this.#options.scheduler.nowMs;
-    this.#cuts.set(key, sinceMs);
+    route.cutSinceMs = sinceMs;
     const { scheduler } = this.#options;
     scheduler.after(IDLE_TIMEOUT_MS, "net idle", () => {
-      if (this.#cuts.get(key) !== sinceMs) return;
+      if (route.cutSinceMs !== sinceMs) return;
       this.#breakBetween(from, to);
     });
   }
 
   heal(from: HostId, to: HostId): void {
-    this.#cuts.delete(way(from, to));
+    this.#route(from, to).cutSinceMs = undefined;
   }
 
   get isCut(): boolean {
-    return this.#cuts.size > 0;
+    return this.#routes.values().some(({ cutSinceMs }) => cutSinceMs !== undefined);
   }
 
   healAll(): void {
-    this.#cuts.clear();
-    this.#conditions.clear();
+    for (const route of this.#routes.values()) route.cutSinceMs = route.conditions = undefined;
   }
 
   /** Breaks all channels between two hosts. They may reconnect at once. */
@@ -171,11 +176,11 @@ export class SimNetwork {
         tryNext(at + 1);
       });
       let isGreeted = false;
-      this.#carry(host, to, new Uint8Array(1), () => {
+      this.#carry(this.#route(host, to), new Uint8Array(1), () => {
         if (state !== "dialling" || isGreeted || !this.#on.has(to)) return;
         isGreeted = true;
         const outcome = this.#welcome({ host, to, peer, protocol });
-        this.#carry(to, host, new Uint8Array(1), () => {
+        this.#carry(this.#route(to, host), new Uint8Array(1), () => {
           if (state === "given up" && outcome instanceof SimChannel) outcome.abort();
           if (state !== "dialling") return;
           state = "answered";
@@ -218,7 +223,8 @@ export class SimNetwork {
   }
 
   #end(from: HostId, to: HostId, about: { peer: PubKey; protocol: string; outbound: boolean }): SimChannel {
-    const onWay: Way = { carry: (packet, arrive) => this.#carry(from, to, packet, arrive) };
+    const route = this.#route(from, to);
+    const onWay: Way = { carry: (packet, arrive) => this.#carry(route, packet, arrive) };
     const channel: SimChannel = new SimChannel({
       ...about,
       way: onWay,
@@ -232,25 +238,37 @@ export class SimNetwork {
     return channel;
   }
 
-  #carry(from: HostId, to: HostId, packet: Uint8Array, arrive: () => void, attempt = 0): void {
-    const { scheduler, random, trace } = this.#options;
-    const key = way(from, to);
-    const { latencyMs, jitterMs, loss, duplication, bytesPerMs } = this.#conditions.get(key) ?? this.#base;
-    const startMs = Math.max(scheduler.nowMs, this.#busyUntilMs.get(key) ?? 0);
-    const doneMs = startMs + packet.length / bytesPerMs;
-    this.#busyUntilMs.set(key, doneMs);
-    const delayMs = doneMs - scheduler.nowMs + latencyMs;
+  #route(from: HostId, to: HostId): Route {
     const label = `packet ${from} ${to}`;
-    if (this.#cuts.has(key) || random.chance(loss)) {
+    const route = this.#routes.get(label) ?? {
+      from,
+      label,
+      conditions: undefined,
+      cutSinceMs: undefined,
+      busyUntilMs: 0,
+    };
+    this.#routes.set(label, route);
+    return route;
+  }
+
+  #carry(route: Route, packet: Uint8Array, arrive: () => void, attempt = 0): void {
+    const { scheduler, random, trace } = this.#options;
+    const { from, label } = route;
+    const { latencyMs, jitterMs, loss, duplication, bytesPerMs } = route.conditions ?? this.#base;
+    const startMs = Math.max(scheduler.nowMs, route.busyUntilMs);
+    const doneMs = startMs + packet.length / bytesPerMs;
+    route.busyUntilMs = doneMs;
+    const delayMs = doneMs - scheduler.nowMs + latencyMs;
+    if (route.cutSinceMs !== undefined || random.chance(loss)) {
       trace.count("packets lost");
       const pauseMs = Math.min(RESEND_MS_MAX, RESEND_MS * 2 ** attempt) + 2 * latencyMs;
       // Gives up eventually, since both ends may be gone.
       if (!this.#on.has(from) || attempt > 64) return;
-      scheduler.after(pauseMs, label, () => this.#carry(from, to, packet, arrive, attempt + 1));
+      scheduler.after(pauseMs, INTERNAL, () => this.#carry(route, packet, arrive, attempt + 1));
       return;
     }
     const deliver = (): void => {
-      trace.note(scheduler.nowMs, label, packet);
+      trace.note(scheduler.nowMs, "", packet);
       arrive();
     };
     trace.count("packets");
@@ -269,8 +287,4 @@ export function addressOf(host: HostId): string {
 
 function hostOf(address: string): HostId | undefined {
   return /^\/sim\/(.+)$/.exec(address)?.[1];
-}
-
-function way(from: HostId, to: HostId): string {
-  return `${from}>${to}`;
 }
