@@ -14,8 +14,8 @@ export const receiptMutants: readonly Mutant[] = [
   {
     name: "receipt-not-replaced",
     file: BOOK,
-    find: "if (isOwn) this.#latestOwn = receipt;",
-    replace: "if (isOwn) return false;",
+    find: "this.#isContradicted ||= !this.#ownNames(receipt.tips);",
+    replace: "",
     about: "a node whose clock went back does not replace the receipt of its earlier run",
   },
 ];

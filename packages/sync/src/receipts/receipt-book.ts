@@ -23,8 +23,10 @@ export class ReceiptBook {
   readonly #others = new Map<string, Receipt>();
   readonly #verified = new WeakSet<Receipt>();
   #own: Receipt | undefined;
-  /** The latest known receipt with this node's key. After a restored backup, it comes from the lost log. */
-  #latestOwn: Receipt | undefined;
+  /** The greatest serial with this node's key. After a restored backup, it comes from the lost log. */
+  #serial = 0;
+  /** Whether some node has a receipt of another copy that names other tips, and that `#own` would not replace. */
+  #isContradicted = false;
 
   constructor(options: ReceiptBookOptions) {
     this.#options = options;
@@ -45,24 +47,26 @@ export class ReceiptBook {
   renew(): void {
     const { store, signer, clock } = this.#options;
     const tips = fitTips(store.durableTips());
-    const isCurrent = (receipt?: Receipt): boolean => receipt !== undefined && equalTips(receipt.tips, tips);
-    if (isCurrent(this.#own) && isCurrent(this.#latestOwn)) return;
+    if (!this.#isContradicted && this.#ownNames(tips)) return;
     const timeMs = Math.max(0, Math.floor(clock.now()));
     // The time makes the first receipt after a restart or a restored backup the latest one, unless the clock went back.
-    const serial = Math.min(Math.max(timeMs, (this.#latestOwn?.serial ?? 0) + 1), Number.MAX_SAFE_INTEGER);
+    const serial = Math.min(Math.max(timeMs, this.#serial + 1), Number.MAX_SAFE_INTEGER);
     this.#own = signReceipt(signer, store.genesisHash, { copy: store.instance, serial, timeMs, tips });
-    this.#latestOwn = this.#own;
+    this.#serial = serial;
+    this.#isContradicted = false;
   }
 
-  /** Returns whether the receipt is the latest of its member. Throws `invalid-argument` if the sender forged it. */
+  /** Returns whether the receipt is later than the one kept for its member. Throws `invalid-argument` if the sender forged it. */
   add(receipt: Receipt, sender: PubKey): boolean {
     const key = bytesKey(receipt.member);
     const isOwn = equalBytes(receipt.member, this.#options.signer.publicKey);
-    if (!isLater(receipt, isOwn ? this.#latestOwn : this.#others.get(key))) return false;
+    if (!isLater(receipt, isOwn ? this.#own : this.#others.get(key))) return false;
     if (!equalBytes(receipt.member, sender) && !this.#verify(receipt))
       throw new LatticeError("invalid-argument", "the peer sent a receipt with an invalid signature");
-    if (isOwn) this.#latestOwn = receipt;
-    else this.#others.set(key, receipt);
+    if (isOwn) {
+      this.#serial = Math.max(this.#serial, receipt.serial);
+      this.#isContradicted ||= !this.#ownNames(receipt.tips);
+    } else this.#others.set(key, receipt);
     return true;
   }
 
@@ -71,6 +75,10 @@ export class ReceiptBook {
     if (this.#verify(receipt)) return true;
     this.#others.delete(bytesKey(receipt.member));
     return false;
+  }
+
+  #ownNames(tips: Receipt["tips"]): boolean {
+    return this.#own !== undefined && equalTips(this.#own.tips, tips);
   }
 
   #verify(receipt: Receipt): boolean {
