@@ -12,7 +12,12 @@
 import { equalBytes, vouchesForPrev } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { Offered } from "./ingest.ts";
-import { AFTER_ADMISSION_COUNT_MAX, SENT_BYTES_MAX, SENT_COUNT_MAX } from "./limits.ts";
+import {
+  AFTER_ADMISSION_BYTES_MAX,
+  AFTER_ADMISSION_COUNT_MAX,
+  SENT_BYTES_MAX,
+  SENT_COUNT_MAX,
+} from "./limits.ts";
 import type { WitnessLog } from "./log.ts";
 import type { Witnessed } from "./records.ts";
 
@@ -40,7 +45,8 @@ export function* toBatches(log: WitnessLog, records: Iterable<Witnessed | number
   for (const { group, fromWseq, toWseq } of wholeGroups(log, records)) {
     const groupBytes = group.reduce((sum, { intention }) => sum + intention.body.length, 0);
     const countMax = admits ? AFTER_ADMISSION_COUNT_MAX : SENT_COUNT_MAX;
-    const isFull = items.length + group.length > countMax || bytes + groupBytes > SENT_BYTES_MAX;
+    const bytesMax = admits ? AFTER_ADMISSION_BYTES_MAX : SENT_BYTES_MAX;
+    const isFull = items.length + group.length > countMax || bytes + groupBytes > bytesMax;
     if (isFull && items.length > 0) {
       yield { items, lastWseq: Math.max(lastWseq, fromWseq - 1) };
       items = [];

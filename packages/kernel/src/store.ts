@@ -281,13 +281,23 @@ export class Store<Client = unknown> implements AsyncDisposable {
 
   /** Takes intentions from a peer. Resolves when the accepted ones are on disk. */
   async ingest(offered: readonly Offered[]): Promise<IngestReport> {
+    const { report, durable } = this.beginIngest(offered);
+    await durable;
+    return report;
+  }
+
+  /** Like `ingest`, for callers that continue while the disk works. Nothing in the report counts if `durable` rejects. */
+  beginIngest(offered: readonly Offered[]): { report: IngestReport; durable: Promise<void> } {
     const isSettled = this.#guard(() => this.#commits.isSettled);
-    const outcome = this.#guard(() => this.#replica.ingest(offered));
+    const { report, projected } = this.#guard(() => this.#replica.ingest(offered));
     // Every member passes on what it gets, so most batches bring nothing new.
-    if (isSettled && outcome.report.duplicateCount === offered.length) return outcome.report;
-    this.#noteOutcome(outcome);
-    await this.#commits.commit();
-    return outcome.report;
+    if (isSettled && report.duplicateCount === offered.length) return { report, durable: Promise.resolve() };
+    // Objects that wait for the disk are expensive to collect. A stream that begins later finds these writes in the state.
+    this.#noteOutcome({
+      report: { ...report, witnessed: [] },
+      projected: this.#changes.hasListeners ? projected : projected.map((step) => ({ ...step, events: [] })),
+    });
+    return { report, durable: this.#commits.commit() };
   }
 
   /**

@@ -3,19 +3,24 @@ import { bytesKey, LatticeError, sha256 } from "@lattice/model";
 import type { IngestReport, Offered, Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import { fromBatchFrame, type Frame } from "./frames.ts";
-import { FETCH_COUNT_MAX, REJECTS_MAX } from "./limits.ts";
+import { FETCH_COUNT_MAX, REJECTS_MAX, UNSAVED_BATCHES_MAX, UNSAVED_BYTES_MAX } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
 export interface IntakeOptions {
   readonly store: Store;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
+  /** Called if received intentions cannot be stored. */
+  readonly onError: (error: unknown) => void;
 }
 
 export class Intake {
   readonly #options: IntakeOptions;
   #newCount = 0;
   #rejectedCount = 0;
+  /** Batches that are not on disk yet, oldest first. Their promises never reject. */
+  readonly #unsaved = new Set<Promise<void>>();
+  #unsavedBytes = 0;
 
   constructor(options: IntakeOptions) {
     this.#options = options;
@@ -26,20 +31,46 @@ export class Intake {
     return this.#newCount;
   }
 
-  /** Throws `invalid-argument` if the peer has sent too many invalid intentions. */
-  async receive(batch: sync.Batch): Promise<void> {
+  /** Resolves when all batches so far are on disk or have failed. Undefined if they are already. */
+  get saved(): Promise<unknown> | undefined {
+    return this.#unsaved.size === 0 ? undefined : Promise.all(this.#unsaved);
+  }
+
+  /**
+   * Resolves when the next batch may follow, which need not wait for the disk. Throws `invalid-argument` if the peer has sent too
+   * many invalid intentions.
+   */
+  receive(batch: sync.Batch): Promise<void> {
     const { store, outbox } = this.#options;
     const offered = fromBatchFrame(batch);
     const isFloating = store.replica.floating.count > 0;
     const fromWseq = store.log.head.wseq + 1;
-    const ingesting = store.ingest(offered);
+    const { report, durable } = store.beginIngest(offered);
+    this.#track(durable, { newCount: report.witnessed.length, bytes: bytesOf(offered) });
     // Before they are durable, since the outbox would then send them back.
     if (isFloating) this.#noteRuns(offered, fromWseq);
     else outbox.noteRun({ fromWseq, toWseq: store.log.head.wseq });
-    const report = await ingesting;
-    this.#newCount += report.witnessed.length;
     this.#fetchMissing(report);
     this.#countRejected(report);
+    return this.#room();
+  }
+
+  #track(durable: Promise<void>, { newCount, bytes }: { newCount: number; bytes: number }): void {
+    const saving = durable
+      .then(() => void (this.#newCount += newCount), this.#options.onError)
+      .then(() => {
+        this.#unsaved.delete(saving);
+        this.#unsavedBytes -= bytes;
+      });
+    this.#unsaved.add(saving);
+    this.#unsavedBytes += bytes;
+  }
+
+  async #room(): Promise<void> {
+    for (const oldest of this.#unsaved) {
+      if (this.#unsavedBytes < UNSAVED_BYTES_MAX && this.#unsaved.size < UNSAVED_BATCHES_MAX) return;
+      await oldest;
+    }
   }
 
   /** A batch can release floating intentions that came from other peers. This peer may lack those. */
@@ -64,4 +95,8 @@ export class Intake {
     if (this.#rejectedCount <= REJECTS_MAX) return;
     throw new LatticeError("invalid-argument", `the peer sent ${this.#rejectedCount} invalid intentions`);
   }
+}
+
+function bytesOf(offered: readonly Offered[]): number {
+  return offered.reduce((sum, { body }) => sum + body.length, 0);
 }

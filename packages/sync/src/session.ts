@@ -105,7 +105,7 @@ export class SyncSession {
     this.#peerClock = new PeerClock(clock);
     this.#outbox = new Outbox(store);
     const parts = { store, clock, outbox: this.#outbox, send: (frame: Frame) => this.#send(frame) };
-    this.#intake = new Intake(parts);
+    this.#intake = new Intake({ ...parts, onError: (error) => this.#fail(error) });
     this.#comparison = new Comparison({
       ...parts,
       everyMs: options.compareEveryMs ?? COMPARE_EVERY_MS,
@@ -188,10 +188,9 @@ export class SyncSession {
       if (first !== undefined) await this.#receive(first);
       await this.#read(frames);
     } catch (error) {
-      // Other codes are this node's own trouble, such as a full disk or a store that was closed.
-      const { code, message } = LatticeError.from(error);
-      this.#finish({ kind: code === "invalid-argument" ? "fault" : "closed", message });
+      this.#fail(error);
     }
+    await this.#intake.saved;
     const end = this.#finish({ kind: "closed" });
     await writing;
     await this.#options.channel.close().catch(() => undefined);
@@ -218,6 +217,12 @@ export class SyncSession {
   /** Ends the session; `run` then resolves. */
   close(): void {
     this.#finish({ kind: "closed" });
+  }
+
+  #fail(error: unknown): void {
+    // Other codes are this node's own trouble, such as a full disk or a store that was closed.
+    const { code, message } = LatticeError.from(error);
+    this.#finish({ kind: code === "invalid-argument" ? "fault" : "closed", message });
   }
 
   /** The first reason is the one that counts, and is returned. */
@@ -268,7 +273,12 @@ export class SyncSession {
   async #read(frames: AsyncIterator<Uint8Array>): Promise<void> {
     for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
       this.#lastHeardMs = this.#options.clock.now();
-      await this.#receive(decodeFrame(next.value));
+      const frame = decodeFrame(next.value);
+      // Other frames rely on the batches before them. Receipts do not, and they interrupt every long transfer.
+      const saved =
+        frame.oneofKind === "batch" || frame.oneofKind === "receipts" ? undefined : this.#intake.saved;
+      if (saved !== undefined) await saved;
+      if (!this.isClosed) await this.#receive(frame);
       if (this.isClosed) return;
     }
   }

@@ -1,0 +1,61 @@
+import { toBatches } from "@lattice/kernel";
+import { equalBytes, LatticeError } from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import { setImmediate } from "node:timers/promises";
+import { expect, it } from "vitest";
+import { toBatchFrame } from "../src/frames.ts";
+import { Intake } from "../src/intake.ts";
+import { UNSAVED_BATCHES_MAX } from "../src/limits.ts";
+import { Outbox } from "../src/outbox.ts";
+import { Club, put } from "./stores.ts";
+
+/** A receiver with one batch on disk, whose disk then stalls until the test settles `disk`. Each batch has two writes. */
+async function stalledReceiver() {
+  const club = await Club.of(2);
+  const disk = Promise.withResolvers<void>();
+  let flush = Promise.resolve();
+  const [store, sender] = [await club.store(0, { disk: () => flush }), await club.store(1)];
+  const errors: unknown[] = [];
+  const intake = new Intake({
+    store,
+    outbox: new Outbox(store),
+    send: () => {},
+    onError: (error) => errors.push(error),
+  });
+  const receive = async (): Promise<void> => {
+    const from = sender.log.head.wseq + 1;
+    await Promise.all([put(sender, "a", "1"), put(sender, "b", "2")]);
+    const [batch] = toBatches(sender.log, [from, from + 1]);
+    await intake.receive((toBatchFrame(batch!.items) as { batch: sync.Batch }).batch);
+  };
+  await receive();
+  await intake.saved;
+  flush = disk.promise;
+  const confirmedSeq = () => store.durableTips().find(({ author }) => equalBytes(author, sender.author))?.seq;
+  return { intake, disk, errors, receive, confirmedSeq };
+}
+
+it("a limited number of batches is taken in ahead of the disk, and none is confirmed before it is there", async () => {
+  const { intake, disk, receive, confirmedSeq } = await stalledReceiver();
+  for (let count = 1; count < UNSAVED_BATCHES_MAX; count++) {
+    await receive();
+    expect([intake.newCount, confirmedSeq()]).toEqual([2, 2]);
+  }
+  const last = receive();
+  expect(await Promise.race([last, setImmediate("waits")])).toBe("waits");
+  disk.resolve();
+  await last;
+  await intake.saved;
+  const all = 2 + 2 * UNSAVED_BATCHES_MAX;
+  expect([intake.newCount, confirmedSeq()]).toEqual([all, all]);
+});
+
+it("batches that the disk refuses are reported and not counted", async () => {
+  const { intake, disk, errors, receive, confirmedSeq } = await stalledReceiver();
+  await receive();
+  await receive();
+  disk.reject(new LatticeError("disk-full", "no room"));
+  await intake.saved;
+  expect(errors).toMatchObject([{ code: "disk-full" }, { code: "disk-full" }]);
+  expect([intake.newCount, confirmedSeq()]).toEqual([2, 2]);
+});
