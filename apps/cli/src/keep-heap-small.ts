@@ -7,9 +7,13 @@ import { setFlagsFromString } from "node:v8";
  * total cost. Call this after loading, because cached code does not fit other flags.
  */
 export function keepHeapSmall(): void {
-  setFlagsFromString("--heap-growing-percent=30");
+  setFlagsFromString("--heap-growing-percent=70");
   // Objects of a batch would be taken for long-lived ones.
   setFlagsFromString("--no-allocation-site-pretenuring");
+  // V8 collects young objects when their buffers reach a multiple of this size. Otherwise frames would cause full collections.
+  setFlagsFromString("--scavenger-max-new-space-capacity-mb=2");
+  // On a busy machine, a collection would wait for helper threads that are not running.
+  setFlagsFromString("--no-parallel-scavenge");
   stopYoungGrowth();
   // V8 resets this flag whenever it sets up a thread.
   process.on("worker", (worker) => worker.once("online", stopYoungGrowth));

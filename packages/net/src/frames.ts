@@ -98,7 +98,8 @@ export class FrameDecoder {
   #take(length: number): Uint8Array {
     const chunk = this.#chunks[this.#first]!;
     if (chunk.length - this.#offset >= length) {
-      const view = chunk.subarray(this.#offset, this.#offset + length);
+      // Not a Buffer, because code that gets both kinds of arrays is slower.
+      const view = new Uint8Array(chunk.buffer, chunk.byteOffset + this.#offset, length);
       this.#skip(length);
       // A view of a small frame would keep the whole chunk in memory.
       return length * 2 < chunk.length ? new Uint8Array(view) : view;

@@ -19,6 +19,9 @@ import type {
   Upgrader,
 } from "@libp2p/interface";
 
+/** The package asks for 4 KiB at a time, and each read is a round trip to another thread. */
+const BUSY_READ_BYTES = 64 << 10;
+
 /** The methods of the package's native classes that its muxer calls. */
 interface NativeStream {
   id(): string;
@@ -119,6 +122,7 @@ class GatedStream implements NativeStream {
   readonly #findOwner: () => ExtensibleStream | undefined;
   #owner: ExtensibleStream | undefined;
   #open: (() => void) | undefined;
+  #isBusy = false;
 
   constructor(native: NativeStream, findOwner: () => ExtensibleStream | undefined) {
     this.#native = native;
@@ -134,7 +138,9 @@ class GatedStream implements NativeStream {
     const owner = this.#ownerOnce();
     if (owner?.readStatus === "paused") await new Promise<void>((resolve) => (this.#open = resolve));
     try {
-      return await this.#native.read(bytesMax);
+      const chunk = await this.#native.read(this.#isBusy ? BUSY_READ_BYTES : bytesMax);
+      this.#isBusy = (chunk?.length ?? 0) >= bytesMax;
+      return chunk;
     } catch (error) {
       const open = this.#ownerOnce();
       if (open?.status === "open" || open?.status === "closing") open.onRemoteReset();
