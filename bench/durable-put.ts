@@ -2,12 +2,13 @@
  * Compares durable signed puts with a loop that only writes and syncs. The rounds alternate, so that both
  * suffer equally from other load.
  */
+import { once } from "node:events";
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { openStore, type Store } from "@lattice/kernel";
-import { kvstore, type KvStoreClient } from "@lattice/kvstore";
-import { signerFromSeed, utf8 } from "@lattice/model";
+import { Worker } from "node:worker_threads";
+import { signerFromSeed } from "@lattice/model";
 import { beside, reportBeside } from "./beside.ts";
+import type { PutLoad, Rates } from "./put-rates.ts";
 import { median, perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
@@ -20,18 +21,12 @@ const BATCH_COUNT = 100;
 const VALUE = new Uint8Array(256).fill(7);
 const SIGNER = signerFromSeed(new Uint8Array(32));
 
-type Methods = Store<KvStoreClient>["methods"];
-
-interface Rates {
-  readonly single: number;
-  readonly flight: number;
-  readonly batched: number;
-}
-
 export function benchDurablePut(): Promise<void> {
   return withScratch(async (directory) => {
-    await using store = await openStore({ directory: join(directory, "store"), type: kvstore });
-    await using otherStore = await openBeside(join(directory, "other"));
+    await using store = startWriter(join(import.meta.dirname, ".."), join(directory, "store"));
+    const checkout = beside(".");
+    await using otherStore =
+      checkout === undefined ? undefined : startWriter(checkout, join(directory, "other"));
     const rounds: { bare: number; signed: number; signing: number; own: Rates; other: Rates | undefined }[] =
       [];
     for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
@@ -39,8 +34,8 @@ export function benchDurablePut(): Promise<void> {
         bare: bareLoop(join(directory, "bare"), () => {}),
         signed: bareLoop(join(directory, "bare"), () => SIGNER.sign(VALUE)),
         signing: signatureMicroseconds(),
-        own: await ratesOf(store.methods),
-        other: otherStore && (await ratesOf(otherStore.methods)),
+        own: await store.measure(),
+        other: await otherStore?.measure(),
       };
       if (round >= 0) rounds.push(measured);
     }
@@ -80,22 +75,26 @@ export function benchDurablePut(): Promise<void> {
   });
 }
 
-async function openBeside(directory: string): Promise<Store<KvStoreClient> | undefined> {
-  const path = beside("packages/kernel/dist/index.js");
-  if (path === undefined) return undefined;
-  const kernel = (await import(path)) as { openStore: typeof openStore };
-  const types = (await import(beside("packages/kvstore/dist/index.js")!)) as { kvstore: typeof kvstore };
-  return kernel.openStore({ directory, type: types.kvstore });
-}
-
-async function ratesOf(methods: Methods): Promise<Rates> {
-  const put = (): Promise<unknown> => methods.put(newEntry());
-  const batch = (): Promise<unknown> =>
-    methods.batch({ writes: Array.from({ length: BATCH_COUNT }, newEntry) });
+function startWriter(checkout: string, directory: string): AsyncDisposable & { measure(): Promise<Rates> } {
+  const workerData: PutLoad = {
+    checkout,
+    directory,
+    roundMs: ROUND_MS,
+    inFlight: IN_FLIGHT,
+    batchCount: BATCH_COUNT,
+    value: VALUE,
+  };
+  const worker = new Worker(new URL("./put-rates.ts", import.meta.url), { workerData });
+  const ended = new Promise((resolve) => worker.once("exit", resolve));
   return {
-    single: await callLoop(put, 1),
-    flight: await callLoop(put, IN_FLIGHT),
-    batched: BATCH_COUNT * (await callLoop(batch, 4)),
+    async measure() {
+      worker.postMessage("measure");
+      return ((await once(worker, "message")) as [Rates])[0];
+    },
+    async [Symbol.asyncDispose]() {
+      worker.postMessage("close");
+      await ended;
+    },
   };
 }
 
@@ -117,23 +116,4 @@ function bareLoop(path: string, prepare: () => unknown): number {
   const elapsed = performance.now() - start;
   closeSync(file);
   return perSecond(count, elapsed);
-}
-
-let next = 0;
-
-function newEntry(): { key: Uint8Array; value: Uint8Array } {
-  return { key: utf8(`key/${next++}`), value: VALUE };
-}
-
-async function callLoop(call: () => Promise<unknown>, inFlight: number): Promise<number> {
-  const start = performance.now();
-  let count = 0;
-  const worker = async () => {
-    while (performance.now() - start < ROUND_MS) {
-      await call();
-      count += 1;
-    }
-  };
-  await Promise.all(Array.from({ length: inFlight }, worker));
-  return perSecond(count, performance.now() - start);
 }
