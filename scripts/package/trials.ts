@@ -7,6 +7,7 @@ import {
   BUNDLED_PAGES,
   BUNDLED_PROGRAMS,
   HTTP_CLIENT,
+  KERNEL_BESIDE_RUNTIME,
   KERNEL_README,
   LIBRARIES,
   runNode,
@@ -59,6 +60,7 @@ const TARBALL_TRIALS: readonly TarballTrial[] = [
     uses: [KERNEL_README, STACK_TRACES],
   },
   { packages: ["runtime", "kvstore", "api"], uses: [RUNTIME] },
+  { packages: ["kernel", "runtime", "kvstore"], uses: [KERNEL_BESIDE_RUNTIME] },
   {
     packages: ["http-client"],
     limits: { packages: 5, mebibytes: Infinity, isNative: false },

@@ -89,6 +89,28 @@ export const RUNTIME: Use = {
   expected: /^world\n$/,
 };
 
+/** Both packages contain the JavaScript of LMDB, and share its native code. */
+export const KERNEL_BESIDE_RUNTIME: Use = {
+  files: () => ({
+    "both.mjs": `
+        import { openStore } from "@lattice/kernel";
+        import { kvstore, mapOf } from "@lattice/kvstore";
+        import { openMap } from "@lattice/runtime";
+        for (const isWriting of [true, false]) {
+          await using store = await openStore({ directory: "of-kernel", type: kvstore });
+          await using shared = await openMap("of-runtime", { listen: [{ host: "127.0.0.1" }] });
+          for (const size of [5, 400_000, 6])
+            for (const [letter, map] of Object.entries({ k: mapOf(store.methods), r: shared })) {
+              if (isWriting) await map.set(String(size), letter.repeat(size));
+              else console.log((await map.get(String(size))) === letter.repeat(size));
+            }
+        }
+      `,
+  }),
+  command: ["node", "both.mjs"],
+  expected: /^(true\n){6}$/,
+};
+
 export const HTTP_CLIENT: Use = {
   files: () => ({
     "main.ts": `
