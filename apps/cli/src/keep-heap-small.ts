@@ -7,7 +7,7 @@ import { setFlagsFromString } from "node:v8";
  * total cost. Call this after loading, because cached code does not fit other flags.
  */
 export function keepHeapSmall(): void {
-  setFlagsFromString("--heap-growing-percent=70");
+  setFlagsFromString("--heap-growing-percent=50");
   // Objects of a batch would be taken for long-lived ones.
   setFlagsFromString("--no-allocation-site-pretenuring");
   // V8 collects young objects when their buffers reach a multiple of this size. Otherwise frames would cause full collections.

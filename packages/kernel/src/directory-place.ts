@@ -15,7 +15,7 @@ import type { DraftState, StorePlace } from "./place.ts";
 import { LOG_TABLES } from "./tables.ts";
 
 /** Keys of the state arrive in random order, so larger merges touch fewer pages. */
-const STATE_OVERLAY_BYTES = 4 << 20;
+const STATE_OVERLAY_BYTES = 3 << 20;
 const DRAFT_PREFIX = "draft-";
 /** Smaller files are freed at once. */
 const LARGE_FILE_BYTES = 16 << 20;

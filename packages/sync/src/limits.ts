@@ -20,7 +20,7 @@ export const SERVE_STEP_COUNT = 1024;
 export const DEBT_STEP_COUNT = 64;
 export const DEBT_PLACES_MAX = 1 << 16;
 /** How far a session takes in batches ahead of the disk. */
-export const UNSAVED_BYTES_MAX = 2 << 20;
+export const UNSAVED_BYTES_MAX = 1536 << 10;
 export const UNSAVED_BATCHES_MAX = 64;
 /** Ids in one request for missing parents. */
 export const FETCH_COUNT_MAX = 4096;

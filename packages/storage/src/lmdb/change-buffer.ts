@@ -10,6 +10,8 @@ export const NONE = -1;
 
 const DELETED = -1;
 const HEAD_WORDS = 3;
+/** A buffer doubles up to this size, and then grows more slowly. */
+const GROWTH_WORDS_MAX = 1 << 17;
 
 export class ChangeBuffer {
   #bytes: Uint8Array<ArrayBuffer>;
@@ -37,7 +39,7 @@ export class ChangeBuffer {
   push(key: Uint8Array, value: Uint8Array | undefined, replaced: number): number {
     const place = this.#end;
     const end = place + HEAD_WORDS + ((key.length + (value?.length ?? 0) + 3) >>> 2) + 1;
-    if (end > this.#words.length) this.#resize(2 * end);
+    if (end > this.#words.length) this.#resize(end + Math.min(end, GROWTH_WORDS_MAX) + (end >>> 3));
     const words = this.#words;
     words[place] = key.length;
     words[place + 1] = value?.length ?? DELETED;
