@@ -8,7 +8,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeProcess } from "../../apps/cli/demo/node-process.ts";
 
-const BALLAST_BYTES = 4 << 20;
+/** Enough for the state too, which could not be saved while the disk was full. */
+const BALLAST_BYTES = 32 << 20;
 
 const directory = process.argv[2]!;
 const ballast = join(directory, "ballast");

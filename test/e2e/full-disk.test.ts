@@ -8,7 +8,7 @@ it.skipIf(!mayMount)(
   "a full disk is reported, loses no acknowledged writes and causes no lasting damage",
   () => {
     const path = temporaryDirectory();
-    const { code, err } = onMount({ path, options: "size=12m", program: PROGRAM, args: [path] });
+    const { code, err } = onMount({ path, options: "size=40m", program: PROGRAM, args: [path] });
     expect(code, err).toBe(0);
   },
 );
