@@ -336,11 +336,20 @@ async function check(world: World): Promise<void> {
     );
     await settle(world, known.workload.check?.(first.store, allowed, isHonest) ?? Promise.resolve());
   }
-  for (const mirror of world.mirrors) mirror.follow();
-  await run(world, LOOK_EVERY_MS);
+  // A join that is still under way can open a store after its client has looked for it.
+  let openCount: number;
+  do {
+    openCount = openStoreCount(world);
+    for (const mirror of world.mirrors) mirror.follow();
+    await run(world, LOOK_EVERY_MS);
+  } while (openStoreCount(world) > openCount);
   for (const mirror of world.mirrors) {
     if (mirror.machine.isGone) continue;
     const difference = await settle(world, mirror.difference());
     if (difference !== "") throw new Violation("stream", `a client of ${mirror.machine.name} ${difference}`);
   }
+}
+
+function openStoreCount(world: World): number {
+  return world.machines.flatMap((machine) => machine.stores()).length;
 }
