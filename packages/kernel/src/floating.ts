@@ -78,7 +78,7 @@ export class FloatingBuffer {
       yield toFloating(key, row);
   }
 
-  has(table: Tables, id: IntentionId): boolean {
+  has(table: Readers, id: IntentionId): boolean {
     return table("floating").has(id);
   }
 
@@ -112,7 +112,7 @@ export class FloatingBuffer {
     this.#tally(floating.intention, -1);
   }
 
-  waitingForParent(table: Tables, parent: IntentionId): IntentionId[] {
+  waitingForParent(table: Readers, parent: IntentionId): IntentionId[] {
     return waitingFor(table("waiting"), awaitedParent(parent));
   }
 

@@ -44,6 +44,7 @@ import { HEAD_KEY, corrupt } from "./records.ts";
 import { OfferedIds } from "./offered-ids.ts";
 import { putUnoffered, type OfferedLog } from "./offered-log.ts";
 import { Projection, type Projected } from "./projection.ts";
+import type { Replaced } from "./replace-in-log.ts";
 import type { Tip } from "./tips.ts";
 import { Withheld, type Redating } from "./withheld.ts";
 
@@ -269,14 +270,45 @@ export class Replica {
     if (unoffered !== undefined) this.offered.refresh();
     if (options.sign) this.#noteSigned();
     else this.#noteUnsigned(bytes.length);
-    return { intention, outcome: this.#settled({ ...emptyReport(), witnessed: written }) };
+    const report = this.#matchFloating(written);
+    report.witnessed.unshift(...written);
+    return { intention, outcome: this.#settled(report) };
   }
 
   /** Redates intentions that were written with a clock that was ahead; see `Withheld.redate`. */
   redate(redating: Redating): Outcome {
-    const replaced = this.withheld.redate(redating);
-    const projected = replaced.length === 0 ? [] : [this.projection.replace(replaced)];
-    return { report: emptyReport(), projected };
+    return this.#afterReplacing(this.withheld.redate(redating));
+  }
+
+  #afterReplacing(replaced: readonly Replaced[]): Outcome {
+    if (replaced.length === 0) return { report: emptyReport(), projected: [] };
+    const restarted = this.projection.replace(replaced);
+    const released = this.#matchFloating(replaced.map(({ after }) => after));
+    if (released.witnessed.length === 0) return { report: released, projected: [restarted] };
+    const { report, projected } = this.#settled(released);
+    return { report, projected: [restarted, ...projected] };
+  }
+
+  /**
+   * Another copy of this log can make the very same intentions, above all by redating. So those that this node has just made
+   * may float here already, or floating ones may wait for them.
+   */
+  #matchFloating(made: readonly Intention[]): IngestReport {
+    const { floating } = this;
+    if (floating.count === 0) return emptyReport();
+    const read = (name: string) => this.#options.log.table(name);
+    const twins = made.filter(({ id }) => floating.has(read, id));
+    const waiting = made.flatMap(({ id }) => floating.waitingForParent(read, id));
+    if (twins.length === 0 && waiting.length === 0) return emptyReport();
+    this.seal();
+    const report = this.#inTransaction((writer, context) => {
+      const table = (name: string) => writer.table(name);
+      for (const { id } of twins) floating.remove(table, id);
+      this.offered.release(table, undefined);
+      return reconsider(writer, context, waiting);
+    });
+    this.offered.refresh();
+    return report;
   }
 
   /**
@@ -310,11 +342,16 @@ export class Replica {
   /** Takes intentions from outside. Never throws because they are invalid. */
   ingest(offered: readonly Offered[]): Outcome {
     const floatingBefore = this.floating.countOf(this.self);
-    const adopted = this.withheld.adopt(offered);
-    const restarted = adopted.length === 0 ? [] : [this.projection.replace(adopted)];
+    const adopted = this.#afterReplacing(this.withheld.adopt(offered));
     const report = this.#inTransaction((writer, context) => ingest(writer, context, offered));
     const settled = this.#settled(report);
-    const outcome = { ...settled, projected: [...restarted, ...settled.projected] };
+    const outcome =
+      adopted.projected.length === 0
+        ? settled
+        : {
+            report: mergeReports(adopted.report, settled.report),
+            projected: [...adopted.projected, ...settled.projected],
+          };
     this.#noteOwnCame(outcome.report);
     if (this.floating.countOf(this.self) !== floatingBefore)
       this.#ownFloatsMs = steadyNow(this.#options.clock);

@@ -158,3 +158,33 @@ describe("a log with corrected times", () => {
     );
   });
 });
+
+describe("writes that another copy of the log has redated, and whose end arrives first", () => {
+  it.each(["adopts", "redates"])("do not float once this copy %s the rest", (how) => {
+    const desk = new Desk();
+    const copy = new Desk();
+    for (const each of [desk, copy]) {
+      each.clock.ms += HOUR_MS;
+      for (const value of ["1", "2"]) {
+        each.write("k", value);
+        each.flush();
+      }
+      each.clock.ms -= HOUR_MS;
+    }
+    redate(copy);
+    copy.write("k", "3");
+    copy.flush();
+    const [first, ...end] = [...copy.replica.log.records({ from: copy.replica.log.head.wseq - 2 })].map(
+      ({ intention, signature }) => ({ body: intention.body, signature }),
+    );
+    desk.replica.ingest(end);
+    expect(desk.replica.floating.count).toBe(2);
+
+    if (how === "adopts") desk.replica.ingest([first!]);
+    else redate(desk);
+    while (desk.replica.catchUp().more);
+    expect(desk.replica.floating.count).toBe(0);
+    expect(desk.replica.isBehindItself).toBe(false);
+    expect(picture(desk.replica)).toEqual(picture(copy.replica));
+  });
+});
