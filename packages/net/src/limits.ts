@@ -21,11 +21,6 @@ export const STREAMS_PER_CONNECTION_COUNT_MAX = 512;
 export const CONNECTIONS_PER_PEER_COUNT_MAX = 8;
 export const CONNECTIONS_COUNT_MAX = 300;
 /**
- * High, because each offline member occupies a dial until it times out. It must not delay members that are
- * online.
- */
-export const DIALS_COUNT_MAX = 4096;
-/**
  * Limit of connections during their handshake. An attacker can hold a place only for `HANDSHAKE_TIMEOUT_MS`.
  */
 export const PENDING_CONNECTIONS_COUNT_MAX = 192;
@@ -48,6 +43,16 @@ export const BUSY_DIAL_FACTOR = 3;
 export const IDLE_TIMEOUT_MS = 10_000;
 /** Head start of an address before the next one is tried as well (RFC 8305 §8). */
 export const DIAL_STAGGER_MS = 250;
+/** All addresses of a peer are started within this time. */
+export const DIAL_SPREAD_MS = 1_000;
+/** Head start of a tunnel before the next one is tried as well. */
+export const TUNNEL_STAGGER_MS = 1_500;
+/** A connection without channels is closed after this time. */
+export const UNUSED_MS = 10_000;
+/** Timeout for a peer to say where it sees this node, or only that it is still there. */
+export const OBSERVE_TIMEOUT_MS = 2_000;
+/** Node has no event for a change of network, so the interfaces are read at this interval. */
+export const INTERFACES_EVERY_MS = 1_000;
 /** Timeout for sending what is queued when a channel closes. */
 export const FLUSH_TIMEOUT_MS = 30_000;
 /** How long a closed channel without a reader waits for the peer to close its side. */

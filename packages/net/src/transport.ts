@@ -3,12 +3,22 @@
  * proves the peer's public key.
  */
 import type { PubKey } from "@lattice/model";
+import type { Scope } from "./address.ts";
+import type { Traversal } from "./traversal.ts";
+
+/** How a channel gets to its peer. */
+export type Route =
+  /** `address` is the one that this node dialled, or the one that the peer dialled from. */
+  | { readonly kind: "direct"; readonly address: string; readonly scope: Scope }
+  | { readonly kind: "relayed"; readonly relay: PubKey };
 
 export interface Channel extends AsyncDisposable {
   readonly peer: PubKey;
   readonly protocol: string;
   /** Whether this side opened the channel. */
   readonly outbound: boolean;
+  /** Undefined within one process. */
+  readonly route?: Route | undefined;
   /**
    * Queues a copy of a frame of 1 to `FRAME_BYTES_MAX` bytes. Resolves when there is room for the next one,
    * so a sender that awaits it has a bounded queue. Rejects with `closed` if this side closed or the channel
@@ -36,11 +46,28 @@ export interface Channel extends AsyncDisposable {
 export interface OpenOptions {
   /** Addresses of the peer, best first. Used if there is no connection or it is dead. */
   readonly addresses?: readonly string[];
+  /** The nearest scope that names among the addresses may resolve to. Default: any. */
+  readonly nameScope?: Scope;
+  /** Tried after the addresses, best first. */
+  readonly tunnels?: readonly Tunnel[];
+  /** The head start of the addresses over the tunnels. */
+  readonly headStartMs?: number;
+  /** Ignores existing connections through tunnels. */
+  readonly isDirect?: boolean;
   readonly signal?: AbortSignal;
+}
+
+/** A way to a peer through a relay. The transport authenticates the peer and encrypts end to end. */
+export interface Tunnel {
+  readonly relay: PubKey;
+  /** Returns a channel to the relay, which passes its frames to the peer and back. */
+  open(signal: AbortSignal): Promise<Channel>;
 }
 
 export interface Transport extends AsyncDisposable {
   readonly self: PubKey;
+  /** Undefined if the transport has no routers to get through. */
+  readonly traversal?: Traversal;
   /** Returns the addresses at which others can reach this node, as multiaddrs without the /p2p part. */
   addresses(): readonly string[];
   /**

@@ -31,12 +31,10 @@ it("a peer that is not running is reported as unreachable without waiting for QU
   const addresses = bob.addresses();
   await bob.close();
   const error = await alice.open(bob.self, PROTOCOL, { addresses }).catch((thrown: unknown) => thrown);
-  expect(error).toMatchObject({ code: "unavailable", message: "the peer is unreachable" });
-  const reasons = ((error as Error).cause as AggregateError).errors.map((reason: Error) => reason.message);
-  expect(reasons.toSorted()).toEqual([
-    expect.stringContaining("ECONNREFUSED"),
-    expect.stringMatching(/^no program listens on UDP port \d+ of 127\.0\.0\.1$/),
-  ]);
+  expect(error).toMatchObject({
+    code: "unavailable",
+    attempts: addresses.map((way) => ({ way, failure: "refused" })),
+  });
 });
 
 it("a QUIC handshake that never finishes does not block others", async () => {

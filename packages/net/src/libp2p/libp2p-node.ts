@@ -1,21 +1,20 @@
 /**
- * Configures the libp2p node and limits what strangers can use. There is no identify, discovery or relay: a
- * peer learns our protocols by requesting one, and our addresses from the application.
+ * Configures the libp2p node and limits what strangers can use. It runs none of libp2p's services, so it contacts
+ * nobody by itself. A peer learns our protocols by requesting one, and our addresses from the application.
  */
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
-import type { PeerId } from "@libp2p/interface";
+import type { Connection, PeerId, Transport, Upgrader } from "@libp2p/interface";
+import type { Multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p, type Libp2pOptions } from "libp2p";
 import { concatBytes, signerFromSeed } from "@lattice/model";
+import type { Carrier } from "../address.ts";
 import {
-  BUSY_DIAL_FACTOR,
   CONNECTION_WINDOW_BYTES,
   CONNECTIONS_COUNT_MAX,
   CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX,
   CONNECTIONS_PER_PEER_COUNT_MAX,
-  DIAL_TIMEOUT_MS,
-  DIALS_COUNT_MAX,
   HANDSHAKE_TIMEOUT_MS,
   IDLE_TIMEOUT_MS,
   NEGOTIATION_TIMEOUT_MS,
@@ -24,14 +23,25 @@ import {
   STREAMS_PER_CONNECTION_COUNT_MAX,
 } from "../limits.ts";
 import { yamuxWithHeartbeat } from "./heartbeat.ts";
-import type { Carrier, Listeners } from "./listening.ts";
 import { pubKeyOf } from "./peer-key.ts";
 
 export interface Libp2pNode {
   readonly libp2p: Libp2p;
-  readonly listeners: Listeners;
+  readonly transports: TransportManager;
+  readonly upgrader: Upgrader;
   /** Preferred carrier first. */
   readonly carriers: readonly Carrier[];
+}
+
+/** The part of libp2p's transport manager that we use. */
+interface TransportManager {
+  listen(addresses: Multiaddr[]): Promise<void>;
+  dial(
+    address: Multiaddr,
+    options: { signal: AbortSignal; onProgress: (event: { type: string }) => void },
+  ): Promise<Connection>;
+  getAddrs(): Multiaddr[];
+  listenTransportForMultiaddr(address: Multiaddr): Transport | undefined;
 }
 
 type TransportFactory = NonNullable<Libp2pOptions["transports"]>[number];
@@ -64,10 +74,6 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     },
     connectionManager: {
       maxConnections: CONNECTIONS_COUNT_MAX,
-      maxParallelDials: DIALS_COUNT_MAX,
-      maxDialQueueLength: DIALS_COUNT_MAX,
-      // Only an upper bound: `PeerDialler` has its own timeout.
-      addressDialTimeout: BUSY_DIAL_FACTOR * DIAL_TIMEOUT_MS,
       maxIncomingPendingConnections: PENDING_CONNECTIONS_COUNT_MAX,
       inboundConnectionThreshold: CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX,
       inboundUpgradeTimeout: HANDSHAKE_TIMEOUT_MS,
@@ -77,8 +83,11 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     // See heartbeat.ts.
     connectionMonitor: { enabled: false },
     services: {
-      // `getMultiaddrs()` omits unconfirmed public addresses, so we ask the listeners.
-      parts: ({ transportManager }: { transportManager: Listeners }) => ({ listeners: transportManager }),
+      // Only services get at these parts.
+      parts: (all: { transportManager: TransportManager; upgrader: Upgrader }) => ({
+        transports: all.transportManager,
+        upgrader: all.upgrader,
+      }),
     },
   });
   libp2p.addEventListener("peer:disconnect", ({ detail }) => {
@@ -87,7 +96,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
   });
   await libp2p.start();
   const carriers: readonly Carrier[] = quic === undefined ? ["tcp"] : ["quic", "tcp"];
-  return { libp2p, listeners: libp2p.services.parts.listeners, carriers };
+  return { libp2p, ...libp2p.services.parts, carriers };
 }
 
 /** Undefined if there is no native library for this platform. */

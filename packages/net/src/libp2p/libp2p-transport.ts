@@ -5,11 +5,13 @@
  * 1. The peer of a channel is the key that the connection's handshake proved.
  * 2. Neither peers nor late results of cancelled calls cause unhandled rejections.
  */
-import type { Connection, PeerId, Stream } from "@libp2p/interface";
+import { setMaxListeners } from "node:events";
+import type { Connection, Stream } from "@libp2p/interface";
 import type { Libp2p } from "libp2p";
 import { LatticeError, type PubKey } from "@lattice/model";
 import { acceptChannel, type Accept } from "../accept.ts";
 import { Cancellation } from "../cancellation.ts";
+import { Interfaces } from "../lan/interfaces.ts";
 import {
   CHANNELS_PER_PROTOCOL_COUNT_MAX,
   CLOSE_GRACE_MS,
@@ -21,17 +23,19 @@ import {
 import { raceSignal } from "../race-signal.ts";
 import type { Channel, OpenOptions, Transport } from "../transport.ts";
 import { ChannelPlaces } from "./channel-places.ts";
+import { abortConnection, Connections } from "./connections.ts";
 import { type Libp2pNode, startLibp2pNode } from "./libp2p-node.ts";
-import { type Listeners, listenOn, reachableAddresses } from "./listening.ts";
+import { Libp2pTraversal } from "./libp2p-traversal.ts";
 import type { Libp2pTransportOptions } from "./open-libp2p-transport.ts";
 import { peerIdOf, pubKeyOf } from "./peer-key.ts";
-import { abortConnection, PeerDialler } from "./peer-dialler.ts";
+import { PeerDialler } from "./peer-dialler.ts";
 import { StreamChannel } from "./stream-channel.ts";
 
 export class Libp2pTransport implements Transport {
   readonly self: PubKey;
+  readonly traversal: Libp2pTraversal;
   readonly #libp2p: Libp2p;
-  readonly #listeners: Listeners;
+  readonly #connections: Connections;
   readonly #dialler: PeerDialler;
   readonly #channels = new Set<StreamChannel>();
   readonly #places = new ChannelPlaces();
@@ -41,18 +45,26 @@ export class Libp2pTransport implements Transport {
   private constructor(node: Libp2pNode, options: Libp2pTransportOptions) {
     this.self = pubKeyOf(node.libp2p.peerId)!;
     this.#libp2p = node.libp2p;
-    this.#listeners = node.listeners;
-    this.#dialler = new PeerDialler(node.libp2p, {
+    const interfaces = new Interfaces();
+    const connections = new Connections(node.libp2p, interfaces);
+    const dialler = new PeerDialler({
+      node,
+      connections,
       timeoutMs: options.dialTimeoutMs ?? DIAL_TIMEOUT_MS,
-      closed: this.#shutdown.signal,
     });
+    const closed = this.#shutdown.signal;
+    // Each dial listens to it.
+    setMaxListeners(0, closed);
+    this.#connections = connections;
+    this.#dialler = dialler;
+    this.traversal = new Libp2pTraversal({ ...options, node, interfaces, connections, dialler, closed });
   }
 
   static async start(options: Libp2pTransportOptions): Promise<Libp2pTransport> {
     const node = await startLibp2pNode(options.seed);
     const transport = new Libp2pTransport(node, options);
     try {
-      for (const where of options.listen) await listenOn(node.listeners, where, node.carriers);
+      await transport.traversal.start();
       return transport;
     } catch (error) {
       await transport.close();
@@ -61,15 +73,15 @@ export class Libp2pTransport implements Transport {
   }
 
   addresses(): readonly string[] {
-    return this.#shutdown.signal.aborted ? [] : reachableAddresses(this.#listeners);
+    return this.#shutdown.signal.aborted ? [] : this.traversal.addresses();
   }
 
   handle(protocol: string, accept: Accept): void {
-    const onStream = (stream: Stream, { remotePeer }: Connection): void => {
-      const peer = pubKeyOf(remotePeer);
+    const onStream = (stream: Stream, connection: Connection): void => {
+      const peer = pubKeyOf(connection.remotePeer);
       if (peer === undefined || this.#shutdown.signal.aborted)
         return stream.abort(new Error("the peer is not accepted"));
-      return acceptChannel(accept, this.#channel({ stream, peer, protocol, outbound: false }));
+      return acceptChannel(accept, this.#channel(connection, { stream, peer, protocol, outbound: false }));
     };
     // The limits of a handled protocol also apply to its outbound channels.
     const limits = {
@@ -86,11 +98,7 @@ export class Libp2pTransport implements Transport {
     const { signal } = call;
     try {
       signal.throwIfAborted();
-      const stream = await this.#openStream(
-        { peerId: peerIdOf(peer), protocol, signal },
-        options.addresses ?? [],
-      );
-      return this.#channel({ stream, peer, protocol, outbound: true });
+      return await this.#open({ peer, protocol, signal }, options);
     } catch (error) {
       throw this.#openError(error, options.signal);
     }
@@ -116,7 +124,9 @@ export class Libp2pTransport implements Transport {
     for (const connection of this.#libp2p.getConnections()) abortConnection(connection);
     using limit = new Cancellation({ timeoutMs: STOP_TIMEOUT_MS });
     try {
-      await raceSignal(Promise.resolve(this.#libp2p.stop()), { signal: limit.signal });
+      await raceSignal(Promise.all([this.traversal.close(), Promise.resolve(this.#libp2p.stop())]), {
+        signal: limit.signal,
+      });
     } catch {
       // Only unused listeners are left. They must not delay closing the stores.
     }
@@ -134,40 +144,37 @@ export class Libp2pTransport implements Transport {
     for (const channel of channels) channel.abort();
   }
 
-  #channel(options: ConstructorParameters<typeof StreamChannel>[0]): StreamChannel {
-    const channel = new StreamChannel(options);
+  #channel(connection: Connection, options: ConstructorParameters<typeof StreamChannel>[0]): StreamChannel {
+    const channel = new StreamChannel({ ...options, route: this.#connections.adopt(connection) });
     this.#channels.add(channel);
-    void channel.ended.then(() => this.#channels.delete(channel));
+    void channel.ended.then(() => {
+      this.#channels.delete(channel);
+      this.#connections.closeIfUnusedLater(connection);
+    });
     return channel;
   }
 
-  /**
-   * Uses an existing connection that has room, otherwise a new one. An existing one can turn out to be dead.
-   * The newest is the most likely to work, because a peer that was killed reconnects before its old
-   * connection times out.
-   */
-  async #openStream(wanted: WantedStream, addresses: readonly string[]): Promise<Stream> {
-    const open = this.#libp2p.getConnections(wanted.peerId).filter(({ status }) => status === "open");
-    const existing = open
-      .filter((connection) => this.#places.hasFree(connection, wanted.protocol))
-      .reduce<Connection | undefined>((a, b) => (a && a.timeline.open > b.timeline.open ? a : b), undefined);
+  /** Uses an existing connection that has room, otherwise a new one. An existing one can turn out to be dead. */
+  async #open(wanted: WantedStream, ways: OpenOptions): Promise<Channel> {
+    const canDial = (ways.addresses?.length ?? 0) + (ways.tunnels?.length ?? 0) > 0;
+    const open = this.#connections.to(peerIdOf(wanted.peer), ways);
+    const existing = open.find((connection) => this.#places.hasFree(connection, wanted.protocol));
     if (existing !== undefined) {
-      const timeoutMs = addresses.length === 0 ? NEGOTIATION_TIMEOUT_MS : REUSE_TIMEOUT_MS;
       try {
-        return await this.#negotiate(existing, wanted, timeoutMs);
+        return await this.#negotiate(existing, wanted, canDial ? REUSE_TIMEOUT_MS : NEGOTIATION_TIMEOUT_MS);
       } catch (error) {
-        if (addresses.length === 0 || wanted.signal.aborted || isRefusal(error)) throw error;
+        if (!canDial || wanted.signal.aborted || isRefusal(error)) throw error;
       }
-    } else if (open.length > 0 && addresses.length === 0) {
+    } else if (open.length > 0 && !canDial) {
       throw new LatticeError("unavailable", "too many channels to the peer are open");
     }
-    return await this.#openOnNewConnection(wanted, addresses);
+    return await this.#openOnNewConnection(wanted, ways);
   }
 
   /** Retries, because other callers that waited for the same connection may have filled it. */
-  async #openOnNewConnection(wanted: WantedStream, addresses: readonly string[]): Promise<Stream> {
+  async #openOnNewConnection(wanted: WantedStream, ways: OpenOptions): Promise<Channel> {
     for (;;) {
-      const connection = await this.#dialler.connect(wanted.peerId, addresses, wanted.signal);
+      const connection = await this.#dialler.connect(peerIdOf(wanted.peer), ways, wanted.signal);
       if (this.#places.hasFree(connection, wanted.protocol)) return await this.#negotiate(connection, wanted);
     }
   }
@@ -176,13 +183,13 @@ export class Libp2pTransport implements Transport {
     connection: Connection,
     wanted: WantedStream,
     timeoutMs = NEGOTIATION_TIMEOUT_MS,
-  ): Promise<Stream> {
+  ): Promise<Channel> {
     const release = this.#places.take(connection, wanted.protocol);
     try {
       const stream = await negotiate(connection, wanted, timeoutMs);
       if (stream.status === "open") stream.addEventListener("close", release, { once: true });
       else release();
-      return stream;
+      return this.#channel(connection, { ...wanted, stream, outbound: true });
     } catch (error) {
       release();
       throw error;
@@ -195,13 +202,15 @@ export class Libp2pTransport implements Transport {
       return new LatticeError("cancelled", "opening the channel was cancelled", { cause: error });
     }
     if (error instanceof LatticeError) return error;
-    const text = isRefusal(error) ? "the peer does not speak this protocol" : "the peer is unreachable";
+    const text = isRefusal(error)
+      ? "the peer does not speak this protocol"
+      : "the connection to the peer broke";
     return new LatticeError("unavailable", text, { cause: error });
   }
 }
 
 interface WantedStream {
-  readonly peerId: PeerId;
+  readonly peer: PubKey;
   readonly protocol: string;
   readonly signal: AbortSignal;
 }

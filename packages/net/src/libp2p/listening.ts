@@ -1,95 +1,76 @@
+/** Opens the listeners of a node, and lists where they can be reached. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
-import type { Multiaddr } from "@multiformats/multiaddr";
 import { multiaddr } from "@multiformats/multiaddr";
 import { LatticeError } from "@lattice/model";
+import { formatEndpoint, isWildcard, parseEndpoint, subnets, type Endpoint } from "../address.ts";
+import type { Interface } from "../lan/interfaces.ts";
+import type { LocalNetwork } from "../lan/local-network.ts";
+import type { Libp2pNode } from "./libp2p-node.ts";
 import type { ListenAddress } from "./open-libp2p-transport.ts";
 
-/** The part of libp2p's transport manager that opens listeners. */
-export interface Listeners {
-  listen(addresses: Multiaddr[]): Promise<void>;
-  getAddrs(): Multiaddr[];
-}
-
-export type Carrier = "quic" | "tcp";
-
 /**
- * Listens on both carriers, with the same port if possible. If a port is taken, uses a free one. One carrier
- * is enough, because UDP may be forbidden.
+ * Listens on both carriers, with the same port everywhere if possible. If a port is taken, uses a free one. One carrier is
+ * enough, because UDP may be forbidden.
  */
-export async function listenOn(
-  listeners: Listeners,
-  where: ListenAddress,
-  carriers: readonly Carrier[],
-): Promise<void> {
-  const host = await resolveHost(where.host);
-  let port = where.port ?? 0;
-  const failures: unknown[] = [];
-  for (const carrier of carriers) {
-    try {
-      port = await listenOnFreePort(listeners, { carrier, host, port });
-    } catch (error) {
-      failures.push(error);
+export async function listenOn(node: Libp2pNode, addresses: readonly ListenAddress[]): Promise<Endpoint[]> {
+  const bound: Endpoint[] = [];
+  for (const where of addresses) {
+    const host = await resolveHost(where.host);
+    let port = where.port || (bound[0]?.port ?? 0);
+    const failures: unknown[] = [];
+    for (const carrier of node.carriers) {
+      try {
+        port = await listen(node, { carrier, host, port }).catch(() =>
+          listen(node, { carrier, host, port: 0 }),
+        );
+        if (port !== 0) bound.push({ carrier, host, port });
+      } catch (error) {
+        failures.push(error);
+      }
     }
+    if (failures.length === node.carriers.length && where.isOptional !== true)
+      throw new LatticeError("unavailable", `cannot listen on ${where.host}`, {
+        cause: new AggregateError(failures),
+      });
   }
-  if (failures.length === carriers.length) {
-    throw new LatticeError("unavailable", `cannot listen on ${where.host}`, {
-      cause: new AggregateError(failures),
-    });
-  }
+  return bound;
 }
 
-interface Endpoint {
-  readonly carrier: Carrier;
-  readonly host: string;
-  readonly port: number;
+/** Returns the port; 0 if it is unknown, because the machine has no such address at the moment. */
+async function listen({ transports }: Libp2pNode, endpoint: Endpoint): Promise<number> {
+  const before = new Set(transports.getAddrs().map(String));
+  await transports.listen([multiaddr(formatEndpoint(endpoint))]);
+  const added = transports
+    .getAddrs()
+    .map(String)
+    .find((address) => !before.has(address));
+  return endpoint.port || (parseEndpoint(added ?? "")?.port ?? 0);
 }
 
-async function listenOnFreePort(listeners: Listeners, endpoint: Endpoint): Promise<number> {
-  const ports = endpoint.port === 0 ? [0] : [endpoint.port, 0];
-  const before = new Set(listeners.getAddrs().map(String));
-  let failure: unknown;
-  for (const port of ports) {
-    try {
-      await listeners.listen([toMultiaddr({ ...endpoint, port })]);
-      const bound = listeners.getAddrs().find((address) => !before.has(String(address)));
-      return bound === undefined ? port : portOf(bound);
-    } catch (error) {
-      failure = error;
-    }
-  }
-  throw failure;
+/** A wildcard becomes all addresses of this machine. */
+export function expandWildcards(bound: readonly Endpoint[], interfaces: readonly Interface[]): Endpoint[] {
+  const hasIpv4Loopback = bound.some(({ host }) => host === "0.0.0.0");
+  return bound.flatMap((endpoint) => {
+    if (!isWildcard(endpoint.host)) return [endpoint];
+    return interfaces
+      .filter(
+        ({ family, host }) => family === `IPv${isIP(endpoint.host)}` && !(host === "::1" && hasIpv4Loopback),
+      )
+      .map(({ host }) => ({ ...endpoint, host }));
+  });
 }
 
-/** QUIC addresses first. A wildcard becomes all addresses of this machine. */
-export function reachableAddresses(listeners: Listeners): readonly string[] {
-  const quic = new Set<string>();
-  const tcp = new Set<string>();
-  for (const address of listeners.getAddrs()) {
-    const [host] = address.getComponents();
-    if (host?.value === undefined) continue;
-    const carrier = address.getComponents().some(({ name }) => name === "udp") ? "quic" : "tcp";
-    const found = carrier === "quic" ? quic : tcp;
-    for (const concrete of concreteHosts(host.value)) {
-      found.add(toMultiaddr({ carrier, host: concrete, port: portOf(address) }).toString());
-    }
-  }
-  return [...quic, ...tcp];
-}
-
-function concreteHosts(host: string): readonly string[] {
-  if (host !== "0.0.0.0" && host !== "::") return [host];
-  const family = host === "::" ? "IPv6" : "IPv4";
-  return Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter((address) => address.family === family && !isLinkLocal(address.address))
-    .map(({ address }) => address);
-}
-
-/** Link-local addresses need the name of an interface, which differs between machines. */
-function isLinkLocal(address: string): boolean {
-  return /^fe[89ab]/i.test(address);
+export function localNetworks(bound: readonly Endpoint[], interfaces: readonly Interface[]): LocalNetwork[] {
+  const all = expandWildcards(bound, interfaces);
+  return interfaces
+    .filter(({ family, isLoopback }) => family === "IPv4" && !isLoopback)
+    .map(({ host, cidr }) => ({
+      host,
+      contains: subnets(cidr),
+      endpoints: all.filter((each) => each.host === host),
+    }))
+    .filter(({ endpoints }) => endpoints.length > 0);
 }
 
 async function resolveHost(host: string): Promise<string> {
@@ -99,14 +80,4 @@ async function resolveHost(host: string): Promise<string> {
   } catch (cause) {
     throw new LatticeError("invalid-argument", `no such host: ${host}`, { cause });
   }
-}
-
-function toMultiaddr({ carrier, host, port }: Endpoint): Multiaddr {
-  const family = isIP(host) === 6 ? "ip6" : "ip4";
-  return multiaddr(`/${family}/${host}/${carrier === "quic" ? `udp/${port}/quic-v1` : `tcp/${port}`}`);
-}
-
-function portOf(address: Multiaddr): number {
-  const port = address.getComponents().find(({ name }) => name === "udp" || name === "tcp")?.value;
-  return Number(port ?? 0);
 }

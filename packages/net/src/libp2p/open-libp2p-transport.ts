@@ -10,6 +10,8 @@ export interface ListenAddress {
   readonly host: string;
   /** For UDP and TCP. Default: a free port. If it is taken, a free one is used; see `addresses()`. */
   readonly port?: number;
+  /** Whether to go on without this address if the machine lacks it. */
+  readonly isOptional?: boolean;
 }
 
 export interface Libp2pTransportOptions {
@@ -17,6 +19,12 @@ export interface Libp2pTransportOptions {
   readonly seed: Uint8Array;
   /** Empty for a node that only dials. */
   readonly listen: readonly ListenAddress[];
+  /** Outside addresses that lead to this node, as `HOST[:PORT]` or multiaddrs. The default port is its own. */
+  readonly announce?: readonly string[];
+  /** Allows multicast in the networks where it listens. Default: false. */
+  readonly discovery?: boolean;
+  /** Allows asking the router to forward its port. Default: false. */
+  readonly portMapping?: boolean;
   /** Timeout for dialling a peer over all its addresses. */
   readonly dialTimeoutMs?: number;
 }

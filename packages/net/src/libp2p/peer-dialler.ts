@@ -1,113 +1,119 @@
-/** Connects to a peer over whichever of its addresses answers first. */
+/** Connects to a peer over whichever of its addresses or tunnels answers first. */
 import type { Connection, PeerId } from "@libp2p/interface";
-import { LatticeError } from "@lattice/model";
-import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import type { Libp2p } from "libp2p";
+import { LatticeError, toHex } from "@lattice/model";
 import { Cancellation } from "../cancellation.ts";
-import { BUSY_DIAL_FACTOR } from "../limits.ts";
+import { BUSY_DIAL_FACTOR, DIAL_SPREAD_MS, DIAL_STAGGER_MS, TUNNEL_STAGGER_MS } from "../limits.ts";
 import { raceSignal } from "../race-signal.ts";
-import { rejectIfPortRefuses } from "./port-refusal.ts";
+import type { OpenOptions, Tunnel } from "../transport.ts";
+import { failedAttempt, UnreachableError, type DialAttempt } from "../unreachable-error.ts";
+import { closeIfUnused, type Connections } from "./connections.ts";
+import { dialAddress } from "./dial-address.ts";
+import type { Libp2pNode } from "./libp2p-node.ts";
 import { staggeredRace } from "./staggered-race.ts";
+import { dialTunnel } from "./tunnel.ts";
 
 interface PeerDiallerOptions {
+  readonly node: Libp2pNode;
+  readonly connections: Connections;
   /** Timeout until the peer, or at least its machine, responds. */
   readonly timeoutMs: number;
-  /** Aborted when the transport closes. */
-  readonly closed: AbortSignal;
 }
 
-interface DialOptions {
-  readonly signal: AbortSignal;
-  /** Called when the other machine accepts a TCP connection. */
-  readonly onAnswer: () => void;
+interface SharedDial {
+  readonly connection: Promise<Connection>;
+  readonly unwanted: AbortController;
+  readonly callers: Set<AbortSignal>;
 }
+
+type Attempt = (signal: AbortSignal) => Promise<{ connection: Connection; address?: string }>;
 
 export class PeerDialler {
-  readonly #libp2p: Libp2p;
   readonly #options: PeerDiallerOptions;
-  /** Dials in progress, by peer and addresses. Identical requests share one. */
-  readonly #dials = new Map<string, Promise<Connection>>();
+  /** Dials in progress, by peer and ways. Identical requests share one. */
+  readonly #dials = new Map<string, SharedDial>();
 
-  constructor(libp2p: Libp2p, options: PeerDiallerOptions) {
-    this.#libp2p = libp2p;
+  constructor(options: PeerDiallerOptions) {
     this.#options = options;
   }
 
-  async connect(peer: PeerId, addresses: readonly string[], signal: AbortSignal): Promise<Connection> {
-    const name = [peer.toString(), ...addresses].join(" ");
+  /** Without `peer`, accepts any node. Rejects with an `UnreachableError`, or with the signal's reason. */
+  async connect(peer: PeerId | undefined, ways: OpenOptions, signal: AbortSignal): Promise<Connection> {
+    const name = [peer?.toString(), ways.addresses, ways.tunnels?.map(({ relay }) => toHex(relay))].join(" ");
     let dial = this.#dials.get(name);
-    if (dial === undefined) {
-      dial = this.#dial(peer, addresses).finally(() => this.#dials.delete(name));
+    if (dial === undefined || dial.callers.values().every(({ aborted }) => aborted)) {
+      const unwanted = new AbortController();
+      const connection = this.#dial(peer, ways, unwanted.signal).finally(() => {
+        if (this.#dials.get(name) === dial) this.#dials.delete(name);
+      });
+      dial = { connection, unwanted, callers: new Set() };
       this.#dials.set(name, dial);
     }
-    return await raceSignal(dial, { signal });
-  }
-
-  async #dial(peer: PeerId, addresses: readonly string[]): Promise<Connection> {
-    const { timeoutMs, closed } = this.#options;
-    using call = new Cancellation({ parents: [closed], timeoutMs });
-    const onAnswer = (): void => call.restart(BUSY_DIAL_FACTOR * timeoutMs);
-    return await staggeredRace<string, Connection>({
-      ways: quicFirst(addresses),
-      attempt: async (address, signal) => await this.#dialAddress(peer, address, { signal, onAnswer }),
-      discard: closeIfUnused,
-      signal: call.signal,
-    });
-  }
-
-  /**
-   * libp2p does not get the peer's id, because it would dial the addresses of one peer one after the other.
-   * So we check who answered.
-   */
-  async #dialAddress(peer: PeerId, address: string, options: DialOptions): Promise<Connection> {
-    const connection = await this.#connectTo(multiaddr(withoutPeer(address)), options);
-    if (connection.remotePeer.equals(peer)) return connection;
-    abortConnection(connection);
-    throw new LatticeError("unavailable", `another peer answers at ${address}`);
-  }
-
-  async #connectTo(address: Multiaddr, { signal, onAnswer }: DialOptions): Promise<Connection> {
-    using attempt = new Cancellation({ parents: [signal] });
-    const dial = this.#libp2p.dial(address, {
-      signal: attempt.signal,
-      // Otherwise libp2p returns the existing connection to this address, which is dead.
-      force: true,
-      onProgress: ({ type }) => type === "upgrader:encrypt-outbound-connection" && onAnswer(),
-    });
-    const port = udpPortOf(address);
+    dial.callers.add(signal);
     try {
-      if (port === undefined) return await dial;
-      return await Promise.race([dial, rejectIfPortRefuses(port, attempt.signal)]);
+      return await raceSignal(dial.connection, { signal });
     } finally {
-      attempt.abort();
+      dial.callers.delete(signal);
+      if (dial.callers.size === 0) dial.unwanted.abort();
+    }
+  }
+
+  async #dial(peer: PeerId | undefined, ways: OpenOptions, unwanted: AbortSignal): Promise<Connection> {
+    const { node, connections, timeoutMs } = this.#options;
+    const { addresses = [], tunnels = [], nameScope, headStartMs = DIAL_STAGGER_MS } = ways;
+    using call = new Cancellation({ parents: [unwanted], timeoutMs });
+    const onAnswer = (): void => call.restart(BUSY_DIAL_FACTOR * timeoutMs);
+    const direct = quicFirst(addresses).map((address): Attempt => async (signal) => ({
+      connection: await dialAddress(node, address, { peer, nameScope, signal, onAnswer }),
+      address,
+    }));
+    const relayed = tunnels.map((tunnel): Attempt => async (signal) => ({
+      connection: await this.#dialThrough(tunnel, peer!, signal),
+    }));
+    const staggerMs = Math.min(DIAL_STAGGER_MS, DIAL_SPREAD_MS / direct.length);
+    const any = firstOf([firstOf(direct, staggerMs), firstOf(relayed, TUNNEL_STAGGER_MS)], headStartMs);
+    try {
+      const { connection, address } = await any(call.signal);
+      connections.adopt(connection, address);
+      return connection;
+    } catch (error) {
+      const order = [...addresses, ...tunnels.map(({ relay }) => relay)];
+      throw new UnreachableError(
+        attemptsIn(error).toSorted((a, b) => order.indexOf(a.way) - order.indexOf(b.way)),
+      );
+    }
+  }
+
+  async #dialThrough(tunnel: Tunnel, peer: PeerId, signal: AbortSignal): Promise<Connection> {
+    try {
+      return await dialTunnel(this.#options.node, await tunnel.open(signal), { peer, signal });
+    } catch (error) {
+      const attempt = failedAttempt(tunnel.relay, signal.aborted ? "silent" : "broken");
+      const isExplained = !signal.aborted && error instanceof LatticeError;
+      throw new UnreachableError([
+        isExplained ? { ...attempt, failure: "refused", text: error.message } : attempt,
+      ]);
     }
   }
 }
 
-export function abortConnection(connection: Connection): void {
-  try {
-    connection.abort(new Error("disconnected"));
-  } catch {
-    // The connection was already closing.
-  }
+function firstOf(attempts: readonly Attempt[], staggerMs: number): Attempt {
+  return (signal) =>
+    staggeredRace({
+      ways: attempts,
+      attempt: (attempt, lost) => attempt(lost),
+      discard: ({ connection }) => closeIfUnused(connection),
+      signal,
+      staggerMs,
+    });
 }
 
-function closeIfUnused(connection: Connection): void {
-  if (connection.streams.length === 0) abortConnection(connection);
+function attemptsIn(error: unknown): readonly DialAttempt[] {
+  if (error instanceof AggregateError) return error.errors.flatMap(attemptsIn);
+  return error instanceof UnreachableError ? error.attempts : [];
 }
 
 /** QUIC connects twice as fast and survives a change of network. */
 function quicFirst(addresses: readonly string[]): readonly string[] {
   const isQuic = (address: string): boolean => address.includes("/quic-v1");
   return [...addresses.filter(isQuic), ...addresses.filter((address) => !isQuic(address))];
-}
-
-function withoutPeer(address: string): string {
-  return address.replace(/\/p2p\/.*$/, "");
-}
-
-function udpPortOf(address: Multiaddr): { host: string; port: number } | undefined {
-  const [host, carrier] = address.getComponents();
-  if (host?.value === undefined || carrier?.name !== "udp") return undefined;
-  return { host: host.value, port: Number(carrier.value) };
 }

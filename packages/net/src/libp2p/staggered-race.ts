@@ -2,6 +2,7 @@
  * Tries several ways to reach a goal, best first, like Happy Eyeballs (RFC 8305). The next attempt starts
  * when the previous one fails or its head start is over. The first success wins.
  */
+import { setMaxListeners } from "node:events";
 import { Cancellation } from "../cancellation.ts";
 import { DIAL_STAGGER_MS } from "../limits.ts";
 
@@ -19,6 +20,8 @@ interface StaggeredRace<Way, T> {
 export async function staggeredRace<Way, T>(race: StaggeredRace<Way, T>): Promise<T> {
   const { ways, attempt, discard, staggerMs = DIAL_STAGGER_MS } = race;
   using call = new Cancellation({ parents: [race.signal] });
+  // Each attempt listens to it.
+  setMaxListeners(0, call.signal);
   const outcome = Promise.withResolvers<T>();
   const failures: unknown[] = [];
   let started = 0;

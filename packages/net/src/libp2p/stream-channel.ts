@@ -17,7 +17,7 @@ import { FrameInbox, type Reader } from "../frame-inbox.ts";
 import { checkFrameLength, encodeFrame, FrameDecoder } from "../frames.ts";
 import { FLUSH_TIMEOUT_MS, LINGER_MS, SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "../limits.ts";
 import { Room } from "../room.ts";
-import type { Channel } from "../transport.ts";
+import type { Channel, Route } from "../transport.ts";
 import { letOthersRun, withPauses } from "./let-others-run.ts";
 
 interface StreamChannelOptions {
@@ -25,12 +25,14 @@ interface StreamChannelOptions {
   readonly peer: PubKey;
   readonly protocol: string;
   readonly outbound: boolean;
+  readonly route?: Route;
 }
 
 export class StreamChannel implements Channel {
   readonly peer: PubKey;
   readonly protocol: string;
   readonly outbound: boolean;
+  readonly route: Route | undefined;
   /** Resolves when both directions have ended. */
   readonly ended: Promise<void>;
   readonly #stream: Stream;
@@ -49,6 +51,7 @@ export class StreamChannel implements Channel {
     this.peer = options.peer;
     this.protocol = options.protocol;
     this.outbound = options.outbound;
+    this.route = options.route;
     this.ended = this.#end.promise;
     this.#inbox = new FrameInbox({
       onTaken: () => this.#steer(),

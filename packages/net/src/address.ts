@@ -1,0 +1,103 @@
+/** Parses, formats and classifies the addresses of nodes, which are multiaddrs. Pure. */
+import { BlockList, isIP } from "node:net";
+import { LatticeError } from "@lattice/model";
+
+export type Carrier = "quic" | "tcp";
+
+export interface Endpoint {
+  readonly carrier: Carrier;
+  /** An IP address or a name. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Where an address is valid, from far to near. The positions are also used on the wire. */
+export const SCOPES = ["public", "private", "machine"] as const;
+export type Scope = (typeof SCOPES)[number];
+
+const MULTIADDR =
+  /^\/(ip4|ip6|dns[46]?)\/([^/]+)\/(?:udp\/(\d{1,5})\/quic-v1|tcp\/(\d{1,5}))(?:\/p2p\/\w+)?$/;
+const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([^:[\]]+))(?::(\d{1,5}))?$/;
+/** The last label starts with a letter, because resolvers read names such as `127.1` as IP addresses. */
+const NAME = /^(?=.{1,253}$)(?:[\w-]+\.)*[a-z][\w-]*\.?$/i;
+
+const isPrivate = subnets(
+  "10.0.0.0/8",
+  "172.16.0.0/12",
+  "192.168.0.0/16",
+  "100.64.0.0/10",
+  "198.18.0.0/15",
+  "fc00::/7",
+  "fec0::/10",
+);
+/** Loopback, and all that no other machine may point to: unspecified, link-local, multicast and translated addresses. */
+const isSpecial = subnets(
+  "0.0.0.0/8",
+  "127.0.0.0/8",
+  "169.254.0.0/16",
+  "224.0.0.0/3",
+  "::/96",
+  "64:ff9b::/32",
+  "fe80::/10",
+  "ff00::/8",
+);
+
+/** Returns undefined unless the address names a host, and a port for QUIC or TCP. */
+export function parseEndpoint(address: string): Endpoint | undefined {
+  const [, kind, host = "", udpPort, tcpPort] = MULTIADDR.exec(address) ?? [];
+  const port = Number(udpPort ?? tcpPort);
+  if (kind === undefined || port < 1 || port > 65_535 || host.includes("%")) return undefined;
+  const isValid = kind.startsWith("dns") ? NAME.test(host) : kind === `ip${isIP(host)}`;
+  return isValid ? { carrier: udpPort === undefined ? "tcp" : "quic", host, port } : undefined;
+}
+
+export function formatEndpoint({ carrier, host, port }: Endpoint): string {
+  const kind = isIP(host) === 0 ? "dns" : `ip${isIP(host)}`;
+  return `/${kind}/${host}/${carrier === "quic" ? `udp/${port}/quic-v1` : `tcp/${port}`}`;
+}
+
+/** Parses what people type: a multiaddr, or `HOST[:PORT]` for both carriers. Throws `invalid-argument`. */
+export function parseAddresses(text: string, defaultPort?: number): string[] {
+  const [, ipv6, name, port = defaultPort] = HOST_AND_PORT.exec(isIP(text) === 6 ? `[${text}]` : text) ?? [];
+  const where = { host: ipv6 ?? name ?? "", port: Number(port) };
+  const addresses = text.startsWith("/")
+    ? [text]
+    : [formatEndpoint({ carrier: "quic", ...where }), formatEndpoint({ carrier: "tcp", ...where })];
+  const endpoints = addresses.map(parseEndpoint).filter((endpoint) => endpoint !== undefined);
+  if (endpoints.length > 0 && !isWildcard(endpoints[0]!.host)) return endpoints.map(formatEndpoint);
+  throw new LatticeError(
+    "invalid-argument",
+    `"${text}" is not the address of a node; write HOST:PORT, [IPV6]:PORT, or an address from "node status"`,
+  );
+}
+
+export function isWildcard(host: string): boolean {
+  return host === "0.0.0.0" || host === "::";
+}
+
+/** Names count as public until they are resolved. So do the addresses of other transports. */
+export function scopeOf(address: string): Scope {
+  return scopeOfHost(parseEndpoint(address)?.host ?? "");
+}
+
+export function scopeOfHost(host: string): Scope {
+  if (isIP(host) === 0) return "public";
+  if (isSpecial(host)) return "machine";
+  return isPrivate(host) ? "private" : "public";
+}
+
+/** Whether somebody as near as `source` can know about addresses of this scope. */
+export function covers(source: Scope, scope: Scope): boolean {
+  return SCOPES.indexOf(scope) <= SCOPES.indexOf(source);
+}
+
+/** Returns a test for IP addresses. An IPv4 subnet also matches its addresses in IPv6 notation. */
+export function subnets(...cidrs: string[]): (host: string) => boolean {
+  const list = new BlockList();
+  const familyOf = (host: string): "ipv4" | "ipv6" => (host.includes(":") ? "ipv6" : "ipv4");
+  for (const cidr of cidrs) {
+    const [host = "", prefix] = cidr.split("/");
+    list.addSubnet(host, Number(prefix), familyOf(host));
+  }
+  return (host) => list.check(host, familyOf(host));
+}

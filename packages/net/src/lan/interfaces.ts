@@ -1,0 +1,58 @@
+/** Watches the addresses of this machine. */
+import { networkInterfaces } from "node:os";
+import { IDLE_TIMEOUT_MS, INTERFACES_EVERY_MS } from "../limits.ts";
+
+/** One address of this machine. */
+export interface Interface {
+  readonly host: string;
+  readonly cidr: string;
+  readonly family: "IPv4" | "IPv6";
+  readonly isLoopback: boolean;
+}
+
+export class Interfaces {
+  #all: readonly Interface[] = readInterfaces() ?? [];
+  #timer: NodeJS.Timeout | undefined;
+
+  get all(): readonly Interface[] {
+    return this.#all;
+  }
+
+  /** Also calls `onChange` after the machine has slept, because it may be in another network with the same address. */
+  watch(onChange: (lost: readonly Interface[]) => void): void {
+    // Only the wall clock runs during sleep.
+    let lastMs = Date.now();
+    this.#timer = setInterval(() => {
+      const hasSlept = Date.now() - lastMs > IDLE_TIMEOUT_MS;
+      lastMs = Date.now();
+      const before = this.#all;
+      this.#all = readInterfaces() ?? before;
+      const lost = before.filter(({ cidr }) => !this.#all.some((each) => each.cidr === cidr));
+      if (hasSlept || lost.length > 0 || this.#all.length !== before.length) onChange(lost);
+    }, INTERFACES_EVERY_MS).unref();
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}
+
+/** Undefined if the system refuses, for example because it is out of file descriptors. */
+function readInterfaces(): Interface[] | undefined {
+  try {
+    return (
+      Object.values(networkInterfaces())
+        .flatMap((addresses) => addresses ?? [])
+        // Link-local IPv6 addresses need the name of an interface, which differs between machines.
+        .filter(({ address }) => !/^fe[89ab]/i.test(address))
+        .map(({ address, cidr, family, internal }) => ({
+          host: address,
+          cidr: cidr ?? `${address}/${family === "IPv4" ? 32 : 128}`,
+          family,
+          isLoopback: internal,
+        }))
+    );
+  } catch {
+    return undefined;
+  }
+}

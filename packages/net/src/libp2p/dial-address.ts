@@ -1,0 +1,108 @@
+/** Dials one address, and says exactly why that fails. */
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import type { Connection, PeerId } from "@libp2p/interface";
+import { multiaddr } from "@multiformats/multiaddr";
+import { covers, formatEndpoint, parseEndpoint, scopeOfHost, type Endpoint, type Scope } from "../address.ts";
+import { Cancellation } from "../cancellation.ts";
+import { raceSignal } from "../race-signal.ts";
+import { failedAttempt, UnreachableError, type DialFailure } from "../unreachable-error.ts";
+import { abortConnection, closeIfUnused } from "./connections.ts";
+import type { Libp2pNode } from "./libp2p-node.ts";
+import { rejectIfPortRefuses } from "./port-refusal.ts";
+import { staggeredRace } from "./staggered-race.ts";
+
+const FAILURES: Readonly<Record<string, DialFailure>> = {
+  ECONNREFUSED: "refused",
+  EHOSTUNREACH: "no-route",
+  ENETUNREACH: "no-route",
+  EADDRNOTAVAIL: "no-route",
+  ETIMEDOUT: "silent",
+  // The address leads back to this node.
+  InvalidPeerIdError: "other-identity",
+  TransportUnavailableError: "invalid",
+};
+
+interface DialOptions {
+  /** Undefined accepts anybody. */
+  readonly peer: PeerId | undefined;
+  readonly nameScope?: Scope | undefined;
+  readonly signal: AbortSignal;
+  /** Called when the other machine accepts a TCP connection. */
+  readonly onAnswer?: () => void;
+}
+
+/** Rejects with an `UnreachableError`. */
+export async function dialAddress(
+  node: Libp2pNode,
+  address: string,
+  options: DialOptions,
+): Promise<Connection> {
+  const { peer, signal } = options;
+  const connection = await staggeredRace({
+    ways: await resolveAddress(address, options),
+    attempt: (endpoint, lost) => connect(node, endpoint, { ...options, signal: lost }),
+    discard: closeIfUnused,
+    signal,
+  }).catch(({ errors: [first] }: AggregateError) =>
+    fail(address, signal.aborted ? "silent" : failureOf(first)),
+  );
+  if (peer === undefined || connection.remotePeer.equals(peer)) return connection;
+  abortConnection(connection);
+  return fail(address, "other-identity");
+}
+
+/** Returns at most one endpoint of each IP version, IPv4 first. Uses only the system's resolver. */
+export async function resolveAddress(
+  address: string,
+  { nameScope = "machine", signal }: Pick<DialOptions, "nameScope" | "signal">,
+): Promise<Endpoint[]> {
+  const endpoint = parseEndpoint(address) ?? fail(address, "invalid");
+  if (isIP(endpoint.host) !== 0) return [endpoint];
+  const found = await raceSignal(lookup(endpoint.host, { all: true }), { signal }).catch(() =>
+    fail(address, "no-such-host"),
+  );
+  const allowed = found.filter((each) => covers(nameScope, scopeOfHost(each.address)));
+  if (allowed.length === 0) fail(address, "not-allowed");
+  return [4, 6]
+    .flatMap((family) => allowed.find((each) => each.family === family) ?? [])
+    .map((each) => ({ ...endpoint, host: each.address }));
+}
+
+async function connect(
+  node: Libp2pNode,
+  endpoint: Endpoint,
+  { signal, onAnswer }: DialOptions,
+): Promise<Connection> {
+  // It must not abort after a success, because a TCP socket keeps listening to it.
+  using attempt = new Cancellation({ parents: [signal] });
+  // libp2p's queue of dials would attach this one to an earlier one that was aborted.
+  const dialling = node.transports.dial(multiaddr(formatEndpoint(endpoint)), {
+    signal: attempt.signal,
+    onProgress: ({ type }) => type === "upgrader:encrypt-outbound-connection" && onAnswer?.(),
+  });
+  const dial = raceSignal(dialling, { signal: attempt.signal, discard: abortConnection });
+  if (endpoint.carrier === "tcp") return await dial;
+  const probe = new AbortController();
+  try {
+    return await Promise.race([dial, rejectIfPortRefuses(endpoint, probe.signal)]);
+  } catch (error) {
+    attempt.abort();
+    throw error;
+  } finally {
+    probe.abort();
+  }
+}
+
+function failureOf(error: unknown): DialFailure {
+  if (!(error instanceof Error)) return "broken";
+  // The QUIC library has no codes for its errors.
+  if (error.message.includes("timed out")) return "silent";
+  return (
+    FAILURES[(error as NodeJS.ErrnoException).code ?? ""] ?? FAILURES[error.name] ?? failureOf(error.cause)
+  );
+}
+
+function fail(address: string, failure: DialFailure): never {
+  throw new UnreachableError([failedAttempt(address, failure)]);
+}

@@ -1,0 +1,156 @@
+/**
+ * `Traversal` on a libp2p node. It also owns the node's addresses, since they change with the network.
+ *
+ * A node that listens only on loopback sends no multicast, maps no port and opens no hole.
+ */
+import { isIPv4 } from "node:net";
+import type { Connection } from "@libp2p/interface";
+import { LatticeError, type PubKey } from "@lattice/model";
+import {
+  formatEndpoint,
+  parseAddresses,
+  parseEndpoint,
+  scopeOfHost,
+  subnets,
+  type Endpoint,
+} from "../address.ts";
+import { Cancellation } from "../cancellation.ts";
+import { Discovery } from "../lan/discovery.ts";
+import { findGateway } from "../lan/find-gateway.ts";
+import type { Interface, Interfaces } from "../lan/interfaces.ts";
+import type { LocalNetwork } from "../lan/local-network.ts";
+import { PortMapper } from "../lan/port-mapper.ts";
+import { OBSERVE_TIMEOUT_MS } from "../limits.ts";
+import type { Channel } from "../transport.ts";
+import type { Beacons, Hole, PeerAddress, Traversal } from "../traversal.ts";
+import { abortConnection, type Connections } from "./connections.ts";
+import { Holes } from "./holes.ts";
+import type { Libp2pNode } from "./libp2p-node.ts";
+import { expandWildcards, listenOn, localNetworks } from "./listening.ts";
+import { observe, serveObservations } from "./observe.ts";
+import type { Libp2pTransportOptions } from "./open-libp2p-transport.ts";
+import type { PeerDialler } from "./peer-dialler.ts";
+import { pubKeyOf } from "./peer-key.ts";
+import { acceptTunnel } from "./tunnel.ts";
+
+interface TraversalOptions extends Libp2pTransportOptions {
+  readonly node: Libp2pNode;
+  readonly interfaces: Interfaces;
+  readonly connections: Connections;
+  readonly dialler: PeerDialler;
+  /** Aborted when the transport closes. */
+  readonly closed: AbortSignal;
+}
+
+type Watcher = Parameters<Traversal["watch"]>[0];
+
+export class Libp2pTraversal implements Traversal {
+  readonly #options: TraversalOptions;
+  readonly #discovery: Discovery;
+  readonly #portMapper: PortMapper;
+  readonly #holes: Holes;
+  #bound: readonly Endpoint[] = [];
+  #announced: readonly string[] = [];
+  #watcher: Watcher | undefined;
+
+  constructor(options: TraversalOptions) {
+    const networks = (): LocalNetwork[] => localNetworks(this.#bound, options.interfaces.all);
+    this.#options = options;
+    this.#discovery = new Discovery(networks);
+    this.#portMapper = new PortMapper({
+      networks,
+      findGateway,
+      onChange: () => this.#watcher?.("addresses"),
+    });
+    this.#holes = new Holes(options.node, options.closed);
+  }
+
+  async start(): Promise<void> {
+    const { node, listen, announce = [], interfaces, connections } = this.#options;
+    await serveObservations(node.libp2p, connections);
+    this.#bound = await listenOn(node, listen);
+    this.#announced = announce.flatMap((text) => parseAddresses(text, this.#bound[0]?.port));
+    if (listen.length === 0 || this.#outward.length > 0)
+      interfaces.watch((lost) => this.#onNetworkChanged(lost));
+  }
+
+  /** The listeners' own addresses, QUIC first. */
+  get listening(): string[] {
+    const all = expandWildcards(this.#bound, this.#options.interfaces.all);
+    return all
+      .toSorted((a, b) => Number(a.carrier === "tcp") - Number(b.carrier === "tcp"))
+      .map(formatEndpoint);
+  }
+
+  addresses(): string[] {
+    return [...new Set([...this.#announced, ...this.#portMapper.addresses, ...this.listening])];
+  }
+
+  get hasDiscovery(): boolean {
+    return this.#options.discovery === true && this.#outward.length > 0;
+  }
+
+  watch(listener: Watcher): void {
+    this.#watcher = listener;
+  }
+
+  acceptTunnel(carrier: Channel): void {
+    void acceptTunnel(this.#options.node, carrier);
+  }
+
+  async identify(addresses: readonly string[], signal?: AbortSignal): Promise<PubKey> {
+    using call = new Cancellation({ parents: [this.#options.closed, signal] });
+    return pubKeyOf((await this.#options.dialler.connect(undefined, { addresses }, call.signal)).remotePeer)!;
+  }
+
+  outsideAddress(observer: PeerAddress): Promise<string> {
+    return this.#holes.outsideAddress(observer);
+  }
+
+  async openHole(hole: Hole): Promise<string> {
+    const endpoint = this.#outward.find(({ carrier, host }) => carrier === "quic" && isIPv4(host));
+    if (endpoint === undefined)
+      throw new LatticeError("failed-precondition", "the node does not listen for QUIC from outside");
+    return await this.#holes.open(hole, endpoint.host);
+  }
+
+  async mapPort(): Promise<void> {
+    if (this.#options.portMapping === true && this.#outward.length > 0) await this.#portMapper.start();
+  }
+
+  searchNearby(beacons: Beacons): void {
+    if (this.hasDiscovery && !this.#options.closed.aborted) this.#discovery.search(beacons);
+  }
+
+  async close(): Promise<void> {
+    this.#watcher = undefined;
+    this.#options.interfaces.close();
+    this.#discovery.reset();
+    await Promise.all([this.#portMapper.close(), this.#holes.close()]);
+  }
+
+  get #outward(): Endpoint[] {
+    return this.#bound.filter(({ host }) => !host.startsWith("127.") && host !== "::1");
+  }
+
+  #onNetworkChanged(lost: readonly Interface[]): void {
+    const wasNeighbour = subnets(
+      ...lost.filter(({ host }) => scopeOfHost(host) === "private").map(({ cidr }) => cidr),
+    );
+    for (const connection of this.#options.connections.to(undefined, { isDirect: true })) {
+      const remote = parseEndpoint(connection.remoteAddr.toString());
+      if (remote !== undefined && wasNeighbour(remote.host)) abortConnection(connection);
+      else void abortIfSilent(connection);
+    }
+    this.#discovery.reset();
+    this.#portMapper.noteNetworkChanged();
+    this.#watcher?.("network");
+  }
+}
+
+/** Any answer will do, even the refusal of an older node. */
+async function abortIfSilent(connection: Connection): Promise<void> {
+  using call = new Cancellation({ timeoutMs: OBSERVE_TIMEOUT_MS });
+  await observe(connection, call.signal).catch(() => undefined);
+  if (call.signal.aborted) abortConnection(connection);
+}

@@ -1,0 +1,47 @@
+import { LatticeError, type PubKey } from "@lattice/model";
+
+const FAILURE_TEXTS = {
+  silent: "no answer",
+  refused: "nothing listens on this port",
+  "no-route": "no route from this machine",
+  "no-such-host": "the name does not resolve",
+  "not-allowed": "not dialled, because the name points into a private network",
+  "other-identity": "a node with another identity answers",
+  invalid: "this node cannot dial such an address",
+  broken: "the connection broke during the handshake",
+} as const;
+
+export type DialFailure = keyof typeof FAILURE_TEXTS;
+
+/** One failed attempt to reach a peer. */
+export interface DialAttempt {
+  /** An address, or the key of a relay. */
+  readonly way: string | PubKey;
+  readonly failure: DialFailure;
+  /** The failure, for people. */
+  readonly text: string;
+}
+
+export function failedAttempt(way: string | PubKey, failure: DialFailure): DialAttempt {
+  return { way, failure, text: FAILURE_TEXTS[failure] };
+}
+
+/** Describes attempts in one line. */
+export function attemptsText(attempts: readonly DialAttempt[]): string {
+  const nameOf = ({ way }: DialAttempt): string => (typeof way === "string" ? way : "relay");
+  const groups = [...Map.groupBy(attempts, ({ text }) => text)];
+  return (
+    groups.map(([text, alike]) => `${text} (${alike.map(nameOf).join(", ")})`).join("; ") ||
+    "no address is known"
+  );
+}
+
+/** All ways to a peer have failed. */
+export class UnreachableError extends LatticeError {
+  readonly attempts: readonly DialAttempt[];
+
+  constructor(attempts: readonly DialAttempt[]) {
+    super("unavailable", `the peer is unreachable: ${attemptsText(attempts)}`);
+    this.attempts = attempts;
+  }
+}
