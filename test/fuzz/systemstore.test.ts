@@ -22,7 +22,13 @@ const token: InviteToken = {
   expiresMs: Date.UTC(2026, 0, 8),
 };
 const messages = [token, { ...token, addresses: [] }, { ...token, expiresMs: 0 }].map((each) =>
-  sync.InviteToken.toBinary({ ...each, addresses: [...each.addresses], expiresMs: BigInt(each.expiresMs) }),
+  sync.InviteToken.toBinary({
+    ...each,
+    admins: [{ peer: each.inviter, addresses: [...each.addresses] }],
+    relays: [],
+    addresses: [...each.addresses],
+    expiresMs: BigInt(each.expiresMs),
+  }),
 );
 
 describe("an invite token", () => {

@@ -82,7 +82,17 @@ function invalid(): (readonly [name: string, text: string])[] {
 function messageOf(of: Partial<sync.InviteToken>): Uint8Array {
   const { genesisHash, inviter, secret, role } = token;
   const expiresMs = BigInt(token.expiresMs);
-  return sync.InviteToken.toBinary({ genesisHash, inviter, addresses: [], secret, role, expiresMs, ...of });
+  return sync.InviteToken.toBinary({
+    genesisHash,
+    inviter,
+    addresses: [],
+    admins: [],
+    relays: [],
+    secret,
+    role,
+    expiresMs,
+    ...of,
+  });
 }
 
 function tokenOf(message: Uint8Array, checksum = sha256(message).subarray(0, CHECKSUM_BYTES)): string {

@@ -10,6 +10,7 @@ import type { Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
 import {
+  DEFERRED_COUNT_MAX,
   RECONCILE_BUCKET_COUNT,
   RECONCILE_BYTES_MAX,
   RECONCILE_PASSES_MAX,
@@ -46,6 +47,8 @@ export interface ComparisonOptions {
   readonly everyMs: number;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
+  /** Whether new intentions take other ways than this session. */
+  readonly isLazy: () => boolean;
   /** Both sides hold the same set, or they differ although each has sent all that the other lacked. */
   readonly onResult: (isSame: boolean) => void;
 }
@@ -56,6 +59,10 @@ export class Comparison {
   /** How many more reconciliations a difference may start. A permanent difference must not cause endless ones. */
   #passesLeft = RECONCILE_PASSES_MAX;
   readonly #known = new KnownDifference();
+  /** How many periodic comparisons in a row, up to the present one, have ignored a difference. */
+  #deferredCount = 0;
+  /** Somebody waits for the result. */
+  #isRequested = false;
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: ComparisonOptions) {
@@ -75,6 +82,8 @@ export class Comparison {
   /** Compares, and reconciles if the sets differ. */
   restart(): void {
     this.#known.forget();
+    this.#deferredCount = 0;
+    this.#isRequested = true;
     this.#repeat();
   }
 
@@ -95,8 +104,10 @@ export class Comparison {
     const own = this.#options.store.replica.offered.setSum.encode();
     if (equalBytes(own, peer)) {
       if (this.#state.kind === "comparing") this.#state = { kind: "comparing", hasDiffered: false };
-      this.#options.onResult(true);
-    } else if (isAnswer && this.#state.kind === "comparing") {
+      // The question that crossed this one may still get an answer that differs.
+      this.#deferredCount = Math.min(this.#deferredCount, 1);
+      this.#report(true);
+    } else if (isAnswer && this.#state.kind === "comparing" && this.#deferredCount === 0) {
       await this.#confirmDifference(this.#state, { own, peer });
     }
   }
@@ -120,11 +131,15 @@ export class Comparison {
 
   /** All sessions compare at the same moments, so that an idle node wakes once and not once for each. */
   #schedule(): void {
-    const { clock, everyMs } = this.#options;
+    const { store, clock, everyMs, isLazy } = this.#options;
     // A timer may fire slightly early, which must not cause a second comparison.
     const slackMs = everyMs / 100;
     const delayMs = Math.ceil(everyMs + slackMs - ((steadyNow(clock) + slackMs) % everyMs));
+    const { durableWseq } = store;
     this.#cancelTimer = clock.after(delayMs, () => {
+      // While the store is being written, the two ends of a lazy session differ most of the time.
+      const mayDefer = isLazy() && store.durableWseq !== durableWseq && !this.#isRequested;
+      this.#deferredCount = mayDefer ? (this.#deferredCount + 1) % (DEFERRED_COUNT_MAX + 1) : 0;
       this.#repeat();
       this.#schedule();
     });
@@ -139,7 +154,12 @@ export class Comparison {
     // Everything found has been exchanged. The rest is withheld by one side, or is being written.
     if (this.#passesLeft === 0) this.#known.note(own, peer);
     else if (this.#known.isDue(own, peer)) return void (await this.#reconcile());
-    this.#options.onResult(false);
+    this.#report(false);
+  }
+
+  #report(isSame: boolean): void {
+    this.#isRequested = false;
+    this.#options.onResult(isSame);
   }
 
   /** The peer has confirmed a difference, so this side need not. */

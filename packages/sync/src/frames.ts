@@ -18,8 +18,12 @@ import {
   ADDRESSES_COUNT_MAX,
   FETCH_COUNT_MAX,
   FRAME_FIELD_COUNT_MAX,
+  HAVE_COUNT_MAX,
+  REACH_MEMBERS_MAX,
+  REACH_RECORDS_MAX,
   RECEIPTS_COUNT_MAX,
   RECEIPTS_WANTED_MAX,
+  VIEW_BYTES,
 } from "./limits.ts";
 
 export type Frame = sync.Frame["frame"];
@@ -50,9 +54,19 @@ function isWellFormed(frame: Frame): boolean {
         frame.hello.frontierDigest.length === HASH_BYTES
       );
     case "frontier":
-      return frame.frontier.tips.every(
-        ({ author, id, seq }) =>
-          author.length === PUBKEY_BYTES && id.length === ID_BYTES && Number.isSafeInteger(seq),
+      return frame.frontier.tips.every(isTip);
+    case "graft":
+      return frame.graft.tips.every(isTip);
+    case "prune":
+      return frame.prune.view.length === VIEW_BYTES;
+    case "have":
+      return isList(frame.have.ids, HAVE_COUNT_MAX, ID_BYTES);
+    case "reach":
+      return (
+        isList(frame.reach.wanted, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
+        isList(frame.reach.connected, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
+        frame.reach.records.length <= REACH_RECORDS_MAX &&
+        frame.reach.observed.length <= ADDRESS_CHARS_MAX
       );
     case "batch":
       return (
@@ -62,10 +76,7 @@ function isWellFormed(frame: Frame): boolean {
     case "fingerprint":
       return frame.fingerprint.fingerprint.length === SET_SUM_BYTES;
     case "fetch":
-      return (
-        frame.fetch.ids.length <= FETCH_COUNT_MAX &&
-        frame.fetch.ids.every(({ length }) => length === ID_BYTES)
-      );
+      return isList(frame.fetch.ids, FETCH_COUNT_MAX, ID_BYTES);
     case "addresses":
       return (
         frame.addresses.peers.length <= ADDRESSES_COUNT_MAX && frame.addresses.peers.every(isAddressBook)
@@ -77,8 +88,7 @@ function isWellFormed(frame: Frame): boolean {
     case "receipts":
       return (
         frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
-        frame.receipts.wanted.length <= RECEIPTS_WANTED_MAX &&
-        frame.receipts.wanted.every(({ length }) => length === PUBKEY_BYTES)
+        isList(frame.receipts.wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES)
       );
     case "drained":
     case "reconcile":
@@ -89,6 +99,14 @@ function isWellFormed(frame: Frame): boolean {
     case undefined:
       return false;
   }
+}
+
+function isTip({ author, id, seq }: sync.Tip): boolean {
+  return author.length === PUBKEY_BYTES && id.length === ID_BYTES && Number.isSafeInteger(seq);
+}
+
+function isList(items: readonly Uint8Array[], countMax: number, itemBytes: number): boolean {
+  return items.length <= countMax && items.every(({ length }) => length === itemBytes);
 }
 
 export function isAddressBook({ peer, addresses }: sync.PeerAddresses): boolean {

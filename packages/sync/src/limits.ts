@@ -80,3 +80,22 @@ export const RECEIPT_BYTES_MAX = 192 << 10;
 export const RECEIPTS_COUNT_MAX = 64;
 /** Members whose receipts a peer may ask for. */
 export const RECEIPTS_WANTED_MAX = 2048;
+/** If one receipt for each session takes more than this, receipts are sent only on request and after comparisons. */
+export const RECEIPT_ROUND_BYTES_MAX = 4 << 10;
+/** Members, and address records, in one frame about reach. */
+export const REACH_MEMBERS_MAX = 1024;
+export const REACH_RECORDS_MAX = 64;
+/** With up to this many sessions, a node takes new intentions from all of them. */
+export const FLOOD_SESSIONS_MAX = 3;
+/** Children of a node in the spanning tree. */
+export const TREE_FANOUT = 4;
+/** The interval of announcements and repairs while something changes. */
+export const TREE_TICK_MS = 1_000;
+/** Sessions that a node may use in addition to the tree to repair it, and for how many ticks. */
+export const REPAIRS_MAX = 2;
+export const REPAIR_TICKS = 60;
+/** Ids in one announcement. */
+export const HAVE_COUNT_MAX = 8;
+export const VIEW_BYTES = 8;
+/** Periodic comparisons in a row whose difference a session outside the tree may put down to writes on their way. */
+export const DEFERRED_COUNT_MAX = 9;

@@ -44,7 +44,7 @@ export interface OpeningOptions {
   readonly clock: Clock;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
-  readonly hasReceipts: boolean;
+  readonly features: Pick<sync.Hello, "receipts" | "reach" | "tree">;
   /** This node's time, for the hello. */
   readonly ownMs: () => number;
   /** Number of received intentions that were new to this node. */
@@ -86,7 +86,7 @@ export class Opening {
       timeMs: ownMs(),
       level: STORE_LEVEL,
       schema: store.type.schema,
-      ...(this.#options.hasReceipts && { receipts: true }),
+      ...this.#options.features,
     };
     send({ oneofKind: "hello", hello });
   }

@@ -28,6 +28,9 @@ export class Outbox {
   #debtWseq = 0;
   /** Intentions that were skipped while they were withheld, and that may be sent now. */
   #late: Iterator<Batch>[] = [];
+  /** Intentions that were skipped while the peer took them from other sessions. */
+  #skipped: Iterator<Batch> | undefined;
+  #isPushing = true;
   #serving: Iterator<Batch> | undefined;
   #servingAfter: Frame | undefined;
   /**
@@ -88,6 +91,19 @@ export class Outbox {
     this.wake();
   }
 
+  /** Skips new intentions from now on, because the peer takes them from other sessions. */
+  stopPushing(): void {
+    this.#isPushing = false;
+  }
+
+  /** Queues those that the peer still lacks, and sends new ones again. */
+  resumePushing(owed: readonly Owed[]): void {
+    if (this.#isPushing) return;
+    this.#isPushing = true;
+    if (this.#liveWseq !== undefined) this.#skipped = this.#owedBatches(owed, this.#liveWseq);
+    this.wake();
+  }
+
   goLive(fromWseq: number): void {
     this.#liveWseq = fromWseq;
     this.wake();
@@ -131,6 +147,7 @@ export class Outbox {
     return (
       isQuiet &&
       this.#debt === undefined &&
+      this.#skipped === undefined &&
       this.#late.length === 0 &&
       (this.#liveWseq ?? 0) >= this.#store.durableWseq
     );
@@ -159,6 +176,7 @@ export class Outbox {
       this.#control.shift() ??
       this.#takeServed() ??
       this.#takeDebt() ??
+      this.#takeSkipped() ??
       this.#takeLate() ??
       this.#takeLive() ??
       this.#takeFingerprint()
@@ -192,6 +210,13 @@ export class Outbox {
     return { oneofKind: "drained", drained: {} };
   }
 
+  #takeSkipped(): Frame | undefined {
+    const batch = this.#skipped?.next();
+    if (batch !== undefined && batch.done !== true) return this.#batchFrame(batch.value);
+    this.#skipped = undefined;
+    return undefined;
+  }
+
   #takeLate(): Frame | undefined {
     for (let late = this.#late[0]; late !== undefined; late = this.#late[0]) {
       const batch = late.next();
@@ -204,6 +229,7 @@ export class Outbox {
   #takeLive(): Frame | undefined {
     if (this.#liveWseq === undefined) return undefined;
     const until = this.#store.durableWseq;
+    if (!this.#isPushing) this.#liveWseq = until;
     while (this.#runs.length > 0 && this.#runs[0]!.toWseq <= this.#liveWseq) this.#runs.shift();
     if (this.#liveWseq >= until) return undefined;
     for (const batch of toBatches(this.#store.log, this.#fresh(this.#liveWseq + 1, until))) {

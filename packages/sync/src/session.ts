@@ -30,6 +30,8 @@ import { Outbox } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
 import type { ReceiptExchange } from "./receipts/receipt-exchange.ts";
 import type { ReceiptLink } from "./receipts/receipt-link.ts";
+import type { PushTree } from "./tree/push-tree.ts";
+import { TreeLink } from "./tree/tree-link.ts";
 
 export interface SessionOptions {
   readonly store: Store;
@@ -46,6 +48,10 @@ export interface SessionOptions {
   readonly compareEveryMs?: number;
   /** Shared by all sessions of the store. Without it, this node neither sends nor gets receipts. */
   readonly receipts?: ReceiptExchange | undefined;
+  /** Shared by all sessions of the store. Without it, both sides send all new intentions. */
+  readonly tree?: PushTree | undefined;
+  /** Called if the peer also exchanges frames about reach. Gets the function that sends one; returns the one that receives. */
+  readonly onReach?: ((send: (reach: sync.Reach) => void) => (reach: sync.Reach) => void) | undefined;
 }
 
 export interface SyncResult {
@@ -91,8 +97,10 @@ export class SyncSession {
   readonly #peerClock: PeerClock;
   readonly #stopListening: () => void;
   #end: SessionEnd | undefined;
-  /** Set if both sides exchange receipts. */
+  /** Each of these is set if both sides have the feature. */
   #receiptLink: ReceiptLink | undefined;
+  #treeLink: TreeLink | undefined;
+  #receiveReach: ((reach: sync.Reach) => void) | undefined;
   #syncWaiters: Waiter<SyncResult>[] = [];
   #digestWaiters: Waiter<PeerDigest>[] = [];
   #lastHeardMs: number;
@@ -109,17 +117,25 @@ export class SyncSession {
     this.#comparison = new Comparison({
       ...parts,
       everyMs: options.compareEveryMs ?? COMPARE_EVERY_MS,
+      isLazy: () => this.#treeLink?.isLazy ?? false,
       onResult: (isSame) => this.#onCompared(isSame),
     });
     this.#opening = new Opening({
       ...parts,
       peer: options.channel.peer,
-      hasReceipts: options.receipts !== undefined,
+      features: {
+        ...(options.receipts && { receipts: true }),
+        ...(options.onReach && { reach: true }),
+        ...(options.tree && { tree: true }),
+      },
       ownMs: () => this.#peerClock.ownMs,
       newCount: () => this.#intake.newCount,
       onHello: (hello) => this.#onHello(hello),
       onSilence: () => this.#finish({ kind: "closed", message: "the peer said nothing" }),
-      onDone: () => this.#comparison.start(),
+      onDone: () => {
+        if (this.#treeLink !== undefined) options.tree?.add(this.#treeLink);
+        this.#comparison.start();
+      },
     });
     this.#stopListening = store.listen({
       witnessed: () => this.#outbox.wake(),
@@ -142,6 +158,11 @@ export class SyncSession {
 
   get isClosed(): boolean {
     return this.#end !== undefined;
+  }
+
+  /** Undefined while the session runs. */
+  get end(): SessionEnd | undefined {
+    return this.#end;
   }
 
   /** Whether both sides caught up with each other's frontier. Stays true when the session ends. */
@@ -234,6 +255,7 @@ export class SyncSession {
     this.#opening.close();
     this.#comparison.close();
     if (this.#receiptLink !== undefined) this.#options.receipts?.disconnect(this.#receiptLink);
+    if (this.#treeLink !== undefined) this.#options.tree?.remove(this.#treeLink);
     this.#forgetClaims();
     this.#options.channel.abort();
     for (const waiter of [...this.#syncWaiters, ...this.#digestWaiters]) waiter.reject(goneError());
@@ -312,18 +334,35 @@ export class SyncSession {
         return this.#onDigest(frame.digest);
       case "receipts":
         return this.#receiptLink && this.#options.receipts?.receive(this.#receiptLink, frame.receipts);
+      case "reach":
+        return this.#receiveReach?.(frame.reach);
+      case "prune":
+        this.#treeLink?.receivePrune(frame.prune);
+        return this.#options.tree?.wake();
+      case "graft":
+        return this.#treeLink?.receiveGraft(frame.graft);
+      case "have":
+        this.#treeLink?.receiveHave(frame.have);
+        return this.#options.tree?.wake();
       case "refused":
         return this.#onRefused(frame.refused);
       case undefined:
     }
   }
 
-  #onHello({ level, schema, timeMs, receipts }: sync.Hello): void {
+  #onHello({ level, schema, timeMs, ...features }: sync.Hello): void {
     this.#hearTime(timeMs);
     this.#options.onHello?.({ level, schema });
     const peers = readableAddresses(this.#options.addressBook(), level);
     this.#send({ oneofKind: "addresses", addresses: { peers } });
-    if (receipts !== true || this.isClosed) return;
+    if (this.isClosed) return;
+    const { store, tree, onReach } = this.#options;
+    const send = (frame: Frame): void => this.#send(frame);
+    if (features.tree === true)
+      this.#treeLink = tree && new TreeLink({ store, peer: this.peer, outbox: this.#outbox, send });
+    if (features.reach === true)
+      this.#receiveReach = onReach?.((reach) => send({ oneofKind: "reach", reach }));
+    if (features.receipts !== true) return;
     this.#receiptLink = this.#options.receipts?.connect(this.peer, () =>
       // The writer fills the frame.
       this.#send({ oneofKind: "receipts", receipts: { receipts: [], wanted: [], hurryHops: 0 } }),
@@ -339,11 +378,10 @@ export class SyncSession {
   }
 
   #onCompared(isSame: boolean): void {
+    if (this.#receiptLink !== undefined) this.#options.receipts?.noteCompared(this.#receiptLink, isSame);
     if (isSame) {
       const fingerprint = this.#options.store.replica.offered.setSum.encode();
       this.#lastSame = { atMs: this.#options.clock.now(), fingerprint };
-      // A program that only syncs once closes the session next.
-      this.#options.receipts?.flush();
       this.#options.onSame?.();
     }
     this.#options.store.indexInBackground();

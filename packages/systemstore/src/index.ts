@@ -1,4 +1,4 @@
-export { decodeInviteToken, encodeInviteToken, type InviteToken } from "./invite-token.ts";
+export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
 export { agreedAt, agreedNow, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
 export * from "./limits.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";

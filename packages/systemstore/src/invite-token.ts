@@ -13,7 +13,14 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { sync } from "@lattice/proto";
-import { EXPIRES_MS_MAX, SECRET_BYTES, TOKEN_ADDRESSES_MAX, TOKEN_CHARS_MAX } from "./limits.ts";
+import {
+  EXPIRES_MS_MAX,
+  SECRET_BYTES,
+  TOKEN_ADDRESSES_MAX,
+  TOKEN_CHARS_MAX,
+  TOKEN_HELPERS_CHARS_MAX,
+  TOKEN_HELPERS_MAX,
+} from "./limits.ts";
 import { roleName, type Role } from "./roles.ts";
 
 const HEAD = "lattice1";
@@ -30,17 +37,34 @@ export interface InviteToken {
   readonly secret: Uint8Array;
   readonly role: Role;
   readonly expiresMs: number;
+  /** Other members that a newcomer can turn to, best first. */
+  readonly helpers?: readonly InviteHelper[];
 }
 
-/** Includes as many addresses as fit. */
+export interface InviteHelper {
+  readonly peer: PubKey;
+  readonly addresses: readonly string[];
+  /** An admin can admit. Other members can only relay. */
+  readonly admits: boolean;
+}
+
+/** Includes as many helpers and addresses as fit. */
 export function encodeInviteToken(token: InviteToken): string {
+  for (const helpers = token.helpers?.slice(0, TOKEN_HELPERS_MAX) ?? []; helpers.length > 0; helpers.pop()) {
+    const text = encodeToken(token, token.addresses.slice(0, TOKEN_ADDRESSES_MAX), helpers);
+    if (text.length <= TOKEN_HELPERS_CHARS_MAX) return text;
+  }
   for (let count = Math.min(token.addresses.length, TOKEN_ADDRESSES_MAX); ; count--) {
-    const text = encodeToken(token, token.addresses.slice(0, count));
+    const text = encodeToken(token, token.addresses.slice(0, count), []);
     if (count === 0 || text.length <= TOKEN_CHARS_MAX) return text;
   }
 }
 
-function encodeToken(token: InviteToken, addresses: string[]): string {
+function encodeToken(token: InviteToken, addresses: string[], helpers: readonly InviteHelper[]): string {
+  const entries = helpers.map((helper) => ({
+    ...helper,
+    addresses: helper.addresses.slice(0, TOKEN_ADDRESSES_MAX),
+  }));
   const message = sync.InviteToken.toBinary({
     genesisHash: token.genesisHash,
     inviter: token.inviter,
@@ -48,6 +72,8 @@ function encodeToken(token: InviteToken, addresses: string[]): string {
     secret: token.secret,
     role: token.role,
     expiresMs: BigInt(token.expiresMs),
+    admins: entries.filter(({ admits }) => admits),
+    relays: entries.filter(({ admits }) => !admits),
   });
   return HEAD + encodeBase32(concatBytes(message, sha256(message).subarray(0, CHECKSUM_BYTES)));
 }
@@ -84,6 +110,11 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
   if (!isHash(genesisHash) || !isIdentityKey(inviter) || secret.length !== SECRET_BYTES) throw damaged;
   if (roleName(role) === "" || token.addresses.length > TOKEN_ADDRESSES_MAX) throw damaged;
   if (expiresMs > EXPIRES_MS_MAX) throw damaged;
+  const helpers = [...token.admins, ...token.relays].map(({ peer, addresses }, at) => {
+    if (at >= TOKEN_HELPERS_MAX || !isIdentityKey(peer) || addresses.length > TOKEN_ADDRESSES_MAX)
+      throw damaged;
+    return { peer, addresses, admits: at < token.admins.length };
+  });
   return {
     genesisHash,
     inviter,
@@ -91,6 +122,7 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
     role,
     addresses: token.addresses,
     expiresMs,
+    ...(helpers.length > 0 && { helpers }),
   };
 }
 

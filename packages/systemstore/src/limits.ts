@@ -7,3 +7,6 @@ export const SECRET_BYTES = 32;
 /** Longer tokens are rejected. A usual one has about 200 bytes. */
 export const TOKEN_CHARS_MAX = 4096;
 export const TOKEN_ADDRESSES_MAX = 16;
+/** Members that a token names beside its inviter. They are left out if it would no longer fit a QR code. */
+export const TOKEN_HELPERS_MAX = 7;
+export const TOKEN_HELPERS_CHARS_MAX = 2048;

@@ -3,13 +3,23 @@
  *
  * A change starts one timer, and everything that changes until it fires shares one receipt. Without a change there is no
  * timer and no frame. While somebody waits for a receipt, the delay is skipped.
+ *
+ * Receipts grow with the number of authors, and everybody sends one to everybody. In a large store they would cost far more
+ * than the writes. There, a peer gets one only if it asks or after a comparison, and an author asks one peer to confirm its writes.
  */
 import { bytesKey, equalBytes, LatticeError, steadyNow, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
-import { HURRY_HOPS_MAX, HURRY_MS, RECEIPT_DELAY_MS, RECEIPTS_WANTED_MAX } from "../limits.ts";
+import {
+  FLOOD_SESSIONS_MAX,
+  HURRY_HOPS_MAX,
+  HURRY_MS,
+  RECEIPT_DELAY_MS,
+  RECEIPT_ROUND_BYTES_MAX,
+  RECEIPTS_WANTED_MAX,
+} from "../limits.ts";
 import { ReceiptBook, type ReceiptBookOptions } from "./receipt-book.ts";
 import { ReceiptLink } from "./receipt-link.ts";
-import { decodeReceipt, type Receipt } from "./receipt.ts";
+import { decodeReceipt, fitTips, type Receipt, verifyReceipt, withTips } from "./receipt.ts";
 
 export interface ReceiptExchangeOptions extends ReceiptBookOptions {
   /** The present members except this node. */
@@ -26,6 +36,8 @@ export class ReceiptExchange {
   /** The members without a session; undefined after members or sessions changed. */
   #wanted: readonly PubKey[] | undefined;
   #hurried = { atMs: -Infinity, hops: 0 };
+  /** The sequence number of this node's latest write that a peer was asked to confirm. */
+  #askedSeq = 0;
   #cancelTimer: (() => void) | undefined;
   readonly book: ReceiptBook;
 
@@ -69,11 +81,19 @@ export class ReceiptExchange {
   }
 
   /** Throws `invalid-argument` if a receipt is malformed or forged. */
-  receive(link: ReceiptLink, { receipts, wanted, hurryHops }: sync.Receipts): void {
+  receive(link: ReceiptLink, { receipts, wanted, hurryHops, short, asks }: sync.Receipts): void {
     link.noteWantedByPeer(wanted);
     for (const signed of receipts) this.#add(link, signed);
+    if (short !== undefined) this.#addShort(link, short);
+    if (asks === true) link.noteAsked();
     if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, link);
-    if (this.#cancelTimer === undefined && link.hasNews) this.#schedule();
+    if (this.#cancelTimer === undefined && (asks === true || link.hasNews)) this.#schedule();
+  }
+
+  noteCompared(link: ReceiptLink, isSame: boolean): void {
+    // A program that only syncs once closes the session next.
+    if (isSame) this.#flush();
+    link.sendOwn(isSame && this.#isLarge ? "short" : "whole");
   }
 
   /** Asks the members to send receipts without delay for a short time. */
@@ -82,7 +102,7 @@ export class ReceiptExchange {
   }
 
   /** Sends now what waits for the timer. */
-  flush(): void {
+  #flush(): void {
     if (this.#cancelTimer === undefined) return;
     this.#stopTimer();
     try {
@@ -94,7 +114,34 @@ export class ReceiptExchange {
       throw error;
     }
     const wanted = this.#wanted;
-    for (const link of this.#links) link.update(wanted);
+    for (const link of this.#links) {
+      if (!this.#isLarge || this.#isRecent(link.hurriedMs)) link.sendOwn("whole");
+      link.update(wanted);
+    }
+    if (this.#isLarge) this.#askToConfirm();
+  }
+
+  get #isLarge(): boolean {
+    return (
+      this.#links.size > FLOOD_SESSIONS_MAX &&
+      this.#links.size * this.book.own!.body.length > RECEIPT_ROUND_BYTES_MAX
+    );
+  }
+
+  #askToConfirm(): void {
+    const { tips, member } = this.book.own!;
+    const seq = tips.findLast(({ author }) => equalBytes(author, member))?.seq ?? 0;
+    if (seq !== this.#askedSeq) [...this.#links][seq % this.#links.size]!.ask();
+    this.#askedSeq = seq;
+  }
+
+  #addShort(link: ReceiptLink, short: sync.SignedReceipt): void {
+    const { store } = this.#options;
+    for (const tips of [this.book.own!.tips, fitTips(store.durableTips())]) {
+      const receipt = withTips(short, tips);
+      if (receipt !== undefined && verifyReceipt(receipt, store.genesisHash)) return this.#add(link, receipt);
+    }
+    link.ask();
   }
 
   #add(link: ReceiptLink, signed: sync.SignedReceipt): void {
@@ -112,14 +159,22 @@ export class ReceiptExchange {
 
   #hurry(hops: number, from: ReceiptLink | undefined): void {
     const atMs = steadyNow(this.#options.clock);
+    if (from !== undefined) from.hurriedMs = atMs;
+    from?.sendOwn("whole");
     if (Math.abs(atMs - this.#hurried.atMs) < HURRY_MS / 4 && hops <= this.#hurried.hops) return;
     this.#hurried = { atMs, hops };
-    this.flush();
-    if (hops > 0) for (const link of this.#links) if (link !== from) link.hurry(hops);
+    this.#flush();
+    if (hops === 0) return;
+    for (const link of this.#links)
+      if (link !== from && (!this.#isLarge || from?.wants(link.peer) !== false)) link.hurry(hops);
   }
 
   get #isHurried(): boolean {
-    return Math.abs(steadyNow(this.#options.clock) - this.#hurried.atMs) < HURRY_MS;
+    return this.#isRecent(this.#hurried.atMs);
+  }
+
+  #isRecent(hurriedMs: number): boolean {
+    return Math.abs(steadyNow(this.#options.clock) - hurriedMs) < HURRY_MS;
   }
 
   #unconnected(): PubKey[] {
@@ -132,7 +187,7 @@ export class ReceiptExchange {
   #schedule(): void {
     if (this.#links.size === 0) return;
     this.#cancelTimer ??= this.#options.clock.after(this.#isHurried ? 0 : RECEIPT_DELAY_MS, () =>
-      this.flush(),
+      this.#flush(),
     );
   }
 

@@ -6,7 +6,7 @@ import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { RECEIPT_BYTES_MAX, RECEIPTS_COUNT_MAX } from "../limits.ts";
 import type { ReceiptBook } from "./receipt-book.ts";
-import { isLater, type Receipt } from "./receipt.ts";
+import { isLater, type Receipt, shorten } from "./receipt.ts";
 
 export interface ReceiptLinkOptions {
   readonly peer: PubKey;
@@ -23,7 +23,12 @@ export class ReceiptLink {
   #wantedByPeer: ReadonlySet<string> = new Set();
   #wanted: readonly PubKey[] = [];
   #hurryHops = 0;
+  /** How the next frame has this node's receipt; undefined if it need not. */
+  #ownForm: "whole" | "short" | undefined;
+  #asks = false;
   #isDue = false;
+  /** When the peer last asked for receipts without delay. */
+  hurriedMs = -Infinity;
 
   constructor(options: ReceiptLinkOptions) {
     this.#options = options;
@@ -39,6 +44,28 @@ export class ReceiptLink {
 
   noteWantedByPeer(members: readonly Uint8Array[]): void {
     this.#wantedByPeer = new Set(members.map(bytesKey));
+  }
+
+  /** Whether the peer has no session with a member. */
+  wants(member: PubKey): boolean {
+    return this.#wantedByPeer.has(bytesKey(member));
+  }
+
+  /** The next `update` sends this node's whole receipt, even if the peer has had it. */
+  noteAsked(): void {
+    this.#ownSent = undefined;
+  }
+
+  /** Sends this node's receipt, unless the peer has it. */
+  sendOwn(form: "whole" | "short"): void {
+    if (this.#ownSent === this.#options.book.own) return;
+    if (this.#ownForm !== "whole") this.#ownForm = form;
+    this.#request();
+  }
+
+  ask(): void {
+    this.#asks = true;
+    this.#request();
   }
 
   /** Whether the peer needs a receipt of another member. */
@@ -61,7 +88,8 @@ export class ReceiptLink {
     const before = this.#wanted;
     this.#wanted = wanted;
     const isSame = wanted.length === before.length && wanted.every((key, at) => equalBytes(key, before[at]!));
-    if (!isSame || this.#ownSent !== this.#options.book.own || this.hasNews) this.#request();
+    if (this.#ownSent === undefined) this.sendOwn("whole");
+    if (!isSame || this.hasNews) this.#request();
   }
 
   hurry(hops: number): void {
@@ -71,9 +99,15 @@ export class ReceiptLink {
 
   take(): sync.Receipts {
     const { book } = this.#options;
-    const receipts = book.own === undefined || book.own === this.#ownSent ? [] : [book.own];
-    const hurryHops = this.#hurryHops;
-    this.#ownSent = book.own;
+    const receipts = this.#ownForm === "whole" ? [book.own!] : [];
+    const extras = {
+      hurryHops: this.#hurryHops,
+      ...(this.#ownForm === "short" && { short: shorten(book.own!) }),
+      ...(this.#asks && { asks: true }),
+    };
+    if (this.#ownForm !== undefined) this.#ownSent = book.own;
+    this.#ownForm = undefined;
+    this.#asks = false;
     this.#hurryHops = 0;
     this.#isDue = false;
     let bytes = 0;
@@ -87,7 +121,7 @@ export class ReceiptLink {
       receipts.push(receipt);
       bytes += receipt.body.length;
     }
-    return { receipts, wanted: [...this.#wanted], hurryHops };
+    return { receipts, wanted: [...this.#wanted], ...extras };
   }
 
   #news(): Receipt[] {

@@ -67,6 +67,17 @@ export function decodeReceipt(signed: sync.SignedReceipt): Receipt | undefined {
   }
 }
 
+/** Leaves out the tips, for a peer that has the same ones. */
+export function shorten(receipt: Receipt): sync.SignedReceipt {
+  return { body: sync.ReceiptBody.toBinary({ ...receipt, tips: [] }), signature: receipt.signature };
+}
+
+/** Undoes `shorten`. The signature shows whether these are the right tips. */
+export function withTips({ body, signature }: sync.SignedReceipt, tips: readonly Tip[]): Receipt | undefined {
+  const rest = sync.ReceiptBody.toBinary(sync.ReceiptBody.create({ tips: [...tips] }));
+  return decodeReceipt({ body: concatBytes(body, rest), signature });
+}
+
 /** Orders the receipts of one member in the same way on all nodes. */
 export function isLater(receipt: Receipt, other: Receipt | undefined): boolean {
   if (receipt === other) return false;

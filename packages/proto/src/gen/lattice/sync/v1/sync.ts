@@ -97,6 +97,30 @@ export interface Frame {
          */
         receipts: Receipts;
     } | {
+        oneofKind: "reach";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Reach reach = 14
+         */
+        reach: Reach;
+    } | {
+        oneofKind: "prune";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Prune prune = 15
+         */
+        prune: Prune;
+    } | {
+        oneofKind: "graft";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Graft graft = 16
+         */
+        graft: Graft;
+    } | {
+        oneofKind: "have";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Have have = 17
+         */
+        have: Have;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -150,6 +174,18 @@ export interface Hello {
      * @generated from protobuf field: optional bool receipts = 8
      */
     receipts?: boolean;
+    /**
+     * The same for Reach.
+     *
+     * @generated from protobuf field: optional bool reach = 9
+     */
+    reach?: boolean;
+    /**
+     * The same for Prune, Graft and Have.
+     *
+     * @generated from protobuf field: optional bool tree = 10
+     */
+    tree?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -286,6 +322,191 @@ export interface PeerAddresses {
     addresses: string[];
 }
 /**
+ * Helps the other side to reach members. Each one replaces the one before, except for its records.
+ *
+ * @generated from protobuf message lattice.sync.v1.Reach
+ */
+export interface Reach {
+    /**
+     * Members that the sender has no direct session with.
+     *
+     * @generated from protobuf field: repeated bytes wanted = 1
+     */
+    wanted: Uint8Array[];
+    /**
+     * Members that the other side wants, and that the sender has a direct session with.
+     *
+     * @generated from protobuf field: repeated bytes connected = 2
+     */
+    connected: Uint8Array[];
+    /**
+     * The sender relays to them.
+     *
+     * @generated from protobuf field: bool relays = 3
+     */
+    relays: boolean;
+    /**
+     * The sender's own addresses and those of wanted members, if they have changed.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.AddressRecord records = 4
+     */
+    records: AddressRecord[];
+    /**
+     * Where the sender sees the other side.
+     *
+     * @generated from protobuf field: string observed = 5
+     */
+    observed: string;
+    /**
+     * The sender has dialled that address.
+     *
+     * @generated from protobuf field: bool dialled = 6
+     */
+    dialled: boolean;
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.AddressRecord
+ */
+export interface AddressRecord {
+    /**
+     * An encoded AddressRecordBody.
+     *
+     * @generated from protobuf field: bytes body = 1
+     */
+    body: Uint8Array;
+    /**
+     * Signs "lattice/addresses/1" followed by the SHA-256 of the body.
+     *
+     * @generated from protobuf field: bytes signature = 2
+     */
+    signature: Uint8Array;
+    /**
+     * The addresses that the sender would dial itself: 0 public ones, 1 also private ones, 2 all.
+     *
+     * @generated from protobuf field: uint32 scope = 3
+     */
+    scope: number;
+    /**
+     * The sender sees the member and the other side at the same public address.
+     *
+     * @generated from protobuf field: bool same_router = 4
+     */
+    sameRouter: boolean;
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.AddressRecordBody
+ */
+export interface AddressRecordBody {
+    /**
+     * @generated from protobuf field: bytes member = 1
+     */
+    member: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 time_ms = 2 [jstype = JS_NUMBER]
+     */
+    timeMs: number;
+    /**
+     * @generated from protobuf field: repeated string addresses = 3
+     */
+    addresses: string[];
+}
+/**
+ * Asks the other side to announce new intentions instead of sending them.
+ *
+ * @generated from protobuf message lattice.sync.v1.Prune
+ */
+export interface Prune {
+    /**
+     * Equal on nodes that have sessions with the same members; 8 bytes.
+     *
+     * @generated from protobuf field: bytes view = 1
+     */
+    view: Uint8Array;
+}
+/**
+ * Asks the other side to send what follows these tips, and all new intentions from now on.
+ *
+ * @generated from protobuf message lattice.sync.v1.Graft
+ */
+export interface Graft {
+    /**
+     * @generated from protobuf field: repeated lattice.sync.v1.Tip tips = 1
+     */
+    tips: Tip[];
+}
+/**
+ * The sender has these intentions.
+ *
+ * @generated from protobuf message lattice.sync.v1.Have
+ */
+export interface Have {
+    /**
+     * @generated from protobuf field: repeated bytes ids = 1
+     */
+    ids: Uint8Array[];
+}
+/**
+ * Asks a member to pass all further frames of the channel to another one, and back.
+ *
+ * @generated from protobuf message lattice.sync.v1.RelayRequest
+ */
+export interface RelayRequest {
+    /**
+     * @generated from protobuf field: bytes target = 1
+     */
+    target: Uint8Array;
+    /**
+     * Only from a newcomer: the SHA-256 of its invite's secret.
+     *
+     * @generated from protobuf field: bytes secret_hash = 2
+     */
+    secretHash: Uint8Array;
+}
+/**
+ * Asks a member to let a dial from this address through its router.
+ *
+ * @generated from protobuf message lattice.sync.v1.PunchRequest
+ */
+export interface PunchRequest {
+    /**
+     * @generated from protobuf field: string address = 1
+     */
+    address: string;
+    /**
+     * The TTL of the packets that open the hole.
+     *
+     * @generated from protobuf field: uint32 hop_count = 2
+     */
+    hopCount: number;
+}
+/**
+ * Answers a RelayRequest or a PunchRequest.
+ *
+ * @generated from protobuf message lattice.sync.v1.Reply
+ */
+export interface Reply {
+    /**
+     * @generated from protobuf oneof: reply
+     */
+    reply: {
+        oneofKind: "accepted";
+        /**
+         * For a PunchRequest, the address to dial.
+         *
+         * @generated from protobuf field: string accepted = 1
+         */
+        accepted: string;
+    } | {
+        oneofKind: "refused";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Refused refused = 2
+         */
+        refused: Refused;
+    } | {
+        oneofKind: undefined;
+    };
+}
+/**
  * @generated from protobuf message lattice.sync.v1.DigestRequest
  */
 export interface DigestRequest {
@@ -329,6 +550,18 @@ export interface Receipts {
      * @generated from protobuf field: uint32 hurry_hops = 3
      */
     hurryHops: number;
+    /**
+     * The sender's receipt without its tips, which are those of the other side. The signature covers them.
+     *
+     * @generated from protobuf field: lattice.sync.v1.SignedReceipt short = 4
+     */
+    short?: SignedReceipt;
+    /**
+     * Asks for the other side's whole receipt, once.
+     *
+     * @generated from protobuf field: optional bool asks = 5
+     */
+    asks?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.SignedReceipt
@@ -502,6 +735,18 @@ export interface InviteToken {
      * @generated from protobuf field: uint64 expires_ms = 6
      */
     expiresMs: bigint;
+    /**
+     * Other admins, which can also admit. The first release ignores this field and the next.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses admins = 7
+     */
+    admins: PeerAddresses[];
+    /**
+     * Further members, which can relay to an admin.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses relays = 8
+     */
+    relays: PeerAddresses[];
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class Frame$Type extends MessageType<Frame> {
@@ -519,7 +764,11 @@ class Frame$Type extends MessageType<Frame> {
             { no: 10, name: "digest_request", kind: "message", oneof: "frame", T: () => DigestRequest },
             { no: 11, name: "digest", kind: "message", oneof: "frame", T: () => Digest },
             { no: 12, name: "refused", kind: "message", oneof: "frame", T: () => Refused },
-            { no: 13, name: "receipts", kind: "message", oneof: "frame", T: () => Receipts }
+            { no: 13, name: "receipts", kind: "message", oneof: "frame", T: () => Receipts },
+            { no: 14, name: "reach", kind: "message", oneof: "frame", T: () => Reach },
+            { no: 15, name: "prune", kind: "message", oneof: "frame", T: () => Prune },
+            { no: 16, name: "graft", kind: "message", oneof: "frame", T: () => Graft },
+            { no: 17, name: "have", kind: "message", oneof: "frame", T: () => Have }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -612,6 +861,30 @@ class Frame$Type extends MessageType<Frame> {
                         receipts: Receipts.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).receipts)
                     };
                     break;
+                case /* lattice.sync.v1.Reach reach */ 14:
+                    message.frame = {
+                        oneofKind: "reach",
+                        reach: Reach.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).reach)
+                    };
+                    break;
+                case /* lattice.sync.v1.Prune prune */ 15:
+                    message.frame = {
+                        oneofKind: "prune",
+                        prune: Prune.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).prune)
+                    };
+                    break;
+                case /* lattice.sync.v1.Graft graft */ 16:
+                    message.frame = {
+                        oneofKind: "graft",
+                        graft: Graft.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).graft)
+                    };
+                    break;
+                case /* lattice.sync.v1.Have have */ 17:
+                    message.frame = {
+                        oneofKind: "have",
+                        have: Have.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).have)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -663,6 +936,18 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Receipts receipts = 13; */
         if (message.frame.oneofKind === "receipts")
             Receipts.internalBinaryWrite(message.frame.receipts, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Reach reach = 14; */
+        if (message.frame.oneofKind === "reach")
+            Reach.internalBinaryWrite(message.frame.reach, writer.tag(14, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Prune prune = 15; */
+        if (message.frame.oneofKind === "prune")
+            Prune.internalBinaryWrite(message.frame.prune, writer.tag(15, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Graft graft = 16; */
+        if (message.frame.oneofKind === "graft")
+            Graft.internalBinaryWrite(message.frame.graft, writer.tag(16, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Have have = 17; */
+        if (message.frame.oneofKind === "have")
+            Have.internalBinaryWrite(message.frame.have, writer.tag(17, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -684,7 +969,9 @@ class Hello$Type extends MessageType<Hello> {
             { no: 5, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 7, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 6, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
-            { no: 8, name: "receipts", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 8, name: "receipts", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "reach", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -728,6 +1015,12 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool receipts */ 8:
                     message.receipts = reader.bool();
                     break;
+                case /* optional bool reach */ 9:
+                    message.reach = reader.bool();
+                    break;
+                case /* optional bool tree */ 10:
+                    message.tree = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -764,6 +1057,12 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool receipts = 8; */
         if (message.receipts !== undefined)
             writer.tag(8, WireType.Varint).bool(message.receipts);
+        /* optional bool reach = 9; */
+        if (message.reach !== undefined)
+            writer.tag(9, WireType.Varint).bool(message.reach);
+        /* optional bool tree = 10; */
+        if (message.tree !== undefined)
+            writer.tag(10, WireType.Varint).bool(message.tree);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1290,6 +1589,538 @@ class PeerAddresses$Type extends MessageType<PeerAddresses> {
  */
 export const PeerAddresses = /* @__PURE__ */ new PeerAddresses$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class Reach$Type extends MessageType<Reach> {
+    constructor() {
+        super("lattice.sync.v1.Reach", [
+            { no: 1, name: "wanted", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "connected", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "relays", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "records", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AddressRecord },
+            { no: 5, name: "observed", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "dialled", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Reach>): Reach {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.wanted = [];
+        message.connected = [];
+        message.relays = false;
+        message.records = [];
+        message.observed = "";
+        message.dialled = false;
+        if (value !== undefined)
+            reflectionMergePartial<Reach>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Reach): Reach {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes wanted */ 1:
+                    message.wanted.push(reader.bytes());
+                    break;
+                case /* repeated bytes connected */ 2:
+                    message.connected.push(reader.bytes());
+                    break;
+                case /* bool relays */ 3:
+                    message.relays = reader.bool();
+                    break;
+                case /* repeated lattice.sync.v1.AddressRecord records */ 4:
+                    message.records.push(AddressRecord.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* string observed */ 5:
+                    message.observed = reader.string();
+                    break;
+                case /* bool dialled */ 6:
+                    message.dialled = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Reach, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes wanted = 1; */
+        for (let i = 0; i < message.wanted.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.wanted[i]);
+        /* repeated bytes connected = 2; */
+        for (let i = 0; i < message.connected.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.connected[i]);
+        /* bool relays = 3; */
+        if (message.relays !== false)
+            writer.tag(3, WireType.Varint).bool(message.relays);
+        /* repeated lattice.sync.v1.AddressRecord records = 4; */
+        for (let i = 0; i < message.records.length; i++)
+            AddressRecord.internalBinaryWrite(message.records[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        /* string observed = 5; */
+        if (message.observed !== "")
+            writer.tag(5, WireType.LengthDelimited).string(message.observed);
+        /* bool dialled = 6; */
+        if (message.dialled !== false)
+            writer.tag(6, WireType.Varint).bool(message.dialled);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Reach
+ */
+export const Reach = /* @__PURE__ */ new Reach$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AddressRecord$Type extends MessageType<AddressRecord> {
+    constructor() {
+        super("lattice.sync.v1.AddressRecord", [
+            { no: 1, name: "body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "scope", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "same_router", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<AddressRecord>): AddressRecord {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.body = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        message.scope = 0;
+        message.sameRouter = false;
+        if (value !== undefined)
+            reflectionMergePartial<AddressRecord>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AddressRecord): AddressRecord {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes body */ 1:
+                    message.body = reader.bytes();
+                    break;
+                case /* bytes signature */ 2:
+                    message.signature = reader.bytes();
+                    break;
+                case /* uint32 scope */ 3:
+                    message.scope = reader.uint32();
+                    break;
+                case /* bool same_router */ 4:
+                    message.sameRouter = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: AddressRecord, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes body = 1; */
+        if (message.body.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.body);
+        /* bytes signature = 2; */
+        if (message.signature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.signature);
+        /* uint32 scope = 3; */
+        if (message.scope !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.scope);
+        /* bool same_router = 4; */
+        if (message.sameRouter !== false)
+            writer.tag(4, WireType.Varint).bool(message.sameRouter);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.AddressRecord
+ */
+export const AddressRecord = /* @__PURE__ */ new AddressRecord$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AddressRecordBody$Type extends MessageType<AddressRecordBody> {
+    constructor() {
+        super("lattice.sync.v1.AddressRecordBody", [
+            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "time_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 3, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<AddressRecordBody>): AddressRecordBody {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.member = new Uint8Array(0);
+        message.timeMs = 0;
+        message.addresses = [];
+        if (value !== undefined)
+            reflectionMergePartial<AddressRecordBody>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AddressRecordBody): AddressRecordBody {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes member */ 1:
+                    message.member = reader.bytes();
+                    break;
+                case /* uint64 time_ms = 2 [jstype = JS_NUMBER] */ 2:
+                    message.timeMs = reader.uint64().toNumber();
+                    break;
+                case /* repeated string addresses */ 3:
+                    message.addresses.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: AddressRecordBody, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes member = 1; */
+        if (message.member.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
+        /* uint64 time_ms = 2 [jstype = JS_NUMBER]; */
+        if (message.timeMs !== 0)
+            writer.tag(2, WireType.Varint).uint64(message.timeMs);
+        /* repeated string addresses = 3; */
+        for (let i = 0; i < message.addresses.length; i++)
+            writer.tag(3, WireType.LengthDelimited).string(message.addresses[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.AddressRecordBody
+ */
+export const AddressRecordBody = /* @__PURE__ */ new AddressRecordBody$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Prune$Type extends MessageType<Prune> {
+    constructor() {
+        super("lattice.sync.v1.Prune", [
+            { no: 1, name: "view", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Prune>): Prune {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.view = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Prune>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Prune): Prune {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes view */ 1:
+                    message.view = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Prune, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes view = 1; */
+        if (message.view.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.view);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Prune
+ */
+export const Prune = /* @__PURE__ */ new Prune$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Graft$Type extends MessageType<Graft> {
+    constructor() {
+        super("lattice.sync.v1.Graft", [
+            { no: 1, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip }
+        ]);
+    }
+    create(value?: PartialMessage<Graft>): Graft {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.tips = [];
+        if (value !== undefined)
+            reflectionMergePartial<Graft>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Graft): Graft {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.sync.v1.Tip tips */ 1:
+                    message.tips.push(Tip.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Graft, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.sync.v1.Tip tips = 1; */
+        for (let i = 0; i < message.tips.length; i++)
+            Tip.internalBinaryWrite(message.tips[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Graft
+ */
+export const Graft = /* @__PURE__ */ new Graft$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Have$Type extends MessageType<Have> {
+    constructor() {
+        super("lattice.sync.v1.Have", [
+            { no: 1, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Have>): Have {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.ids = [];
+        if (value !== undefined)
+            reflectionMergePartial<Have>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Have): Have {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes ids */ 1:
+                    message.ids.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Have, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes ids = 1; */
+        for (let i = 0; i < message.ids.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.ids[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Have
+ */
+export const Have = /* @__PURE__ */ new Have$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RelayRequest$Type extends MessageType<RelayRequest> {
+    constructor() {
+        super("lattice.sync.v1.RelayRequest", [
+            { no: 1, name: "target", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<RelayRequest>): RelayRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.target = new Uint8Array(0);
+        message.secretHash = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<RelayRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RelayRequest): RelayRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes target */ 1:
+                    message.target = reader.bytes();
+                    break;
+                case /* bytes secret_hash */ 2:
+                    message.secretHash = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RelayRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes target = 1; */
+        if (message.target.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.target);
+        /* bytes secret_hash = 2; */
+        if (message.secretHash.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.secretHash);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.RelayRequest
+ */
+export const RelayRequest = /* @__PURE__ */ new RelayRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PunchRequest$Type extends MessageType<PunchRequest> {
+    constructor() {
+        super("lattice.sync.v1.PunchRequest", [
+            { no: 1, name: "address", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "hop_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PunchRequest>): PunchRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.address = "";
+        message.hopCount = 0;
+        if (value !== undefined)
+            reflectionMergePartial<PunchRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PunchRequest): PunchRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string address */ 1:
+                    message.address = reader.string();
+                    break;
+                case /* uint32 hop_count */ 2:
+                    message.hopCount = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PunchRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string address = 1; */
+        if (message.address !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.address);
+        /* uint32 hop_count = 2; */
+        if (message.hopCount !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.hopCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.PunchRequest
+ */
+export const PunchRequest = /* @__PURE__ */ new PunchRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Reply$Type extends MessageType<Reply> {
+    constructor() {
+        super("lattice.sync.v1.Reply", [
+            { no: 1, name: "accepted", kind: "scalar", oneof: "reply", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "refused", kind: "message", oneof: "reply", T: () => Refused }
+        ]);
+    }
+    create(value?: PartialMessage<Reply>): Reply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.reply = { oneofKind: undefined };
+        if (value !== undefined)
+            reflectionMergePartial<Reply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Reply): Reply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string accepted */ 1:
+                    message.reply = {
+                        oneofKind: "accepted",
+                        accepted: reader.string()
+                    };
+                    break;
+                case /* lattice.sync.v1.Refused refused */ 2:
+                    message.reply = {
+                        oneofKind: "refused",
+                        refused: Refused.internalBinaryRead(reader, reader.uint32(), options, (message.reply as any).refused)
+                    };
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Reply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string accepted = 1; */
+        if (message.reply.oneofKind === "accepted")
+            writer.tag(1, WireType.LengthDelimited).string(message.reply.accepted);
+        /* lattice.sync.v1.Refused refused = 2; */
+        if (message.reply.oneofKind === "refused")
+            Refused.internalBinaryWrite(message.reply.refused, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Reply
+ */
+export const Reply = /* @__PURE__ */ new Reply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class DigestRequest$Type extends MessageType<DigestRequest> {
     constructor() {
         super("lattice.sync.v1.DigestRequest", []);
@@ -1396,7 +2227,9 @@ class Receipts$Type extends MessageType<Receipts> {
         super("lattice.sync.v1.Receipts", [
             { no: 1, name: "receipts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedReceipt },
             { no: 2, name: "wanted", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "hurry_hops", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 3, name: "hurry_hops", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "short", kind: "message", T: () => SignedReceipt },
+            { no: 5, name: "asks", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Receipts>): Receipts {
@@ -1422,6 +2255,12 @@ class Receipts$Type extends MessageType<Receipts> {
                 case /* uint32 hurry_hops */ 3:
                     message.hurryHops = reader.uint32();
                     break;
+                case /* lattice.sync.v1.SignedReceipt short */ 4:
+                    message.short = SignedReceipt.internalBinaryRead(reader, reader.uint32(), options, message.short);
+                    break;
+                case /* optional bool asks */ 5:
+                    message.asks = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1443,6 +2282,12 @@ class Receipts$Type extends MessageType<Receipts> {
         /* uint32 hurry_hops = 3; */
         if (message.hurryHops !== 0)
             writer.tag(3, WireType.Varint).uint32(message.hurryHops);
+        /* lattice.sync.v1.SignedReceipt short = 4; */
+        if (message.short)
+            SignedReceipt.internalBinaryWrite(message.short, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool asks = 5; */
+        if (message.asks !== undefined)
+            writer.tag(5, WireType.Varint).bool(message.asks);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1875,7 +2720,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
             { no: 3, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "secret", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "role", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 6, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 6, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 7, name: "admins", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
+            { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses }
         ]);
     }
     create(value?: PartialMessage<InviteToken>): InviteToken {
@@ -1886,6 +2733,8 @@ class InviteToken$Type extends MessageType<InviteToken> {
         message.secret = new Uint8Array(0);
         message.role = 0;
         message.expiresMs = 0n;
+        message.admins = [];
+        message.relays = [];
         if (value !== undefined)
             reflectionMergePartial<InviteToken>(this, message, value);
         return message;
@@ -1912,6 +2761,12 @@ class InviteToken$Type extends MessageType<InviteToken> {
                     break;
                 case /* uint64 expires_ms */ 6:
                     message.expiresMs = reader.uint64().toBigInt();
+                    break;
+                case /* repeated lattice.sync.v1.PeerAddresses admins */ 7:
+                    message.admins.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.sync.v1.PeerAddresses relays */ 8:
+                    message.relays.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -1943,6 +2798,12 @@ class InviteToken$Type extends MessageType<InviteToken> {
         /* uint64 expires_ms = 6; */
         if (message.expiresMs !== 0n)
             writer.tag(6, WireType.Varint).uint64(message.expiresMs);
+        /* repeated lattice.sync.v1.PeerAddresses admins = 7; */
+        for (let i = 0; i < message.admins.length; i++)
+            PeerAddresses.internalBinaryWrite(message.admins[i], writer.tag(7, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.sync.v1.PeerAddresses relays = 8; */
+        for (let i = 0; i < message.relays.length; i++)
+            PeerAddresses.internalBinaryWrite(message.relays[i], writer.tag(8, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
