@@ -51,6 +51,11 @@ export class ClockCheck {
     this.#median = this.#findMedian();
   }
 
+  /** How far a peer's clock is ahead of this node's; undefined if it has not told its time recently. */
+  aheadMsOf(peer: PubKey): number | undefined {
+    return this.#fresh().find((heard) => bytesKey(heard.peer) === bytesKey(peer))?.aheadMs;
+  }
+
   /** Records that no peer answered when asked for the time. `isRight` is then false until one does. */
   noteUnanswered(): void {
     this.#isUnanswered = true;

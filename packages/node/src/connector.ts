@@ -4,22 +4,25 @@
  *
  * If two nodes have two sessions about one store, one is closed. If both are new, the one dialed by the node
  * with the smaller key stays, so both nodes decide alike. If one is old, it is presumed dead, and the newer
- * one stays.
+ * one stays. A direct session always replaces a relayed one.
  */
-import { bytesKey, compareBytes, equalBytes, type Clock, type PubKey, type Random } from "@lattice/model";
+import { type Clock, compareBytes, equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
-import type { Channel, Transport } from "@lattice/net";
+import { type Channel, type Route, type Transport, UnreachableError } from "@lattice/net";
 import {
   acceptSession,
-  SYNC_PROTOCOL,
-  SyncSession,
   type Frame,
   type PeerSoftware,
+  PushTree,
   type ReceiptExchange,
   type SessionEnd,
+  SYNC_PROTOCOL,
+  SyncSession,
 } from "@lattice/sync";
+import { backOffMs } from "./back-off.ts";
 import {
+  DIAL_RESTARTS_MAX,
   DIAL_WAIT_MS,
   FAULT_PAUSE_MS,
   REDIAL_MS_MAX,
@@ -27,6 +30,19 @@ import {
   SIMULTANEOUS_MS,
   STEADY_MS,
 } from "./limits.ts";
+import {
+  CLOSED,
+  errorOf,
+  isRelayed,
+  letGo,
+  type Link,
+  type LinkFailure,
+  linkKey,
+  type LinkStatus,
+  newLink,
+  stopDialing,
+  tellAwaited,
+} from "./link.ts";
 
 export interface ConnectorOptions {
   readonly transport: Transport;
@@ -35,10 +51,16 @@ export interface ConnectorOptions {
   readonly stores: () => readonly Store[];
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
-  readonly addressesOf: (peer: PubKey) => readonly string[];
+  /** Opens a channel for a session. */
+  readonly dial: (peer: PubKey, options: { signal: AbortSignal; isDirect: boolean }) => Promise<Channel>;
   readonly addressBook: (store: Store) => sync.PeerAddresses[];
-  /** `teller` is the peer that sent the addresses. */
-  readonly onAddresses: (store: Store, teller: PubKey, peers: readonly sync.PeerAddresses[]) => void;
+  readonly onAddresses: (store: Store, peers: readonly sync.PeerAddresses[], from: Channel) => void;
+  /** See `SessionOptions.onReach`. Only for root stores, since their children have the same members. */
+  readonly onReach?: (
+    session: SyncSession,
+    route: Route | undefined,
+    send: (reach: sync.Reach) => void,
+  ) => (reach: sync.Reach) => void;
   readonly onSession: (session: SyncSession, change: "started" | "ended" | "same") => void;
   /** Called when a peer tells how far its clock is ahead of this node's. */
   readonly onClock: (store: Store, peer: PubKey, aheadMs: number) => void;
@@ -46,28 +68,10 @@ export interface ConnectorOptions {
   readonly receiptsOf?: (store: Store) => ReceiptExchange;
 }
 
-const CLOSED = "the connection was closed";
-
-interface Link {
-  readonly store: Store;
-  readonly peer: PubKey;
-  session: SyncSession | undefined;
-  startedMs: number;
-  dialing: AbortController | undefined;
-  failures: number;
-  notBeforeMs: number;
-  /** Until then, sessions from this peer are rejected because it broke the protocol. */
-  shunnedUntilMs: number;
-  lastError: string;
-  /** Settles when this session, and earlier ones that are still closing, have ended. */
-  run: Promise<unknown>;
-  /** Called when an attempt has succeeded or failed. */
-  awaited: (() => void)[];
-}
-
 export class Connector {
   readonly #options: ConnectorOptions;
   readonly #links = new Map<string, Link>();
+  readonly #trees = new WeakMap<Store, PushTree>();
   readonly #running = new Set<Promise<unknown>>();
   /** Incoming channels without a first frame. */
   readonly #silent = new Set<Channel>();
@@ -91,7 +95,49 @@ export class Connector {
 
   /** Returns why the last attempt to reach a peer failed; empty if none did. */
   lastError(store: Store, peer: PubKey): string {
-    return this.#links.get(linkKey(store, peer))?.lastError ?? "";
+    return errorOf(this.#links.get(linkKey(store, peer)));
+  }
+
+  linkTo(store: Store, peer: PubKey): LinkStatus {
+    const link = this.#links.get(linkKey(store, peer));
+    const session = this.session(store, peer);
+    const nextTryInMs =
+      link === undefined || link.dialing !== undefined ? 0 : Math.max(0, this.#waitMs(link));
+    return {
+      session,
+      route: session && link?.route,
+      failure: link?.session?.end ?? link?.failure,
+      nextTryInMs,
+    };
+  }
+
+  /** Whether any session with the peer runs through a relay. */
+  isRelayed(peer: PubKey): boolean {
+    return this.#linksTo(peer).some(isRelayed);
+  }
+
+  /** Moves all relayed sessions with a peer to the connection of this new, direct channel. */
+  moveTo(channel: Channel): void {
+    const [first, ...others] = this.#linksTo(channel.peer).filter(isRelayed);
+    if (first === undefined) return channel.abort();
+    this.#start(first, channel, channel.frames[Symbol.asyncIterator]());
+    for (const link of others) if (link.dialing === undefined) this.#track(this.#dial(link));
+  }
+
+  /** Ends the back-off for a peer, or for all. With a new way, a running dial starts over, since it may wait on a dead address. */
+  redial(peer: PubKey | undefined, { hasNewWay }: { hasNewWay: boolean }): void {
+    const links = peer === undefined ? [...this.#links.values()] : this.#linksTo(peer);
+    for (const link of links) {
+      link.failures = 0;
+      link.notBeforeMs = Math.min(
+        link.notBeforeMs,
+        Math.max(link.shunnedUntilMs, link.dialedMs + REDIAL_MS_MIN),
+      );
+      if (peer === undefined) link.restartCount = 0;
+      if (hasNewWay && link.dialing !== undefined && link.restartCount++ < DIAL_RESTARTS_MAX)
+        stopDialing(link);
+    }
+    if (links.some(({ session }) => session === undefined)) this.#schedule();
   }
 
   /** Dials all missing peers of a store now, without the usual delay. */
@@ -122,7 +168,7 @@ export class Connector {
   /** A peer that closes a session without a reason may prefer a dead one from before this node's restart, but not for long. */
   #retriesSoon(link: Link): boolean {
     return (
-      link.session === undefined && link.lastError === CLOSED && this.#waitMs(link) <= 2 * SIMULTANEOUS_MS
+      link.session === undefined && errorOf(link) === CLOSED && this.#waitMs(link) <= 2 * SIMULTANEOUS_MS
     );
   }
 
@@ -163,23 +209,15 @@ export class Connector {
     await Promise.allSettled([...this.#running]);
   }
 
+  #linksTo(peer: PubKey): Link[] {
+    return this.#options.stores().flatMap((store) => this.#links.get(linkKey(store, peer)) ?? []);
+  }
+
   #link(store: Store, peer: PubKey): Link {
     const key = linkKey(store, peer);
     const known = this.#links.get(key);
     if (known !== undefined) return known;
-    const link: Link = {
-      store,
-      peer,
-      session: undefined,
-      startedMs: 0,
-      dialing: undefined,
-      failures: 0,
-      notBeforeMs: 0,
-      shunnedUntilMs: 0,
-      lastError: "",
-      run: Promise.resolve(),
-      awaited: [],
-    };
+    const link = newLink(store, peer);
     this.#links.set(key, link);
     return link;
   }
@@ -187,24 +225,26 @@ export class Connector {
   #maybeDial(link: Link): void {
     if (link.session !== undefined || link.dialing !== undefined) return;
     if (this.#waitMs(link) > 0) return;
-    const dialing = new AbortController();
-    link.dialing = dialing;
-    this.#track(this.#dial(link, dialing));
+    this.#track(this.#dial(link));
   }
 
-  async #dial(link: Link, dialing: AbortController): Promise<void> {
-    const cancel = this.#options.clock.after(DIAL_WAIT_MS, () => dialing.abort());
+  /** If the link has a session, looks for a direct one to replace it. */
+  async #dial(link: Link): Promise<void> {
+    const { clock, dial } = this.#options;
+    const dialing = new AbortController();
+    link.dialing = dialing;
+    link.dialedMs = clock.now();
+    const cancel = clock.after(DIAL_WAIT_MS, () => dialing.abort());
     try {
-      const addresses = this.#options.addressesOf(link.peer);
-      const channel = await this.#options.transport.open(link.peer, SYNC_PROTOCOL, {
-        addresses,
-        signal: dialing.signal,
-      });
+      const channel = await dial(link.peer, { signal: dialing.signal, isDirect: link.session !== undefined });
+      if (link.dialing !== dialing) return channel.abort();
       link.dialing = undefined;
       this.#start(link, channel, channel.frames[Symbol.asyncIterator]());
     } catch (error) {
+      if (link.dialing !== dialing) return;
       link.dialing = undefined;
-      this.#noteFailure(link, error instanceof Error ? error.message : String(error));
+      const attempts = error instanceof UnreachableError ? error.attempts : undefined;
+      this.#noteFailure(link, { kind: "dial", message: LatticeError.from(error).message, attempts });
     } finally {
       cancel();
     }
@@ -235,20 +275,28 @@ export class Connector {
       channel.abort();
       return;
     }
+    stopDialing(link);
     link.session?.close();
-    const { clock, addressBook, onAddresses, onSession, onClock, onSoftware } = this.#options;
-    const session = new SyncSession({
+    const { clock, addressBook, onAddresses, onReach, onSession, onClock, onSoftware } = this.#options;
+    if (!this.#trees.has(link.store)) this.#trees.set(link.store, new PushTree({ store: link.store, clock }));
+    const session: SyncSession = new SyncSession({
       store: link.store,
       channel,
       clock,
       addressBook: () => addressBook(link.store),
       receipts: this.#options.receiptsOf?.(link.store),
-      onAddresses: (peers) => onAddresses(link.store, link.peer, peers),
+      onAddresses: (peers) => onAddresses(link.store, peers, channel),
+      tree: this.#trees.get(link.store),
+      onReach:
+        link.store.parent === undefined
+          ? onReach && ((send) => onReach(session, channel.route, send))
+          : undefined,
       onHello: (software) => onSoftware(link.store, link.peer, software),
       onSame: () => onSession(session, "same"),
       onClock: (aheadMs) => onClock(link.store, link.peer, aheadMs),
     });
     link.session = session;
+    link.route = channel.route;
     link.startedMs = clock.now();
     onSession(session, "started");
     tellAwaited(link);
@@ -263,9 +311,11 @@ export class Connector {
     const shunnedMs = link.shunnedUntilMs - this.#options.clock.now();
     // A longer wait means that the clock was set back.
     if (!channel.outbound && shunnedMs > 0 && shunnedMs <= FAULT_PAUSE_MS) return false;
-    // Nodes do not dial while they have a session, so a peer that dials again has lost its own.
-    if (session === undefined || session.outbound === channel.outbound) return true;
+    if (session === undefined) return true;
     if (Math.abs(this.#options.clock.now() - link.startedMs) > SIMULTANEOUS_MS) return true;
+    if (link.route?.kind !== channel.route?.kind) return channel.route?.kind === "direct";
+    // Nodes do not dial while they have a session, so a peer that dials again has lost its own.
+    if (session.outbound === channel.outbound) return true;
     const weAreSmaller = compareBytes(this.#options.transport.self, link.peer) < 0;
     return channel.outbound === weAreSmaller;
   }
@@ -280,24 +330,21 @@ export class Connector {
     link.session = undefined;
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - link.startedMs >= STEADY_MS) link.failures = 0;
-    this.#noteFailure(link, end.message ?? CLOSED);
+    this.#noteFailure(link, end);
     if (end.kind !== "fault") return;
     link.notBeforeMs = this.#options.clock.now() + FAULT_PAUSE_MS;
     link.shunnedUntilMs = link.notBeforeMs;
   }
 
-  #noteFailure(link: Link, message: string): void {
-    link.lastError = message;
-    link.notBeforeMs = this.#options.clock.now() + this.#pauseMs(link);
+  #noteFailure(link: Link, failure: LinkFailure): void {
+    const { clock, random } = this.#options;
+    link.failure = failure;
+    link.restartCount = 0;
+    link.notBeforeMs =
+      clock.now() + backOffMs(link.failures, { minMs: REDIAL_MS_MIN, maxMs: REDIAL_MS_MAX, random });
     link.failures += 1;
     tellAwaited(link);
     this.#schedule();
-  }
-
-  /** Doubles with each failure. The random part keeps two nodes from always dialing at the same time. */
-  #pauseMs({ failures }: Link): number {
-    const full = Math.min(REDIAL_MS_MAX, REDIAL_MS_MIN * 2 ** Math.min(failures, 10));
-    return full * (0.5 + this.#options.random.bytes(1)[0]! / 512);
   }
 
   /** Returns zero or less if the peer may be dialed, also after the clock was set back. */
@@ -322,18 +369,4 @@ export class Connector {
     this.#running.add(work);
     void work.catch(() => undefined).finally(() => this.#running.delete(work));
   }
-}
-
-function letGo(link: Link): void {
-  link.dialing?.abort();
-  link.session?.close();
-  tellAwaited(link);
-}
-
-function tellAwaited(link: Link): void {
-  for (const tell of link.awaited.splice(0)) tell();
-}
-
-function linkKey(store: Store, peer: PubKey): string {
-  return bytesKey(store.id) + bytesKey(peer);
 }

@@ -24,6 +24,7 @@ import { mayWrite, Role } from "@lattice/systemstore";
 import type { Connector } from "./connector.ts";
 import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "./limits.ts";
 import type { Membership } from "./membership.ts";
+import type { Reach } from "./reach/reach.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
 
@@ -31,6 +32,7 @@ interface ImporterOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly membership: Membership;
+  readonly reach: Reach;
   readonly connector: Connector;
 }
 
@@ -73,11 +75,12 @@ export class Importer {
 
   /** Throws unless this node has everything that the exporter had. */
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: string[] }> {
-    const { catalog, membership, connector } = this.#options;
+    const { catalog, membership, reach, connector } = this.#options;
     const top = await this.#open(topOf(header));
     const isMember = membership.of(top).roleNow(top.author) !== Role.UNSPECIFIED;
     // With this node as the teller, addresses from the file never replace known ones.
-    if (isMember) membership.learnAddresses(top, top.author, header.peers.filter(isAddressBook));
+    if (isMember)
+      reach.learn(top, header.peers.filter(isAddressBook), { teller: top.author, scope: "machine" });
     for (const target of header.stores) {
       const store = await this.#open(target);
       store.replica.forgetPeer(store.author);

@@ -77,7 +77,7 @@ export class Inventory {
 
   /** Returns before the write is durable, because peers send their addresses again. */
   putAddresses(peer: PubKey, addresses: readonly string[]): void {
-    if (addresses.length === 0 || addresses.join() === this.addresses(peer).join()) return;
+    if (addresses.join() === this.addresses(peer).join()) return;
     this.#put("peers", peer, sync.PeerAddresses.toBinary({ peer, addresses: [...addresses] }));
     this.#storage.flush().catch(() => undefined);
   }

@@ -17,11 +17,12 @@ import {
   encodeInviteToken,
   EXPIRES_MS_MAX,
   INVITE_DEFAULT_MS,
+  type InviteState,
+  type InviteToken,
   mayAdminister,
+  type Role,
   roleName,
   SECRET_BYTES,
-  type InviteState,
-  type Role,
 } from "@lattice/systemstore";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { WAIT_MS_MAX, NODE_NAME_CHARS_MAX } from "./limits.ts";
@@ -42,7 +43,11 @@ export interface MadeInvite {
 export async function createInvite(
   store: Store,
   invite: NewInvite,
-  ports: { clock: Clock; random: Random; addresses: readonly string[] },
+  ports: {
+    clock: Clock;
+    random: Random;
+    contacts: () => Promise<Pick<InviteToken, "addresses" | "helpers">>;
+  },
 ): Promise<MadeInvite> {
   assertMayInvite(store, invite.role);
   const expiresMs = ports.clock.now() + (invite.expiresInMs || INVITE_DEFAULT_MS);
@@ -59,7 +64,7 @@ export async function createInvite(
   const token = encodeInviteToken({
     genesisHash: store.genesisHash,
     inviter: store.replica.self,
-    addresses: ports.addresses,
+    ...(await ports.contacts()),
     secret,
     role: invite.role,
     expiresMs,
@@ -86,6 +91,10 @@ function assertMayInvite(store: Store, role: Role): void {
   if (role > own) throw new LatticeError("permission-denied", `${oneOf(own)} cannot invite ${oneOf(role)}`);
 }
 
+export function mayAdmit({ system }: Store, member: PubKey, role: Role): boolean {
+  return mayAdminister(system.roleNow(member)) && system.roleNow(member) >= role;
+}
+
 function oneOf(role: Role): string {
   const name = roleName(role);
   return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
@@ -100,7 +109,7 @@ export function conditionOf(invite: InviteState, nowMs: number): InviteCondition
 }
 
 /**
- * Admits a peer that has the secret of an invite. Otherwise throws the reason, which the peer is told. The
+ * Admits a peer that has the secret of any admin's invite. Otherwise throws the reason, which the peer is told. The
  * peer can repeat the request.
  */
 export async function grantJoin(
@@ -112,10 +121,19 @@ export async function grantJoin(
   limiter.assertAllowed(peer);
   const secretHash = sha256(request.secret);
   const invite = store?.system.invites().find((candidate) => equalBytes(candidate.secretHash, secretHash));
-  if (store === undefined || invite === undefined || !equalBytes(invite.inviter, store.replica.self)) {
+  if (store === undefined || invite === undefined) {
     limiter.noteWrong(peer);
-    throw new LatticeError("invite-invalid", "the inviter does not know this invite: ask for a new one");
+    throw new LatticeError("invite-invalid", "this member does not know the invite: ask for a new one");
   }
+  const isOwn = equalBytes(invite.inviter, store.author);
+  if (
+    !isOwn &&
+    ![store.author, invite.inviter as PubKey].every((admin) => mayAdmit(store, admin, invite.role))
+  )
+    throw new LatticeError(
+      "invite-invalid",
+      "this member cannot admit you: try again when the inviter is online",
+    );
   // This does not use up the invite, which remains valid after the update. The first release prints this text.
   if (request.level < store.system.levelNow())
     throw new LatticeError("permission-denied", "this store needs a newer Lattice: update, then join again");

@@ -1,12 +1,12 @@
 /** Joins a store with an invite (weaver.md §7), on the side of the invited node. */
 import { durationText, equalBytes, LatticeError, toHex, type Clock, type PubKey } from "@lattice/model";
-import type { Transport } from "@lattice/net";
-import { JOIN_PROTOCOL, requestJoin, type JoinGrant } from "@lattice/sync";
 import { decodeInviteToken, type InviteToken } from "@lattice/systemstore";
+import { askAdmins } from "./ask-admins.ts";
 import type { Connector } from "./connector.ts";
-import type { Inventory } from "./inventory.ts";
 import { FIRST_SYNC_TOLD_MS } from "./limits.ts";
 import { syncWithPeer, type PeerSync } from "./peer-sync.ts";
+import { sourceOf } from "./reach/address-book.ts";
+import type { Reach } from "./reach/reach.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
@@ -20,11 +20,9 @@ export interface JoinStep {
 
 export interface JoinOptions {
   readonly self: PubKey;
-  /** The name and addresses that the inviter is told. */
-  readonly own: () => { readonly nodeName: string; readonly addresses: readonly string[] };
-  readonly transport: Transport;
+  readonly nodeName: string;
   readonly clock: Clock;
-  readonly inventory: Inventory;
+  readonly reach: Reach;
   readonly stores: Stores;
   readonly catalog: StoreCatalog;
   readonly clocks: RootClocks;
@@ -34,21 +32,26 @@ export interface JoinOptions {
 
 /** See `Node.join`. */
 export async function* joinStore(tokenText: string, options: JoinOptions): AsyncIterable<JoinStep> {
-  const { self, own, transport, clock, inventory, stores, catalog, clocks, connector, signal } = options;
+  const { self, clock, reach, stores, catalog, clocks, connector, signal } = options;
   const token = assertCanRedeem(tokenText, { self, nowMs: clock.now() });
   yield { stage: "connecting", intentionCount: 0 };
-  const grant = await askInviter(token, { transport, clock, ...own(), signal });
-  inventory.putAddresses(token.inviter, token.addresses);
-  for (const { peer, addresses } of grant.peers) inventory.putAddresses(peer as PubKey, addresses);
-  const begun = await stores.begin(grant.genesis, { inviter: token.inviter });
+  const { channel, grant } = await askAdmins(token, {
+    ...options,
+    dialler: reach.dialler,
+    addresses: reach.own.list(),
+  });
+  const admin = channel.peer;
+  for (const { peer, addresses } of grant.peers)
+    reach.book.learn(peer as PubKey, addresses, sourceOf(channel));
+  const begun = await stores.begin(grant.genesis, { inviter: admin });
   const { store, problem } = begun;
   if (store === undefined)
     throw new LatticeError("failed-precondition", `joined, but the store is not open: ${problem}`);
   const { inviterAheadMs } = grant;
-  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(token.inviter, inviterAheadMs);
+  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(admin, inviterAheadMs);
   yield { stage: "admitted", entry: begun, intentionCount: 1 };
   connector.retryNow(store);
-  const work = syncWithPeer(store, token.inviter, { clock, connector, signal });
+  const work = syncWithPeer(store, admin, { clock, connector, signal });
   const now = () => ({
     entry: catalog.entryOf(store) ?? begun,
     intentionCount: store.log.head.wseq,
@@ -70,32 +73,6 @@ function assertCanRedeem(tokenText: string, { self, nowMs }: { self: PubKey; now
       "this node created the invite itself: join from another node",
     );
   return token;
-}
-
-async function askInviter(
-  { inviter, addresses, genesisHash, secret }: InviteToken,
-  ports: {
-    transport: Transport;
-    clock: Clock;
-    nodeName: string;
-    addresses: readonly string[];
-    signal?: AbortSignal | undefined;
-  },
-): Promise<JoinGrant> {
-  const { transport, signal, ...self } = ports;
-  const watched = signal === undefined ? {} : { signal };
-  const channel = await transport.open(inviter, JOIN_PROTOCOL, { addresses, ...watched }).catch((error) => {
-    throw aboutInviter(inviter, addresses, error);
-  });
-  return requestJoin(channel, { ...self, genesisHash, secret, ...watched });
-}
-
-/** Adds the inviter and its addresses to the error if it is unreachable. */
-function aboutInviter(inviter: PubKey, addresses: readonly string[], error: unknown): unknown {
-  const { code, message } = LatticeError.from(error);
-  if (code !== "unavailable") return error;
-  const where = [nameOf(inviter), ...addresses].join(" ");
-  return new LatticeError(code, `cannot join: inviter ${where}: ${message}`, { cause: error });
 }
 
 function nameOf(peer: PubKey): string {

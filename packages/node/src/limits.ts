@@ -6,6 +6,10 @@ export const REDIAL_MS_MAX = 60_000;
 /** How long a peer that broke the protocol is ignored. */
 export const FAULT_PAUSE_MS = 60_000;
 export const DIAL_WAIT_MS = 15_000;
+/** How often a running dial starts over because a peer has told a new way. Otherwise a liar could keep it from ending. */
+export const DIAL_RESTARTS_MAX = 3;
+/** How long a diagnosis waits for a comparison with a member. */
+export const WHY_WAIT_MS = 5_000;
 /** Sessions that begin within this time were dialed simultaneously. Otherwise the older one is dead. */
 export const SIMULTANEOUS_MS = 2_000;
 /** A session that lasts this long resets the delay before the next dial. */

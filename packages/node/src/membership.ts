@@ -1,13 +1,10 @@
 /**
- * Knows the other members of each store: which peers to sync with, where they are, and whom to ask if the
+ * Knows the other members of each store: which peers to sync with, and whom to ask if the
  * store has lost its list of members.
  */
-import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
-import type { sync } from "@lattice/proto";
+import { bytesKey, equalBytes, type PubKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Role, type SystemState } from "@lattice/systemstore";
-import type { Inventory } from "./inventory.ts";
-import { ADDRESS_BOOK_PEERS_MAX } from "./limits.ts";
 import { releaseWrites } from "./recovery.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
@@ -16,13 +13,11 @@ export class Membership {
   readonly #self: PubKey;
   readonly #catalog: StoreCatalog;
   readonly #stores: Stores;
-  readonly #inventory: Inventory;
 
-  constructor(options: { self: PubKey; catalog: StoreCatalog; stores: Stores; inventory: Inventory }) {
+  constructor(options: { self: PubKey; catalog: StoreCatalog; stores: Stores }) {
     this.#self = options.self;
     this.#catalog = options.catalog;
     this.#stores = options.stores;
-    this.#inventory = options.inventory;
   }
 
   /** The members of a store's root. */
@@ -68,21 +63,9 @@ export class Membership {
     await this.remember(store);
   }
 
-  /** The known addresses of this node and the other members. */
-  addressBook(store: Store, ownAddresses: readonly string[]): sync.PeerAddresses[] {
-    const others = this.peersOf(store).map((peer) => ({ peer, addresses: this.#inventory.addresses(peer) }));
-    const all = [{ peer: this.#self, addresses: [...ownAddresses] }, ...others];
-    return all.filter(({ addresses }) => addresses.length > 0).slice(0, ADDRESS_BOOK_PEERS_MAX);
-  }
-
-  /** Always accepts a member's own addresses. Accepts addresses of others only if none are known. */
-  learnAddresses(store: Store, teller: PubKey, peers: readonly sync.PeerAddresses[]): void {
-    const members = new Set(this.peersOf(store).map(bytesKey));
-    for (const { peer, addresses } of peers) {
-      if (!members.has(bytesKey(peer))) continue;
-      if (equalBytes(peer, teller) || this.#inventory.addresses(peer as PubKey).length === 0)
-        this.#inventory.putAddresses(peer as PubKey, addresses);
-    }
+  /** A member's name, or the start of its key. */
+  labelOf(store: Store, member: PubKey): string {
+    return this.of(store).memberName(member) || toHex(member).slice(0, 8);
   }
 
   #others(system: SystemState): PubKey[] {

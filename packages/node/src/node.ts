@@ -2,20 +2,18 @@
  * A node: many stores with one identity, kept in sync with their other members. Service. It combines stores,
  * members and sessions for the runtime and the API.
  *
- * It is level-triggered: every change that may affect connections ends in `Connector.evaluate`.
+ * It is level-triggered: every change that may affect connections ends in `Reach.evaluate`.
  */
 import {
   bytesKey,
+  type Clock,
   equalBytes,
   LatticeError,
-  toHex,
-  type Clock,
   type PubKey,
   type Random,
   type Signer,
   type StoreId,
 } from "@lattice/model";
-import type { sync } from "@lattice/proto";
 import {
   verifyStore,
   type RebuiltLog,
@@ -27,23 +25,25 @@ import {
 import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { JOIN_PROTOCOL, serveJoin, type Receipt, type SyncSession } from "@lattice/sync";
+import { type Receipt, SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
 import { decodeInviteToken, type SystemState } from "@lattice/systemstore";
+import { Admissions } from "./admissions.ts";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
 import { Exporter } from "./exporter.ts";
 import { Importer } from "./importer.ts";
-import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { NodeEvents } from "./events.ts";
 import { nodeFigures, type NodeFigures } from "./figures.ts";
 import { Inventory } from "./inventory.ts";
-import { createInvite, grantJoin, type MadeInvite, type NewInvite } from "./invites.ts";
+import type { MadeInvite, NewInvite } from "./invites.ts";
 import { joinStore, type JoinStep } from "./joining.ts";
 import { RECONSIDER_MS } from "./limits.ts";
 import { LastSeen } from "./last-seen.ts";
 import { Membership } from "./membership.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
 import { PeerStates } from "./peer-states.ts";
+import { sourceOf } from "./reach/address-book.ts";
+import { Reach } from "./reach/reach.ts";
 import { Holdings } from "./receipts/holdings.ts";
 import { Receipts } from "./receipts/receipts.ts";
 import { limitHold } from "./recovery.ts";
@@ -56,6 +56,7 @@ import { Stores } from "./stores.ts";
 import { Upgrades, type Upgrade } from "./upgrade.ts";
 import { Upkeep, type UpkeepTask } from "./upkeep.ts";
 import { Warnings } from "./warnings.ts";
+import { Diagnosis } from "./why/diagnosis.ts";
 
 export interface NodeOptions {
   /** Returns the place of a store, which may not exist yet. */
@@ -68,18 +69,21 @@ export interface NodeOptions {
   readonly types: readonly StoreType[];
   readonly clock: Clock;
   readonly random: Random;
+  /** How much each member may send through this node to others in a day. Default: 1 GiB. With 0, it does not relay. */
+  readonly relayQuotaBytes?: number | undefined;
 }
 
 /** Use `Node.start` to create one. */
 export class Node implements AsyncDisposable {
   readonly #options: NodeOptions;
   readonly #inventory: Inventory;
-  readonly #inviteLimiter: InviteRateLimiter;
+  readonly #admissions: Admissions;
   readonly #catalog = new StoreCatalog();
   readonly #clocks: RootClocks;
   readonly #stores: Stores;
   readonly #membership: Membership;
   readonly #connector: Connector;
+  readonly #reach: Reach;
   readonly #warnings: Warnings;
   readonly #clockRepair: ClockRepair;
   readonly #lastSeen: LastSeen;
@@ -95,16 +99,17 @@ export class Node implements AsyncDisposable {
   readonly events: NodeEvents;
   /** Tracks which members hold which writes. */
   readonly holdings: Holdings;
+  /** Explains why sync with a member fails. */
+  readonly diagnosis: Diagnosis;
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
 
   private constructor(options: NodeOptions) {
-    const { clock, transport } = options;
+    const { clock } = options;
     this.#options = options;
     this.#inventory = new Inventory(options.inventory);
     this.#lastSeen = new LastSeen(this.#inventory);
-    this.#inviteLimiter = new InviteRateLimiter(clock);
     this.startedMs = clock.now();
     this.events = new NodeEvents(() => clock.now());
     this.#clocks = new RootClocks({ catalog: this.#catalog, clock });
@@ -119,14 +124,13 @@ export class Node implements AsyncDisposable {
         return this.#connector.drop(store);
       },
       onSystemChanged: (store) => this.#onSystemChanged(store),
-      onBegun: () => this.#connector.evaluate(),
+      onBegun: () => this.#reach.evaluate(),
       emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
     });
     this.#membership = new Membership({
       self: this.self,
       catalog: this.#catalog,
       stores: this.#stores,
-      inventory: this.#inventory,
     });
     this.#upgrades = new Upgrades({
       self: this.self,
@@ -144,60 +148,48 @@ export class Node implements AsyncDisposable {
       receiptsOf: (store) => this.#receipts.exchangeOf(store),
       stores: () => this.#catalog.open(),
       peersOf: (store) => this.#peersToDial(store),
-      addressesOf: (peer) => this.#inventory.addresses(peer),
-      addressBook: (store) => this.#addressBook(store),
-      onAddresses: (store, teller, peers) => this.#onAddresses(store, teller, peers),
+      dial: (peer, how) => this.#reach.dialler.open(peer, SYNC_PROTOCOL, how),
+      addressBook: (store) => this.#reach.addressList(store),
+      onAddresses: (store, peers, from) => this.#reach.learn(store, peers, sourceOf(from)),
+      onReach: (session, route, send) => this.#reach.directory.add(session, route, send),
       onSession: (session, change) => this.#onSession(session, change),
       onClock: (store, peer, aheadMs) => this.#onClock(store, peer, aheadMs),
       onSoftware: (store, peer, software) => this.#inventory.putSoftware(peer, store.type.type, software),
     });
-    this.holdings = new Holdings({
-      clock,
-      receipts: this.#receipts,
-      membership: this.#membership,
+    this.#reach = new Reach({
+      ...options,
       inventory: this.#inventory,
       connector: this.#connector,
-      seenMs: (peer) => this.seenMs(peer),
+      roster: {
+        roots: () => this.#catalog.open().filter(({ parent }) => parent === undefined),
+        peersOf: (store) => this.#peersToDial(store),
+      },
     });
-    this.#clockRepair = new ClockRepair({
-      clock,
-      catalog: this.#catalog,
-      clocks: this.#clocks,
+    const parts = {
+      ...options,
       inventory: this.#inventory,
-      sessions: (store) => this.#connector.sessions(store),
-    });
-    this.#warnings = new Warnings({
       catalog: this.#catalog,
       clocks: this.#clocks,
+      stores: this.#stores,
       membership: this.#membership,
       peerStates: this.#peerStates,
-      clockRepair: this.#clockRepair,
-    });
-    this.exporter = new Exporter({
-      ...options,
-      catalog: this.#catalog,
-      addressBook: (store) => this.#addressBook(store),
-    });
-    this.importer = new Importer({
-      catalog: this.#catalog,
-      stores: this.#stores,
-      membership: this.#membership,
       connector: this.#connector,
-    });
+      reach: this.#reach,
+      seenMs: (peer: PubKey) => this.seenMs(peer),
+    };
+    this.holdings = new Holdings({ ...parts, receipts: this.#receipts });
+    this.#clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.#connector.sessions(store) });
+    this.#warnings = new Warnings({ ...parts, clockRepair: this.#clockRepair });
+    this.diagnosis = new Diagnosis({ ...parts, warnings: this.#warnings });
+    this.exporter = new Exporter({ ...parts, addressBook: (store) => this.#reach.addressList(store) });
+    this.importer = new Importer(parts);
+    this.#admissions = new Admissions({ ...parts, events: this.events });
     this.#factory = new StoreFactory({
-      ...options,
-      catalog: this.#catalog,
-      clocks: this.#clocks,
-      stores: this.#stores,
+      ...parts,
       upgrades: this.#upgrades,
       name: this.#name,
       clockRepair: this.#clockRepair,
       warnings: this.#warnings,
-    });
-    transport.handle(JOIN_PROTOCOL, (channel) => {
-      const { peer } = channel;
-      const grant = (request: sync.JoinRequest) => this.#grantJoin(peer, request);
-      void serveJoin(channel, { clock, grant });
     });
   }
 
@@ -205,7 +197,7 @@ export class Node implements AsyncDisposable {
     const node = new Node(options);
     await node.#stores.openAll(() => node.#clockRepair.resume());
     node.#scheduleReconsider();
-    node.#connector.evaluate();
+    node.#reach.evaluate();
     return node;
   }
 
@@ -222,7 +214,7 @@ export class Node implements AsyncDisposable {
   }
 
   addresses(): readonly string[] {
-    return this.#options.transport.addresses();
+    return this.#reach.own.list();
   }
 
   /** The peers that this node has a session with, for one store or for any. */
@@ -248,7 +240,17 @@ export class Node implements AsyncDisposable {
   }
 
   addressesOf(peer: PubKey): readonly string[] {
-    return this.#inventory.addresses(peer);
+    return this.#reach.book.addresses(peer);
+  }
+
+  /** How much a member has sent through this node to others today. */
+  relayUsage(member: PubKey): { sentBytes: number; quotaBytes: number } {
+    return this.#reach.relay.usage(member);
+  }
+
+  /** Connects to the member at `HOST:PORT` or a multiaddr, and remembers the address. Returns the member. */
+  connect(address: string, { signal }: { signal?: AbortSignal } = {}): Promise<PubKey> {
+    return this.#reach.connect(address, signal);
   }
 
   /** All stores, parents before their children. */
@@ -294,19 +296,19 @@ export class Node implements AsyncDisposable {
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    return createInvite(store, invite, { ...this.#options, addresses: this.addresses() });
+    return this.#admissions.invite(store, invite);
   }
 
   /**
-   * Asks the inviter for admission, creates the store here and syncs it. Yields each stage when it begins.
+   * Asks an admin for admission, creates the store here and syncs it. Yields each stage when it begins.
    * Can be repeated after an error.
    */
   join(tokenText: string, { signal }: { signal?: AbortSignal } = {}): AsyncIterable<JoinStep> {
     return joinStore(tokenText, {
       ...this.#options,
       self: this.self,
-      own: () => ({ nodeName: this.name, addresses: this.addresses() }),
-      inventory: this.#inventory,
+      nodeName: this.name,
+      reach: this.#reach,
       stores: this.#stores,
       catalog: this.#catalog,
       clocks: this.#clocks,
@@ -434,6 +436,7 @@ export class Node implements AsyncDisposable {
     const stopped = this.#upkeep.close();
     this.#cancelReconsider?.();
     this.events.close();
+    this.#reach.close();
     await this.#connector.close();
     this.#receipts.close();
     this.#lastSeen.close();
@@ -452,7 +455,7 @@ export class Node implements AsyncDisposable {
     await this.#membership.remember(store);
     await this.#stores.adoptChildren(store);
     await this.#stores.reconsiderBelow(store);
-    this.#connector.evaluate();
+    this.#reach.evaluate();
   }
 
   /** Closes a store if its members are unreadable, because it is damaged. Other stores are not affected. */
@@ -465,15 +468,6 @@ export class Node implements AsyncDisposable {
     }
   }
 
-  #addressBook(store: Store): sync.PeerAddresses[] {
-    return this.#membership.addressBook(store, this.addresses());
-  }
-
-  #onAddresses(store: Store, teller: PubKey, peers: readonly sync.PeerAddresses[]): void {
-    this.#membership.learnAddresses(store, teller, peers);
-    if (peers.length > 1) this.#connector.evaluate();
-  }
-
   #onClock(store: Store, peer: PubKey, aheadMs: number): void {
     this.#clocks.checkOf(store)?.note(peer, aheadMs);
     void this.settleTimes(store).catch(() => undefined);
@@ -482,14 +476,15 @@ export class Node implements AsyncDisposable {
   #onSession(session: SyncSession, change: "started" | "ended" | "same"): void {
     const { peer, store } = session;
     this.#totals.note(session, change);
+    if (change !== "same") this.#reach.noteSession(session, change);
     this.#lastSeen.note(peer, this.#options.clock.now());
-    const name = this.membersOf(store).memberName(peer) || toHex(peer).slice(0, 8);
+    const name = this.#membership.labelOf(store, peer);
     const about = { storeId: store.id, peer };
     if (change === "started") {
       limitHold(store);
       this.events.publish({ kind: "peer-connected", text: `${name} is connected`, ...about });
     }
-    if (change === "ended")
+    if (change === "ended" && this.#connector.session(store, peer) === undefined)
       this.events.publish({ kind: "peer-disconnected", text: `${name} has disconnected`, ...about });
     if (change !== "same") return;
     void this.#peerStates.note(session);
@@ -497,28 +492,12 @@ export class Node implements AsyncDisposable {
     void this.#membership.endRecovery(store).catch(() => undefined);
   }
 
-  async #grantJoin(peer: PubKey, request: sync.JoinRequest) {
-    const { genesisHash, addresses, nodeName, timeMs } = request;
-    const store = this.#catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
-    const grant = await grantJoin(store, request, {
-      peer,
-      clock: this.#options.clock,
-      limiter: this.#inviteLimiter,
-      peers: () => (store === undefined ? [] : this.#addressBook(store)),
-    });
-    this.#inventory.putAddresses(peer, addresses);
-    if (timeMs !== undefined) this.#clocks.checkOf(store!)?.note(peer, timeMs - this.#options.clock.now());
-    const text = `${nodeName || toHex(peer).slice(0, 8)} has joined`;
-    this.events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
-    return grant;
-  }
-
   /** Regularly retries what waits for a time or for space on the disk. */
   #scheduleReconsider(): void {
     this.#cancelReconsider = this.#options.clock.after(RECONSIDER_MS, () => {
       void this.#clockRepair.lookAgain();
       void this.#upgrades.followRoots().catch(() => undefined);
-      this.#stores.retryFailed(() => this.#connector.evaluate());
+      this.#stores.retryFailed(() => this.#reach.evaluate());
       this.#scheduleReconsider();
     });
   }

@@ -1,5 +1,5 @@
 /** Lists problems that need attention, one line each: for the whole node, and for the users of one store. */
-import { durationText, formatStoreId, FUTURE_MS_MAX, toHex, type PubKey } from "@lattice/model";
+import { durationText, formatStoreId, FUTURE_MS_MAX } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { clockText, type ClockDifference } from "./clock-check.ts";
 import type { ClockRepair } from "./clock-repair.ts";
@@ -83,19 +83,14 @@ export class Warnings {
 
   /** Lists members that have the same writes but another state. */
   #differencesOf(store: Store): string[] {
-    const members = this.#membership.of(store);
     return this.#membership.peersOf(store).flatMap((peer) => {
       const difference = this.#peerStates.differenceOf(store, peer);
-      return difference === ""
-        ? []
-        : [`${members.memberName(peer) || toHex(peer).slice(0, 8)}: ${difference}`];
+      return difference === "" ? [] : [`${this.#membership.labelOf(store, peer)}: ${difference}`];
     });
   }
 
   #clockText(store: Store, difference: ClockDifference): string {
-    const members = this.#membership.of(store);
-    const nameOf = (peer: PubKey) => members.memberName(peer) || toHex(peer).slice(0, 8);
-    return clockText(difference, nameOf);
+    return clockText(difference, (peer) => this.#membership.labelOf(store, peer));
   }
 }
 

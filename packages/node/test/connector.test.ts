@@ -93,7 +93,7 @@ class End {
       random: { bytes: (count) => new Uint8Array(count).fill(128) },
       stores: () => this.stores,
       peersOf: () => [peer],
-      addressesOf: () => [],
+      dial: (to, options) => this.transport.open(to, SYNC_PROTOCOL, options),
       addressBook: () => [],
       onAddresses: () => undefined,
       onClock: () => {},

@@ -30,9 +30,10 @@ it("a sync keeps dialing for as long as a peer may prefer its session from befor
   const peer = signerFromSeed(new Uint8Array(32)).publicKey;
   network.transport(peer).handle(SYNC_PROTOCOL, (channel) => void setImmediate(() => channel.abort()));
   const none = () => [];
+  const transport = network.transport(store.author);
   const connector = new Connector({
-    ...{ transport: network.transport(store.author), clock, random: systemRandom },
-    ...{ stores: () => [store], peersOf: () => [peer], addressesOf: none, addressBook: none },
+    ...{ transport, dial: () => transport.open(peer, SYNC_PROTOCOL), clock, random: systemRandom },
+    ...{ stores: () => [store], peersOf: () => [peer], addressBook: none },
     ...{ onAddresses: none, onSession: none, onClock: none, onSoftware: none },
   });
   connector.evaluate();

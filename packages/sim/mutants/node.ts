@@ -3,7 +3,6 @@ import type { Mutant } from "./mutant.ts";
 
 const NODE = "packages/node/src/node.ts";
 const STORES = "packages/node/src/stores.ts";
-const MEMBERSHIP = "packages/node/src/membership.ts";
 const CONNECTOR = "packages/node/src/connector.ts";
 
 export const nodeMutants: readonly Mutant[] = [
@@ -33,11 +32,11 @@ export const nodeMutants: readonly Mutant[] = [
   },
   {
     name: "book-of-others-ignored",
-    file: MEMBERSHIP,
-    find: "if (equalBytes(peer, teller) || this.#inventory.addresses(peer as PubKey).length === 0)",
+    file: "packages/node/src/reach/address-book.ts",
+    find: "if (equalBytes(peer, teller) || isUnknown())",
     replace: "if (equalBytes(peer, teller))",
     about: "a node does not learn the addresses of other members from a peer",
-    escapes: "a member hardly ever leaves while it is the only link between two others",
+    escapes: "signed records bring the same addresses; only the first release needs the plain list",
   },
   {
     name: "child-not-begun",

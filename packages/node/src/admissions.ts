@@ -1,0 +1,98 @@
+/** The members' side of joining: makes invites, and answers newcomers (weaver.md §7). Service. */
+import { equalBytes, toHex, type Clock, type PubKey, type Random } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { scopeOf, SCOPES, type Channel, type Transport } from "@lattice/net";
+import type { sync } from "@lattice/proto";
+import { JOIN_PROTOCOL, serveJoin, type JoinGrant } from "@lattice/sync";
+import type { InviteHelper, Role } from "@lattice/systemstore";
+import type { NodeEvents } from "./events.ts";
+import { InviteRateLimiter } from "./invite-rate-limiter.ts";
+import { createInvite, grantJoin, mayAdmit, type MadeInvite, type NewInvite } from "./invites.ts";
+import type { Membership } from "./membership.ts";
+import { sourceOf } from "./reach/address-book.ts";
+import { INVITE_ADDRESSES_MAX, INVITE_RELAYS_MAX } from "./reach/limits.ts";
+import type { Reach } from "./reach/reach.ts";
+import type { RootClocks } from "./root-clocks.ts";
+import type { StoreCatalog } from "./store-catalog.ts";
+
+export interface AdmissionsOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly catalog: StoreCatalog;
+  readonly clocks: RootClocks;
+  readonly membership: Membership;
+  readonly reach: Reach;
+  readonly events: NodeEvents;
+  readonly seenMs: (peer: PubKey) => number;
+}
+
+export class Admissions {
+  readonly #options: AdmissionsOptions;
+  readonly #limiter: InviteRateLimiter;
+
+  constructor(options: AdmissionsOptions) {
+    const { transport, clock } = options;
+    this.#options = options;
+    this.#limiter = new InviteRateLimiter(clock);
+    transport.handle(
+      JOIN_PROTOCOL,
+      (channel) => void serveJoin(channel, { clock, grant: (request) => this.#grant(channel, request) }),
+    );
+  }
+
+  invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
+    const { transport, reach } = this.#options;
+    return createInvite(store, invite, {
+      ...this.#options,
+      contacts: async () => {
+        const helpers = this.#helpers(store, invite.role);
+        await transport.traversal?.mapPort();
+        return { addresses: reach.own.list(), helpers };
+      },
+    });
+  }
+
+  /** The members that are easiest to reach, then the admins that were seen last. */
+  #helpers(store: Store, role: Role): InviteHelper[] {
+    const {
+      membership,
+      reach: { book },
+      seenMs,
+    } = this.#options;
+    const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
+    return membership
+      .peersOf(store)
+      .map((peer) => ({
+        peer,
+        isPublic: book.contact(peer).proven.some((address) => scopeOf(address) === "public"),
+        seenMs: seenMs(peer),
+      }))
+      .sort((a, b) => Number(b.isPublic) - Number(a.isPublic) || b.seenMs - a.seenMs)
+      .map(({ peer }) => ({ peer, admits: mayAdmit(store, peer, role) }))
+      .filter(({ admits }, at) => admits || at < INVITE_RELAYS_MAX)
+      .map(({ peer, admits }) => {
+        const all = book.candidates(peer).sort((a, b) => nearness(a) - nearness(b));
+        const proven = book.contact(peer).proven.slice(0, 1);
+        return { peer, admits, addresses: [...new Set([...proven, ...all])].slice(0, INVITE_ADDRESSES_MAX) };
+      });
+  }
+
+  async #grant(channel: Channel, request: sync.JoinRequest): Promise<JoinGrant> {
+    const { catalog, clock, clocks, reach, events } = this.#options;
+    const { genesisHash, addresses, nodeName, timeMs } = request;
+    const { peer } = channel;
+    const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
+    const grant = await grantJoin(store, request, {
+      peer,
+      clock,
+      limiter: this.#limiter,
+      peers: () => reach.addressList(store!),
+    });
+    reach.book.learn(peer, addresses, sourceOf(channel));
+    if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());
+    const text = `${nodeName || toHex(peer).slice(0, 8)} has joined`;
+    events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
+    return grant;
+  }
+}

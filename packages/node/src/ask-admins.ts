@@ -1,0 +1,96 @@
+/** Finds an admin that admits this node. Dials all that an invite names, but asks one at a time, so that only one admits. */
+import { equalBytes, LatticeError, sha256, toHex, type Clock, type PubKey } from "@lattice/model";
+import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
+import { JOIN_PROTOCOL, requestJoin, type JoinGrant } from "@lattice/sync";
+import type { InviteToken } from "@lattice/systemstore";
+import type { Dialler, Named } from "./reach/dialler.ts";
+import { INVITER_HEAD_START_MS } from "./reach/limits.ts";
+
+export interface AskOptions {
+  readonly self: PubKey;
+  readonly dialler: Dialler;
+  readonly clock: Clock;
+  readonly nodeName: string;
+  readonly addresses: readonly string[];
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Resolves with the closed channel to the admin, and its answer. */
+export async function askAdmins(
+  token: InviteToken,
+  options: AskOptions,
+): Promise<{ channel: Channel; grant: JoinGrant }> {
+  const over = new AbortController();
+  const signal = options.signal === undefined ? over.signal : AbortSignal.any([over.signal, options.signal]);
+  const dials = dialAdmins(token, { ...options, signal });
+  const failures = new Map<PubKey, LatticeError>();
+  try {
+    while (dials.size > 0) {
+      const [admin, dial] = await Promise.race(
+        [...dials].map((entry) =>
+          entry[1].then(
+            () => entry,
+            () => entry,
+          ),
+        ),
+      );
+      dials.delete(admin);
+      try {
+        const channel = await dial;
+        return { channel, grant: await requestJoin(channel, { ...token, ...options, signal }) };
+      } catch (error) {
+        const failure = LatticeError.from(error);
+        // Another admin may not have received the invite yet, or may run the first release.
+        const mayGoOn =
+          ["unavailable", "closed"].includes(failure.code) ||
+          (failure.code === "invite-invalid" && admin !== token.inviter);
+        if (!mayGoOn) throw error;
+        failures.set(admin, failure);
+      }
+    }
+    throw nobodyAdmits(token, failures);
+  } finally {
+    over.abort();
+    for (const dial of dials.values())
+      dial.then(
+        (late) => late.abort(),
+        () => undefined,
+      );
+  }
+}
+
+function dialAdmins(
+  token: InviteToken,
+  { self, dialler, clock, signal }: AskOptions & { signal: AbortSignal },
+): Map<PubKey, Promise<Channel>> {
+  const inviter = { peer: token.inviter, addresses: token.addresses };
+  const helpers = token.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
+  const admins = helpers.filter(({ admits }) => admits);
+  const relays = [...helpers.filter(({ admits }) => !admits), ...admins];
+  const dial = async (admin: Named): Promise<Channel> =>
+    await dialler.openInvited(admin, JOIN_PROTOCOL, {
+      relays: relays.filter((relay) => relay !== admin),
+      secretHash: sha256(token.secret),
+      signal,
+    });
+  const first = dial(inviter);
+  const headStart = new Promise<void>((resolve) => {
+    const cancel = clock.after(INVITER_HEAD_START_MS, resolve);
+    first.catch(() => resolve(cancel()));
+    signal.addEventListener("abort", () => resolve(cancel()));
+  });
+  return new Map([
+    [inviter.peer, first],
+    ...admins.map((admin) => [admin.peer, headStart.then(() => dial(admin))] as const),
+  ]);
+}
+
+function nobodyAdmits({ inviter }: InviteToken, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
+  const reasons = [...failures].map(([admin, failure]) => {
+    const reason = failure instanceof UnreachableError ? attemptsText(failure.attempts) : failure.message;
+    return `${admin === inviter ? "inviter" : "admin"} ${toHex(admin).slice(0, 8)}: ${reason}`;
+  });
+  const remedy =
+    "try again while an admin is online; if all members are behind routers, one must forward its port and use --announce";
+  return new LatticeError("unavailable", `cannot join: ${reasons.join("; ")}; ${remedy}`);
+}

@@ -1,0 +1,192 @@
+/**
+ * Remembers where peers are, and decides which addresses may be dialled.
+ *
+ * Invariants
+ *  1. A private address is accepted only from a source in a private network, and a loopback address only from this machine.
+ *     So nobody outside can make this node probe its own network.
+ *  2. Only a peer itself can replace its addresses, directly or by a signed record.
+ *  3. However often a peer changes its addresses, only a bounded number of unproven ones is dialled.
+ */
+import {
+  bytesKey,
+  equalBytes,
+  LatticeError,
+  steadyNow,
+  toHex,
+  type Clock,
+  type PubKey,
+} from "@lattice/model";
+import { covers, scopeOf, SCOPES, type Route, type Scope } from "@lattice/net";
+import type { Inventory } from "../inventory.ts";
+import { isNewer, verifyAddresses, type AddressRecord } from "./address-record.ts";
+import { decodeContact, encodeContact, type Contact } from "./contact.ts";
+import {
+  LOCAL_ADDRESSES_MAX,
+  NEARBY_MS,
+  PROVEN_COUNT_MAX,
+  PUBLIC_ADDRESSES_MAX,
+  UNPROVEN_COUNT_MAX,
+  UNPROVEN_WITHIN_MS,
+} from "./limits.ts";
+
+export interface AddressBookOptions {
+  readonly inventory: Inventory;
+  readonly clock: Clock;
+  /** Called when a peer has an address that it did not have before. */
+  readonly onNews: (peer: PubKey) => void;
+}
+
+/** Who says where a peer is, and how near they are. */
+export interface Source {
+  readonly teller: PubKey;
+  readonly scope: Scope;
+}
+
+export function sourceOf({ peer, route }: { peer: PubKey; route?: Route | undefined }): Source {
+  return { teller: peer, scope: route?.kind === "relayed" ? "public" : (route?.scope ?? "machine") };
+}
+
+export class AddressBook {
+  readonly #options: AddressBookOptions;
+  readonly #contacts = new Map<string, Contact>();
+  readonly #nearby = new Map<string, { addresses: readonly string[]; atMs: number }>();
+  readonly #unproven = new Map<string, { addresses: Set<string>; atMs: number }>();
+
+  constructor(options: AddressBookOptions) {
+    this.#options = options;
+  }
+
+  /** The addresses of a peer that this node has accepted. */
+  addresses(peer: PubKey): string[] {
+    return this.#options.inventory.addresses(peer);
+  }
+
+  /** The addresses in a peer's record that it has not accepted. */
+  ignored(peer: PubKey): string[] {
+    const accepted = this.addresses(peer);
+    return this.contact(peer).record?.addresses.filter((address) => !accepted.includes(address)) ?? [];
+  }
+
+  /** The nearest scope up to which this node has accepted all addresses in a peer's record. */
+  acceptedScope(peer: PubKey): Scope {
+    const ignored = this.ignored(peer).map(scopeOf);
+    const isAccepted = (scope: Scope): boolean => !ignored.some((each) => covers(scope, each));
+    return (this.contact(peer).isLocal ? SCOPES.findLast(isAccepted) : undefined) ?? "public";
+  }
+
+  contact(peer: PubKey): Contact {
+    const key = bytesKey(peer);
+    if (!this.#contacts.has(key))
+      this.#contacts.set(key, decodeContact(this.#options.inventory.setting(settingOf(peer))));
+    return this.#contacts.get(key)!;
+  }
+
+  /** Where a recent beacon of the peer came from. */
+  nearby(peer: PubKey): readonly string[] {
+    const heard = this.#nearby.get(bytesKey(peer));
+    return heard !== undefined && this.#ageMs(heard) < NEARBY_MS ? heard.addresses : [];
+  }
+
+  /** The addresses to dial now, best first. */
+  candidates(peer: PubKey): string[] {
+    const { proven } = this.contact(peer);
+    const told = this.addresses(peer);
+    const local = told.filter((address) => scopeOf(address) !== "public");
+    const all = new Set([
+      ...this.nearby(peer),
+      ...proven.filter((address) => told.includes(address)),
+      ...local.slice(0, LOCAL_ADDRESSES_MAX),
+      ...told.filter((address) => !local.includes(address)).slice(0, PUBLIC_ADDRESSES_MAX),
+      ...proven,
+    ]);
+    return [...all].filter((address) => proven.includes(address) || this.#mayTry(peer, address));
+  }
+
+  /** Takes addresses without a signature. Those from a third party count only if nothing is known. */
+  learn(peer: PubKey, addresses: readonly string[], { teller, scope }: Source): void {
+    const isUnknown = (): boolean =>
+      this.contact(peer).record === undefined && this.addresses(peer).length === 0;
+    if (equalBytes(peer, teller) || isUnknown()) this.#accept(peer, addresses, scope);
+  }
+
+  /** Throws `invalid-argument` if the record is forged. */
+  learnRecord(record: AddressRecord, { teller, scope }: Source): void {
+    const { member } = record;
+    const kept = this.contact(member).record;
+    if (kept === undefined || !equalBytes(kept.body, record.body)) {
+      if (!equalBytes(member, teller) && !isNewer(record, kept, this.#options.clock.now())) return;
+      if (!verifyAddresses(record))
+        throw new LatticeError("invalid-argument", "the peer sent addresses with an invalid signature");
+      this.#update(member, { record });
+    }
+    this.#accept(member, record.addresses, scope);
+  }
+
+  /** Returns whether the addresses are new. */
+  noteNearby(peer: PubKey, addresses: readonly string[]): boolean {
+    const isNew = !this.candidates(peer).includes(addresses[0] ?? "");
+    this.#nearby.set(bytesKey(peer), { addresses, atMs: steadyNow(this.#options.clock) });
+    return isNew;
+  }
+
+  forgetNearby(): void {
+    this.#nearby.clear();
+  }
+
+  /** Remembers the way of a channel that this node has opened with these addresses. */
+  noteReached(
+    { peer, route }: { peer: PubKey; route?: Route | undefined },
+    dialled: readonly string[],
+  ): void {
+    if (route?.kind === "relayed") this.#update(peer, { relay: route.relay });
+    else if (route !== undefined && dialled.includes(route.address))
+      this.prove(peer, [route.address], route.scope);
+  }
+
+  prove(peer: PubKey, addresses: readonly string[], scope: Scope): void {
+    const { proven, isLocal } = this.contact(peer);
+    this.#update(peer, {
+      proven: [...new Set([...addresses, ...proven])].slice(0, PROVEN_COUNT_MAX),
+      isLocal: isLocal || scope !== "public",
+    });
+  }
+
+  #accept(peer: PubKey, addresses: readonly string[], scope: Scope): void {
+    if (addresses.length === 0) return;
+    const before = this.addresses(peer);
+    const accepted = addresses.filter(
+      (address) => before.includes(address) || covers(scope, scopeOf(address)),
+    );
+    this.#options.inventory.putAddresses(peer, accepted);
+    if (scope !== "public" && !this.contact(peer).isLocal) this.#update(peer, { isLocal: true });
+    if (accepted.some((address) => !before.includes(address))) this.#options.onNews(peer);
+  }
+
+  #mayTry(peer: PubKey, address: string): boolean {
+    let tried = this.#unproven.get(bytesKey(peer));
+    if (tried === undefined || this.#ageMs(tried) >= UNPROVEN_WITHIN_MS) {
+      tried = { addresses: new Set(), atMs: steadyNow(this.#options.clock) };
+      this.#unproven.set(bytesKey(peer), tried);
+    }
+    if (tried.addresses.size < UNPROVEN_COUNT_MAX) tried.addresses.add(address);
+    return tried.addresses.has(address);
+  }
+
+  /** Returns before the write is durable. */
+  #update(peer: PubKey, change: Partial<Contact>): void {
+    const before = this.contact(peer);
+    const contact = { ...before, ...change };
+    this.#contacts.set(bytesKey(peer), contact);
+    const text = encodeContact(contact);
+    if (text !== encodeContact(before))
+      this.#options.inventory.putSetting(settingOf(peer), text).catch(() => undefined);
+  }
+
+  #ageMs({ atMs }: { atMs: number }): number {
+    return Math.abs(steadyNow(this.#options.clock) - atMs);
+  }
+}
+
+function settingOf(peer: PubKey): string {
+  return `contact/${toHex(peer)}`;
+}

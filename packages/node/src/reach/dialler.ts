@@ -1,0 +1,134 @@
+/** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
+import { bytesKey, equalBytes, type Clock, type Hash, type PubKey } from "@lattice/model";
+import {
+  failedAttempt,
+  scopeOf,
+  UnreachableError,
+  type Channel,
+  type OpenOptions,
+  type Transport,
+  type Tunnel,
+} from "@lattice/net";
+import { sync } from "@lattice/proto";
+import type { AddressBook } from "./address-book.ts";
+import type { Directory } from "./directory.ts";
+import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX } from "./limits.ts";
+import { RELAY_PROTOCOL } from "./relay.ts";
+import { ask } from "./requests.ts";
+
+export interface DiallerOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly book: AddressBook;
+  readonly directory: Directory;
+}
+
+/** A member as an invite names it. The user has chosen to trust these addresses. */
+export interface Named {
+  readonly peer: PubKey;
+  readonly addresses: readonly string[];
+}
+
+export class Dialler {
+  readonly #options: DiallerOptions;
+  /** How often each relay was used for each peer. Relays take turns, so a bad one is not chosen again at once. */
+  readonly #useCounts = new Map<string, number>();
+
+  constructor(options: DiallerOptions) {
+    this.#options = options;
+  }
+
+  /** If the signal aborts, all ways count as silent. */
+  async open(
+    peer: PubKey,
+    protocol: string,
+    { signal, isDirect = false }: { signal: AbortSignal; isDirect?: boolean },
+  ): Promise<Channel> {
+    const known = this.#knownWays(peer);
+    const tunnels = (isDirect ? [] : this.#relaysTo(peer)).map((relay) =>
+      this.#tunnel(relay, this.#knownWays(relay), { target: peer }),
+    );
+    const isNear =
+      this.#options.book.nearby(peer).length > 0 ||
+      known.addresses.some((address) => scopeOf(address) === "machine");
+    try {
+      return await this.#open(peer, protocol, {
+        ...known,
+        tunnels,
+        isDirect,
+        headStartMs: isNear ? NEAR_HEAD_START_MS : HEAD_START_MS,
+        signal,
+      });
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      throw new UnreachableError(
+        [...known.addresses, ...tunnels.map(({ relay }) => relay)].map((way) => failedAttempt(way, "silent")),
+      );
+    }
+  }
+
+  /** For a newcomer, whose invite also lets it use the relays. */
+  openInvited(
+    admin: Named,
+    protocol: string,
+    invite: { relays: readonly Named[]; secretHash: Hash; signal: AbortSignal },
+  ): Promise<Channel> {
+    const { relays, secretHash, signal } = invite;
+    const waysTo = ({ peer, addresses }: Named): OpenOptions => ({
+      addresses: [...new Set([...addresses, ...this.#options.book.contact(peer).proven])],
+    });
+    const tunnels = relays.map((relay) =>
+      this.#tunnel(relay.peer, waysTo(relay), { target: admin.peer, secretHash }),
+    );
+    return this.#open(admin.peer, protocol, {
+      ...waysTo(admin),
+      tunnels,
+      headStartMs: 3 * HEAD_START_MS,
+      signal,
+    });
+  }
+
+  noteRelayed(peer: PubKey, relay: PubKey): void {
+    this.#useCounts.set(bytesKey(peer) + bytesKey(relay), this.#useCount(peer, relay) + 1);
+  }
+
+  async #open(peer: PubKey, protocol: string, ways: OpenOptions): Promise<Channel> {
+    const channel = await this.#options.transport.open(peer, protocol, ways);
+    this.#options.book.noteReached(channel, ways.addresses ?? []);
+    return channel;
+  }
+
+  #knownWays(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
+    const { book } = this.#options;
+    return { addresses: book.candidates(peer), nameScope: book.contact(peer).isLocal ? "private" : "public" };
+  }
+
+  #relaysTo(peer: PubKey): PubKey[] {
+    const { book, directory } = this.#options;
+    const offered = directory
+      .neighbours(peer)
+      .filter(({ relays }) => relays)
+      .map((neighbour) => neighbour.peer);
+    // A newcomer has no session with its relay yet, so it gets no offer.
+    const { relay: last } = book.contact(peer);
+    if (last !== undefined && offered.length === 0)
+      return directory.neighbours().some((each) => equalBytes(each.peer, last)) ? [] : [last];
+    return offered
+      .sort((a, b) => this.#useCount(peer, a) - this.#useCount(peer, b))
+      .slice(0, RELAYS_COUNT_MAX);
+  }
+
+  #tunnel(relay: PubKey, ways: OpenOptions, request: { target: PubKey; secretHash?: Hash }): Tunnel {
+    const open = async (signal: AbortSignal): Promise<Channel> => {
+      this.noteRelayed(request.target, relay);
+      const channel = await this.#open(relay, RELAY_PROTOCOL, { ...ways, isDirect: true, signal });
+      const bytes = sync.RelayRequest.toBinary(sync.RelayRequest.create(request));
+      return (await ask(channel, bytes, { clock: this.#options.clock, signal })).rest;
+    };
+    return { relay, open };
+  }
+
+  #useCount(peer: PubKey, relay: PubKey): number {
+    return this.#useCounts.get(bytesKey(peer) + bytesKey(relay)) ?? 0;
+  }
+}

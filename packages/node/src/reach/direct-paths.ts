@@ -1,0 +1,108 @@
+/** Looks for a direct path to each peer that syncs through a relay, and moves the sessions there. */
+import { bytesKey, compareBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
+import type { Channel } from "@lattice/net";
+import { SYNC_PROTOCOL } from "@lattice/sync";
+import { backOffMs } from "../back-off.ts";
+import type { Connector } from "../connector.ts";
+import { DIAL_WAIT_MS } from "../limits.ts";
+import type { Dialler } from "./dialler.ts";
+import type { HolePuncher } from "./hole-puncher.ts";
+import { DIRECT_RETRY_MS_MAX, DIRECT_RETRY_MS_MIN, HEAD_START_MS } from "./limits.ts";
+import { withTimeout } from "./with-timeout.ts";
+
+export interface DirectPathsOptions {
+  readonly self: PubKey;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly connector: Connector;
+  readonly dialler: Dialler;
+  readonly puncher: HolePuncher;
+}
+
+interface Search {
+  readonly peer: PubKey;
+  readonly over: AbortController;
+  roundCount: number;
+  /** Set while it waits for the next round. */
+  cancelTimer: (() => void) | undefined;
+  /** The next round follows without the usual pause. */
+  hasNews: boolean;
+  /** Why the last hole failed. */
+  obstacle: string;
+}
+
+export class DirectPaths {
+  readonly #options: DirectPathsOptions;
+  readonly #searches = new Map<string, Search>();
+
+  constructor(options: DirectPathsOptions) {
+    this.#options = options;
+  }
+
+  /** Call this after a session with the peer has started or ended. */
+  evaluate(peer: PubKey): void {
+    const running = this.#searches.get(bytesKey(peer));
+    if (!this.#options.connector.isRelayed(peer)) {
+      running?.cancelTimer?.();
+      running?.over.abort();
+      this.#searches.delete(bytesKey(peer));
+    } else if (running === undefined) {
+      const search = {
+        peer,
+        over: new AbortController(),
+        roundCount: 0,
+        cancelTimer: undefined,
+        hasNews: false,
+        obstacle: "",
+      };
+      this.#searches.set(bytesKey(peer), search);
+      this.#schedule(search, HEAD_START_MS);
+    }
+  }
+
+  /** Tries one peer, or all, again soon. */
+  hasten(peer?: PubKey): void {
+    for (const [key, search] of this.#searches) {
+      if (search.hasNews || (peer !== undefined && key !== bytesKey(peer))) continue;
+      search.hasNews = true;
+      if (search.cancelTimer !== undefined) this.#schedule(search, HEAD_START_MS);
+    }
+  }
+
+  /** Empty if no attempt has failed yet. */
+  obstacleTo(peer: PubKey): string {
+    return this.#searches.get(bytesKey(peer))?.obstacle ?? "";
+  }
+
+  #schedule(search: Search, inMs: number): void {
+    search.cancelTimer?.();
+    search.cancelTimer = this.#options.clock.after(inMs, () => void this.#round(search));
+  }
+
+  async #round(search: Search): Promise<void> {
+    const { clock, random } = this.#options;
+    const { signal } = search.over;
+    search.cancelTimer = undefined;
+    search.hasNews = false;
+    await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) => this.#try(search, over));
+    const pauseMs = backOffMs(search.roundCount++, {
+      minMs: DIRECT_RETRY_MS_MIN,
+      maxMs: DIRECT_RETRY_MS_MAX,
+      random,
+    });
+    if (!signal.aborted) this.#schedule(search, search.hasNews ? HEAD_START_MS : pauseMs);
+  }
+
+  /** Both sides dial, since only one may be reachable. They take turns at asking for a hole. */
+  async #try(search: Search, signal: AbortSignal): Promise<void> {
+    const { self, connector, dialler, puncher } = this.#options;
+    const { peer, roundCount } = search;
+    const move = (channel: Channel): void => connector.moveTo(channel);
+    const noteObstacle = (error: unknown): void =>
+      void (search.obstacle = signal.aborted ? "no answer" : LatticeError.from(error).message);
+    const attempts = [dialler.open(peer, SYNC_PROTOCOL, { signal, isDirect: true }).then(move)];
+    if (compareBytes(self, peer) < 0 === (roundCount % 2 === 0))
+      attempts.push(puncher.open(peer, SYNC_PROTOCOL, signal).then(move, noteObstacle));
+    await Promise.allSettled(attempts);
+  }
+}

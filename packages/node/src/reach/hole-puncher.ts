@@ -1,0 +1,142 @@
+/**
+ * Connects two members behind routers directly. One sends its outside address over the relay; the other opens a hole for it
+ * and answers with the address of the hole. This fails if a router uses another outside port for each destination.
+ */
+import { bytesKey, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import {
+  parseEndpoint,
+  scopeOf,
+  type Channel,
+  type PeerAddress,
+  type Transport,
+  type Traversal,
+} from "@lattice/net";
+import { sync } from "@lattice/proto";
+import type { AddressBook } from "./address-book.ts";
+import { Allowance } from "./allowance.ts";
+import type { Dialler } from "./dialler.ts";
+import type { Directory } from "./directory.ts";
+import { HOLES_PER_MINUTE_MAX, OBSERVERS_COUNT_MAX, PUNCH_DIAL_MS, PUNCH_HOP_COUNTS } from "./limits.ts";
+import { accept, ask, hangUp, readFirst, refuse } from "./requests.ts";
+import { withTimeout } from "./with-timeout.ts";
+
+export const PUNCH_PROTOCOL = "/lattice/punch/1";
+
+export interface HolePuncherOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly book: AddressBook;
+  readonly directory: Directory;
+  readonly dialler: Dialler;
+}
+
+export class HolePuncher {
+  readonly #options: HolePuncherOptions;
+  readonly #holes: Allowance;
+  /** Observers are asked one at a time, because a node accepts only a few connections from each peer. */
+  #observing: Promise<unknown> = Promise.resolve();
+
+  constructor(options: HolePuncherOptions) {
+    this.#options = options;
+    this.#holes = new Allowance({ clock: options.clock, max: HOLES_PER_MINUTE_MAX, periodMs: 60_000 });
+  }
+
+  /** Opens a direct channel. Rejects with the reason for people. */
+  async open(peer: PubKey, protocol: string, signal: AbortSignal): Promise<Channel> {
+    const { transport, clock } = this.#options;
+    const address = await this.#observe((traversal, observer) => traversal.outsideAddress(observer), signal);
+    for (const hopCount of PUNCH_HOP_COUNTS) {
+      const addresses = [await this.#askForHole(peer, { address, hopCount }, signal)];
+      const dial = (over: AbortSignal): Promise<Channel> =>
+        transport.open(peer, protocol, { addresses, nameScope: "public", isDirect: true, signal: over });
+      const channel = await withTimeout({ clock, timeoutMs: PUNCH_DIAL_MS, signal }, dial).catch(
+        () => undefined,
+      );
+      if (channel !== undefined) return channel;
+    }
+    throw new LatticeError(
+      "unavailable",
+      "the routers let no direct packet through; one of them may use symmetric NAT",
+    );
+  }
+
+  /** Answers a member. Never rejects. */
+  async serve(channel: Channel): Promise<void> {
+    const { clock } = this.#options;
+    try {
+      const { address: from, hopCount } = (await readFirst(channel, sync.PunchRequest, clock)).first;
+      assertPublic(from);
+      if (!this.#holes.spend(bytesKey(channel.peer)))
+        throw new LatticeError("resource-exhausted", "too many holes were requested");
+      const hole = await this.#observe((traversal, observer) =>
+        channel.closed ? Promise.resolve("") : traversal.openHole({ observer, from, hopCount }),
+      );
+      await accept(channel, hole);
+      await hangUp(channel, clock);
+    } catch (error) {
+      await refuse(channel, error, clock);
+    }
+  }
+
+  async #askForHole(peer: PubKey, request: sync.PunchRequest, signal: AbortSignal): Promise<string> {
+    const { dialler, clock } = this.#options;
+    const channel = await dialler.open(peer, PUNCH_PROTOCOL, { signal });
+    const { answer } = await ask(channel, sync.PunchRequest.toBinary(request), { clock, signal });
+    channel.abort();
+    assertPublic(answer);
+    return answer;
+  }
+
+  #observe(
+    work: (traversal: Traversal, observer: PeerAddress) => Promise<string>,
+    signal?: AbortSignal,
+  ): Promise<string> {
+    const result = this.#observing.then(async () => {
+      const observers = this.#observers();
+      for (const observer of observers) {
+        signal?.throwIfAborted();
+        const address = await work(this.#options.transport.traversal!, observer).catch(() => undefined);
+        if (address !== undefined) return address;
+      }
+      throw new LatticeError(
+        "unavailable",
+        observers.length === 0
+          ? "no connected member has a public UDP address"
+          : "UDP seems to be blocked on one side",
+      );
+    });
+    this.#observing = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Connected members with a public address for QUIC over IPv4, first those that have answered a dial. */
+  #observers(): PeerAddress[] {
+    const { book, directory } = this.#options;
+    const isUsable = (address: string): boolean =>
+      scopeOf(address) === "public" &&
+      !address.startsWith("/ip6/") &&
+      parseEndpoint(address)?.carrier !== "tcp";
+    const isDialled = (peer: PubKey, address: string): boolean => book.contact(peer).proven.includes(address);
+    return directory
+      .neighbours()
+      .flatMap(({ peer, route }) =>
+        route?.kind === "direct" && route.scope === "public"
+          ? { peer, rank: Number(isDialled(peer, route.address)) }
+          : [],
+      )
+      .sort((a, b) => b.rank - a.rank)
+      .flatMap(({ peer }) =>
+        book
+          .candidates(peer)
+          .filter(isUsable)
+          .slice(0, 1)
+          .map((address) => ({ peer, address })),
+      )
+      .slice(0, OBSERVERS_COUNT_MAX);
+  }
+}
+
+function assertPublic(address: string): void {
+  if (scopeOf(address) !== "public")
+    throw new LatticeError("invalid-argument", "a hole needs public addresses on both sides");
+}

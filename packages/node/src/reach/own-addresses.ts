@@ -1,0 +1,82 @@
+/** This node's addresses: those of its transport, and those at which peers see it beyond its router. */
+import { bytesKey, type Clock, type PubKey, type Signer } from "@lattice/model";
+import { formatEndpoint, parseEndpoint, scopeOf, type Transport } from "@lattice/net";
+import type { sync } from "@lattice/proto";
+import { signAddresses, type AddressRecord } from "./address-record.ts";
+import { OBSERVED_COUNT_MAX } from "./limits.ts";
+
+interface OwnAddressesOptions {
+  readonly transport: Transport;
+  readonly signer: Signer;
+  readonly clock: Clock;
+}
+
+interface Observation {
+  readonly host: string;
+  /** Undefined unless the peer has dialled it. */
+  readonly port: number | undefined;
+  isPeerGone: boolean;
+}
+
+export class OwnAddresses {
+  readonly #options: OwnAddressesOptions;
+  readonly #observations = new Map<string, Observation>();
+  #signed: { readonly text: string; readonly record: AddressRecord } | undefined;
+
+  constructor(options: OwnAddressesOptions) {
+    this.#options = options;
+  }
+
+  /** Outside addresses first. */
+  list(): string[] {
+    const { transport } = this.#options;
+    const [all, listening = []] = [transport.addresses(), transport.traversal?.listening];
+    const named = all.filter((address) => !listening.includes(address));
+    return all.length === 0 ? [] : [...new Set([...named, ...this.#observed(listening), ...all])];
+  }
+
+  /** Returns the same object while the addresses stay the same. */
+  record(): AddressRecord {
+    const { signer, clock } = this.#options;
+    const addresses = this.list();
+    const text = addresses.join();
+    if (this.#signed?.text !== text)
+      this.#signed = { text, record: signAddresses(signer, addresses, Math.max(0, Math.floor(clock.now()))) };
+    return this.#signed.record;
+  }
+
+  noteObserved(peer: PubKey, { observed, dialled }: Pick<sync.Reach, "observed" | "dialled">): void {
+    const endpoint = observed.startsWith("/ip4/") ? parseEndpoint(observed) : undefined;
+    if (endpoint === undefined || scopeOf(observed) !== "public") return;
+    const { host } = endpoint;
+    for (const [key, each] of this.#observations)
+      if (each.isPeerGone && each.host !== host) this.#observations.delete(key);
+    this.#observations.set(bytesKey(peer), {
+      host,
+      port: dialled ? endpoint.port : undefined,
+      isPeerGone: false,
+    });
+  }
+
+  /** Its observation holds until another peer contradicts it. */
+  notePeerGone(peer: PubKey): void {
+    const observation = this.#observations.get(bytesKey(peer));
+    if (observation !== undefined) observation.isPeerGone = true;
+  }
+
+  /** The majority decides. If no peer has dialled, this assumes that the router forwards the node's own port. */
+  #observed(listening: readonly string[]): string[] {
+    if (this.#observations.size === 0) return [];
+    const outward = listening
+      .filter((address) => scopeOf(address) !== "machine")
+      .flatMap((address) => parseEndpoint(address) ?? []);
+    return [...Map.groupBy(this.#observations.values(), ({ host, port }) => `${host}:${port}`).values()]
+      .sort((a, b) => b.length - a.length)
+      .slice(0, OBSERVED_COUNT_MAX)
+      .flatMap(([seen]) =>
+        outward.map(({ carrier, port }) =>
+          formatEndpoint({ carrier, host: seen!.host, port: seen!.port ?? port }),
+        ),
+      );
+  }
+}

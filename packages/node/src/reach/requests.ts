@@ -1,0 +1,77 @@
+/** One request and one reply at the start of a channel. */
+import { LatticeError, type Clock } from "@lattice/model";
+import { type Channel, continueChannel } from "@lattice/net";
+import { decodeBounded, sync } from "@lattice/proto";
+import { REQUEST_WAIT_MS } from "./limits.ts";
+
+const FIELD_COUNT_MAX = 16;
+const REASON_CHARS_MAX = 200;
+
+type MessageType<T extends object> = Parameters<typeof decodeBounded<T>>[0];
+
+/** Returns the answer, and the channel for further frames. Aborts the channel and throws `unavailable` unless the peer accepts. */
+export async function ask(
+  channel: Channel,
+  request: Uint8Array,
+  ports: { clock: Clock; signal: AbortSignal },
+): Promise<{ answer: string; rest: Channel }> {
+  const abort = (): void => channel.abort();
+  ports.signal.addEventListener("abort", abort);
+  try {
+    await channel.send(request);
+    const {
+      first: { reply },
+      rest,
+    } = await readFirst(channel, sync.Reply, ports.clock);
+    if (reply.oneofKind === "accepted") return { answer: reply.accepted, rest };
+    throw new LatticeError(
+      "unavailable",
+      reply.oneofKind === "refused" ? reply.refused.message.slice(0, REASON_CHARS_MAX) : "it refuses",
+    );
+  } catch (error) {
+    abort();
+    throw error;
+  } finally {
+    ports.signal.removeEventListener("abort", abort);
+  }
+}
+
+/** Throws `unavailable` if no such message comes in time. */
+export async function readFirst<T extends object>(
+  channel: Channel,
+  type: MessageType<T>,
+  clock: Clock,
+): Promise<{ first: T; rest: Channel }> {
+  const cancel = clock.after(REQUEST_WAIT_MS, () => channel.abort());
+  const frames = channel.frames[Symbol.asyncIterator]();
+  const next = await frames.next().finally(cancel);
+  if (next.done === true) throw new LatticeError("unavailable", "no answer");
+  try {
+    return {
+      first: decodeBounded(type, next.value, FIELD_COUNT_MAX),
+      rest: continueChannel(channel, frames),
+    };
+  } catch (cause) {
+    throw new LatticeError("unavailable", "it sent an invalid message", { cause });
+  }
+}
+
+export function accept(channel: Channel, accepted = ""): Promise<void> {
+  return channel.send(sync.Reply.toBinary({ reply: { oneofKind: "accepted", accepted } }));
+}
+
+/** Tells the peer why, and closes the channel. Never rejects. */
+export async function refuse(channel: Channel, error: unknown, clock: Clock): Promise<void> {
+  const { code, message } = LatticeError.from(error);
+  const refused = { code, message: code === "internal" ? "it cannot help now" : message };
+  await channel
+    .send(sync.Reply.toBinary({ reply: { oneofKind: "refused", refused } }))
+    .catch(() => undefined);
+  await hangUp(channel, clock);
+}
+
+/** Closes a channel, even if the peer never closes its side. */
+export function hangUp(channel: Channel, clock: Clock): Promise<void> {
+  clock.after(REQUEST_WAIT_MS, () => channel.abort());
+  return channel.close();
+}

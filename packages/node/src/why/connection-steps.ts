@@ -1,0 +1,185 @@
+/** Explains how a member is connected, or why it is not. Pure. */
+import { counted, durationText, type PubKey } from "@lattice/model";
+import type { DialAttempt, DialFailure } from "@lattice/net";
+import type { LinkFailure, LinkStatus } from "../link.ts";
+import { ok, problem, warning, type Step } from "./step.ts";
+
+export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
+  readonly name: string;
+  readonly nameOf: (member: PubKey) => string;
+  readonly isConnected: boolean;
+  readonly hasDiscovery: boolean;
+  readonly isNearby: boolean;
+  /** Connected members that are connected to this one. */
+  readonly neighbours: readonly { readonly peer: PubKey; readonly relays: boolean }[];
+  readonly addresses: readonly string[];
+  /** Addresses that this node may not dial. */
+  readonly ignored: readonly string[];
+  /** Why a relayed member has no direct path. */
+  readonly obstacle: string;
+}
+
+const CONNECT = 'run "peer connect HOST:PORT" with an address from its "node status"';
+const FORWARD = "if it is behind a router, forward its port there, or add a member that both can reach";
+
+export function routeText({ isConnected, route, nextTryInMs, nameOf }: ConnectionFacts): string {
+  if (!isConnected)
+    return nextTryInMs < 1_000 ? "offline, trying now" : `offline, next try in ${durationText(nextTryInMs)}`;
+  if (route?.kind === "relayed") return `through ${nameOf(route.relay)}`;
+  return route?.scope === "public" ? "direct" : "same network";
+}
+
+/** Without a connection, the last step is the one that fails. */
+export function connectionSteps(facts: ConnectionFacts): Step[] {
+  const steps = [discovery(facts), address(facts)];
+  if (facts.isConnected)
+    return [
+      ...steps,
+      connected(facts),
+      ok("identity", "it has proved its key"),
+      ok("membership", "both nodes know each other as members"),
+    ];
+  return steps[1]!.verdict === "problem" ? steps : [...steps, ...failed(facts, facts.failure)];
+}
+
+function discovery({ isNearby, neighbours, nameOf, isConnected, hasDiscovery }: ConnectionFacts): Step {
+  if (isNearby) return ok("discovery", "found on the local network");
+  if (neighbours.length > 0)
+    return ok("discovery", `it is connected to ${neighbours.map(({ peer }) => nameOf(peer)).join(", ")}`);
+  if (isConnected) return ok("discovery", "it is online");
+  return warning(
+    "discovery",
+    `no connected member sees it, and ${hasDiscovery ? "it was not found on the local network" : "this node does not search the local network"}`,
+  );
+}
+
+function address({ addresses, ignored, isConnected, neighbours, failure }: ConnectionFacts): Step {
+  const details = ignored.map(
+    (each) => `${each}: not dialled, because it is valid only in the member's own network`,
+  );
+  if (addresses.length > 0)
+    return { ...ok("address", `${counted(addresses.length, "address", "addresses")} to dial`), details };
+  const text = "no address of it can be dialled from here";
+  const hasOtherWay = isConnected || neighbours.length > 0 || failure?.kind === "refused";
+  return {
+    ...(hasOtherWay ? ok("address", text) : problem("address", text, `${CONNECT}; ${FORWARD}`)),
+    details,
+  };
+}
+
+function connected(facts: ConnectionFacts): Step {
+  const { route, obstacle } = facts;
+  if (route?.kind !== "relayed")
+    return ok("dial", route === undefined ? "connected" : `${routeText(facts)}, at ${route.address}`);
+  return {
+    ...ok("dial", `${routeText(facts)}, encrypted end to end`),
+    details: [obstacle === "" ? "looking for a direct path" : `no direct path: ${obstacle}`],
+  };
+}
+
+function failed(facts: ConnectionFacts, failure: LinkFailure | undefined): Step[] {
+  const { name } = facts;
+  const reached = [ok("dial", "it answers"), ok("identity", "it has proved its key")];
+  switch (failure?.kind) {
+    case undefined:
+      return [
+        {
+          ...problem(
+            "dial",
+            "it has not answered yet",
+            'run "peer why" with its name, which waits for the result',
+          ),
+          details: [...facts.addresses],
+        },
+      ];
+    case "refused":
+      return [
+        ...reached,
+        problem(
+          "membership",
+          "it does not have this store open, or does not know this node as a member yet",
+          `check "store list" on ${name}, and let it sync with an admin`,
+        ),
+      ];
+    case "fault":
+      return [
+        ...reached,
+        problem(
+          "frontier",
+          failure.message,
+          `update Lattice on both nodes, and run "store verify" on ${name}`,
+        ),
+      ];
+    case "closed":
+      return [
+        problem(
+          "dial",
+          failure.message ?? "the connection was lost",
+          `this node reconnects by itself; if that keeps failing, run "node doctor" here and on ${name}`,
+        ),
+      ];
+    case "dial":
+      return failure.attempts === undefined
+        ? [problem("dial", failure.message, `check that the node of ${name} runs`)]
+        : failedDial(facts, failure.attempts);
+  }
+}
+
+function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): Step[] {
+  const details = attempts.map(
+    ({ way, text }) => `${typeof way === "string" ? way : `through ${facts.nameOf(way)}`}: ${text}`,
+  );
+  const failures = attempts.filter(({ way }) => typeof way === "string").map(({ failure }) => failure);
+  if (facts.neighbours.length > 0 || !failures.includes("other-identity"))
+    return [{ ...dialProblem(facts, failures), details }];
+  const remedy = `if ${facts.name} has moved, ${CONNECT}; if it has lost its key, invite it again`;
+  return [
+    ok("dial", "a node answers"),
+    { ...problem("identity", "a node with another identity has its address", remedy), details },
+  ];
+}
+
+function dialProblem(
+  { name, nameOf, neighbours, isNearby }: ConnectionFacts,
+  failures: readonly DialFailure[],
+): Step {
+  const relay = neighbours.find(({ relays }) => relays);
+  if (relay !== undefined)
+    return problem(
+      "dial",
+      "it is online, but no address and no relay works",
+      `check "peer list" and --relay-quota on ${nameOf(relay.peer)}, or forward the port of ${name}`,
+    );
+  if (neighbours[0] !== undefined)
+    return problem(
+      "dial",
+      "it is online, but no address works and no member relays",
+      `start ${nameOf(neighbours[0].peer)} without --no-relay, or forward the port of ${name}`,
+    );
+  if (failures.includes("refused"))
+    return problem(
+      "dial",
+      "nothing listens at its address",
+      `start the node of ${name}; if it has moved, ${CONNECT}`,
+    );
+  if (isNearby)
+    return problem(
+      "dial",
+      "it was on the local network, but does not answer",
+      `check that ${name} is on, and that its firewall allows its port`,
+    );
+  if (
+    failures.length > 0 &&
+    failures.every((failure) => failure === "no-route" || failure === "no-such-host")
+  )
+    return problem(
+      "dial",
+      "this machine has no route to its addresses",
+      `check that both machines are online; if it has moved, ${CONNECT}`,
+    );
+  return problem(
+    "dial",
+    "none of its addresses answers",
+    `check that ${name} is online; ${FORWARD}; if it has moved, ${CONNECT}`,
+  );
+}

@@ -1,0 +1,126 @@
+/** Finds the step at which sync with a member fails. All interfaces show these texts. Service. */
+import { once } from "node:events";
+import type { Clock, PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Transport } from "@lattice/net";
+import type { SyncSession } from "@lattice/sync";
+import type { Connector } from "../connector.ts";
+import { DIAL_WAIT_MS, WHY_WAIT_MS } from "../limits.ts";
+import type { Membership } from "../membership.ts";
+import type { PeerStates } from "../peer-states.ts";
+import type { Reach } from "../reach/reach.ts";
+import { withTimeout } from "../reach/with-timeout.ts";
+import type { RootClocks } from "../root-clocks.ts";
+import type { Warnings } from "../warnings.ts";
+import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
+import { ok, problem, type Step } from "./step.ts";
+import { frontierStep, ownSteps, parentsStep, peerClockStep, type Compared } from "./sync-steps.ts";
+
+export interface DiagnosisOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly connector: Connector;
+  readonly reach: Reach;
+  readonly membership: Membership;
+  readonly clocks: RootClocks;
+  readonly peerStates: PeerStates;
+  readonly warnings: Warnings;
+}
+
+export interface MemberDiagnosis {
+  /** How the member is reached, in a few words. */
+  readonly route: string;
+  readonly steps: Step[];
+}
+
+export class Diagnosis {
+  readonly #options: DiagnosisOptions;
+
+  constructor(options: DiagnosisOptions) {
+    this.#options = options;
+  }
+
+  /** Checks this node's own copy. */
+  ofStore(store: Store): Step[] {
+    const { membership, warnings } = this.#options;
+    return ownSteps(store, {
+      role: membership.of(store).roleNow(store.author),
+      clockWarnings: warnings.ofStore(store),
+    });
+  }
+
+  /** The steps up to a session, according to the last attempt. */
+  ofConnection(store: Store, peer: PubKey): MemberDiagnosis {
+    const facts = this.#facts(store, peer);
+    return { route: routeText(facts), steps: connectionSteps(facts) };
+  }
+
+  /** Dials the member if necessary, compares with it, and checks all steps. */
+  async examine(store: Store, peer: PubKey, signal?: AbortSignal): Promise<MemberDiagnosis> {
+    const { clocks, membership, peerStates } = this.#options;
+    // A session can turn out to be dead, or move to another path.
+    const compared = (await this.#compare(store, peer, signal)) ?? (await this.#compare(store, peer, signal));
+    const { route, steps } = this.ofConnection(store, peer);
+    if (compared === undefined || compared === "unreachable" || steps.at(-1)!.verdict === "problem")
+      return { route, steps };
+    steps.push(
+      frontierStep(compared, membership.labelOf(store, peer)),
+      parentsStep(store, peer),
+      peerClockStep(clocks.checkOf(store)?.aheadMsOf(peer)),
+    );
+    if (compared !== "same") return { route, steps };
+    const { error } = await peerStates.check(store, { peer, same: true, received: 0, sent: 0, error: "" });
+    return {
+      route,
+      steps: [
+        ...steps,
+        error === ""
+          ? ok("projection", "no difference between the states was found")
+          : problem("projection", error),
+      ],
+    };
+  }
+
+  /** Undefined if the session ends. */
+  async #compare(
+    store: Store,
+    peer: PubKey,
+    signal: AbortSignal | undefined,
+  ): Promise<Compared | "unreachable" | undefined> {
+    const { clock, connector } = this.#options;
+    connector.redial(peer, { hasNewWay: false });
+    const session = await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS + WHY_WAIT_MS, signal }, (over) =>
+      connector.attempt(store, peer, over),
+    );
+    if (session === undefined) return "unreachable";
+    return await withTimeout({ clock, timeoutMs: WHY_WAIT_MS, signal }, (over) => compare(session, over));
+  }
+
+  #facts(store: Store, peer: PubKey): ConnectionFacts {
+    const { transport, connector, membership, reach } = this.#options;
+    const { session, ...link } = connector.linkTo(store, peer);
+    return {
+      ...link,
+      name: membership.labelOf(store, peer),
+      nameOf: (member) => membership.labelOf(store, member),
+      isConnected: session !== undefined,
+      hasDiscovery: transport.traversal?.hasDiscovery === true,
+      isNearby: reach.book.nearby(peer).length > 0,
+      neighbours: reach.directory.neighbours(peer),
+      addresses: reach.book.candidates(peer),
+      ignored: reach.book.ignored(peer),
+      obstacle: reach.directPaths.obstacleTo(peer),
+    };
+  }
+}
+
+function compare(session: SyncSession, over: AbortSignal): Promise<Compared | undefined> {
+  const { lastHeardMs } = session;
+  return Promise.race([
+    session.syncNow().then(
+      ({ same }): Compared => (same ? "same" : "different"),
+      () => undefined,
+    ),
+    once(over, "abort").then((): Compared => (session.lastHeardMs === lastHeardMs ? "silent" : "busy")),
+  ]);
+}
