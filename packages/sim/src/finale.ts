@@ -11,6 +11,7 @@ import type { Machine } from "./machine.ts";
 import { join } from "./plan/deeds.ts";
 import { mend } from "./plan/machine-faults.ts";
 import { startMachine, stopMachine } from "./plan/machine-life.ts";
+import { meetingPlace } from "./plan/moves.ts";
 import { settled } from "./scheduler.ts";
 import { EPOCH_MS } from "./sim-clock.ts";
 import { Violation } from "./violation.ts";
@@ -36,7 +37,7 @@ export async function finale(world: World): Promise<number> {
     // Writes by clocks that were ahead are accepted only when their time has come.
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
     if (aheadMs > 0) patienceMs = Math.max(patienceMs, world.nowMs - from + aheadMs + ROUNDS_MAX * ROUND_MS);
-    cause = whatDiffers(world) || whichReceiptDiffers(world);
+    cause = whatDiffers(world) || whichReceiptDiffers(world) || whoIsApart(world);
     // Nodes with older software must continue from their state after the update.
     if (cause === "" && !(await settle(world, updateAll(world)))) break;
   }
@@ -54,6 +55,7 @@ function repair(world: World): void {
     machine.disk.setFault("none");
     machine.disk.flushMs = [0.1, 2];
     machine.clockError.correct();
+    if (meetingPlace(world.plan) === "lan") world.network.move(machine.name, { router: "symmetric", lan: 0 });
     // Copied machines run until now. In the end there is one machine per key.
     if (index >= world.plan.machineCount || world.isLiar(machine)) retire(world, machine);
   }
@@ -204,6 +206,20 @@ function whichReceiptDiffers(world: World): string {
   for (const [number, known] of world.stores) {
     const wrong = wrongReceipt(copiesOf(world, known));
     if (wrong !== "") return `${wrong} in store ${number}`;
+  }
+  return "";
+}
+
+/** Each member must reach each other one, even if their writes arrive by way of a third. */
+function whoIsApart(world: World): string {
+  for (const [number, known] of world.stores) {
+    const copies = copiesOf(world, known);
+    for (const { machine, store } of copies) {
+      const reached = new Set([machine.key, ...machine.node!.livePeers(store)].map(bytesKey));
+      const apart = copies.find((other) => !reached.has(bytesKey(other.machine.key)));
+      if (apart !== undefined)
+        return `${machine.name} does not reach ${apart.machine.name} in store ${number}`;
+    }
   }
   return "";
 }

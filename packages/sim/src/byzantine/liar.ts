@@ -16,7 +16,6 @@ import type { Store } from "@lattice/kernel";
 import { JOIN_PROTOCOL, SYNC_PROTOCOL } from "@lattice/sync";
 import { mayAdminister, mayWrite, type Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
-import { addressOf } from "../network/sim-network.ts";
 import type { SimTransport } from "../network/sim-transport.ts";
 import { EPOCH_MS } from "../sim-clock.ts";
 import { Prng } from "../prng.ts";
@@ -142,7 +141,7 @@ export class Liar {
     if (signer === this.signer && protocol === SYNC_PROTOCOL) this.#hush(to);
     const transport = this.#transport(signer);
     const channel = await transport
-      .open(to.key, protocol, { addresses: [addressOf(to.name)] })
+      .openDirect(to.key, protocol, { addresses: [this.world.network.places.addressOf(to.name)] })
       .catch(() => undefined);
     if (this.machine.isGone) throw new Silenced();
     if (channel === undefined) return undefined;

@@ -5,14 +5,15 @@
  */
 import { concatBytes, LatticeError, type PubKey } from "@lattice/model";
 import {
+  type Channel,
   checkFrameLength,
   encodeFrame,
   FrameDecoder,
   FrameInbox,
   Room,
+  type Route,
   SEND_QUEUE_BYTES_MAX,
   UNREAD_BYTES_MAX,
-  type Channel,
 } from "@lattice/net";
 
 const PACKET_BYTES_MAX = 16 << 10;
@@ -27,6 +28,7 @@ interface SimChannelOptions {
   readonly peer: PubKey;
   readonly protocol: string;
   readonly outbound: boolean;
+  readonly route: Route;
   readonly way: Way;
   readonly onEnded: (channel: SimChannel) => void;
 }
@@ -37,6 +39,7 @@ export class SimChannel implements Channel {
   readonly peer: PubKey;
   readonly protocol: string;
   readonly outbound: boolean;
+  readonly route: Route;
   readonly #way: Way;
   readonly #onEnded: (channel: SimChannel) => void;
   readonly #inbox = new FrameInbox({
@@ -66,6 +69,7 @@ export class SimChannel implements Channel {
     this.peer = options.peer;
     this.protocol = options.protocol;
     this.outbound = options.outbound;
+    this.route = options.route;
     this.#way = options.way;
     this.#onEnded = options.onEnded;
   }

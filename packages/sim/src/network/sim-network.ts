@@ -7,6 +7,7 @@ import type { Prng } from "../prng.ts";
 import { INTERNAL, type Scheduler } from "../scheduler.ts";
 import type { Trace } from "../trace.ts";
 import { GOOD_CONDITIONS, type Conditions } from "./conditions.ts";
+import { type HostId, type Place, Places } from "./places.ts";
 import { SimChannel, type Way } from "./sim-channel.ts";
 import { SimTransport } from "./sim-transport.ts";
 
@@ -17,8 +18,8 @@ const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** The delay, plus a round trip, before a lost packet is sent again. It doubles with each attempt. */
 const RESEND_MS = 50;
 const RESEND_MS_MAX = 2_000;
-
-export type HostId = string;
+/** How long a node takes to notice that it is in another network. */
+const NOTICE_MS = 1_000;
 
 export interface SimNetworkOptions {
   readonly scheduler: Scheduler;
@@ -30,6 +31,8 @@ interface Ends {
   readonly from: HostId;
   readonly to: HostId;
   readonly channel: SimChannel;
+  /** Where the other host was when the channel began. */
+  readonly farAddress: string;
 }
 
 /** One direction between two hosts. */
@@ -49,6 +52,7 @@ export class SimNetwork {
   readonly #ends = new Set<Ends>();
   readonly #routes = new Map<string, Route>();
   #base: Conditions = GOOD_CONDITIONS;
+  readonly places = new Places();
 
   constructor(options: SimNetworkOptions) {
     this.#options = options;
@@ -56,12 +60,18 @@ export class SimNetwork {
 
   /** Replaces the previous node on this host. */
   attach(host: HostId, self: PubKey): SimTransport {
-    const transport = new SimTransport(self, {
-      address: addressOf(host),
+    // A process that has died does nothing more.
+    const isAlive = (): boolean => this.#transports.get(host) === transport;
+    const transport: SimTransport = new SimTransport(self, {
+      host,
+      places: this.places,
+      multicast: (beacon) => this.#multicast(host, beacon),
+      count: (event) => this.#options.trace.count(event),
       after: (ms, run) => void this.#options.scheduler.after(ms, `net ${host}`, run),
-      dial: (peer, protocol, addresses, answer) => this.#dial({ host, peer, protocol, addresses }, answer),
+      dial: (peer, protocol, addresses, answer) =>
+        isAlive() && this.#dial({ host, peer, protocol, addresses }, answer),
       closed: () => {
-        if (this.#transports.get(host) === transport) this.#transports.delete(host);
+        if (isAlive()) this.#transports.delete(host);
       },
     });
     this.#transports.set(host, transport);
@@ -84,6 +94,19 @@ export class SimNetwork {
         this.#breakLater(to, host);
       } else channel.abort();
     }
+  }
+
+  /** Gives a host a new address. Its channels break, which its peers notice only after a timeout. */
+  move(host: HostId, place: Place): void {
+    this.places.move(host, place);
+    for (const { from, to, channel } of this.#ends) {
+      if (from !== host) continue;
+      channel.break();
+      this.#breakLater(to, host);
+    }
+    this.#options.scheduler.after(NOTICE_MS, `net ${host}`, () =>
+      this.#transports.get(host)?.traversal.noteMoved(),
+    );
   }
 
   /** Applies to connections without their own conditions. */
@@ -134,6 +157,16 @@ export class SimNetwork {
     return this.#ends.size;
   }
 
+  #multicast(from: HostId, beacon: Uint8Array): void {
+    const address = this.places.addressOf(from);
+    for (const to of this.#transports.keys()) {
+      if (!this.places.areNeighbours(from, to) || this.#route(from, to).cutSinceMs !== undefined) continue;
+      this.#carry(this.#route(from, to), beacon, () =>
+        this.#transports.get(to)?.traversal.hear(address, beacon),
+      );
+    }
+  }
+
   #breakBetween(a: HostId, b: HostId): void {
     for (const { from, to, channel } of this.#ends) {
       if ((from === a && to === b) || (from === b && to === a)) channel.break();
@@ -157,19 +190,13 @@ export class SimNetwork {
     answer: (outcome: SimChannel | LatticeError) => void,
   ): void {
     const { scheduler, trace } = this.#options;
-    const known = [...this.#ends].find(
-      ({ from, channel }) => from === host && equalBytes(channel.peer, peer),
-    );
-    const hosts = [...new Set([...(known ? [known.to] : []), ...addresses.map(hostOf)])].filter(
-      (to): to is HostId => to !== undefined && to !== host,
-    );
+    const ways = this.#waysTo(host, peer, addresses);
     trace.count("dials");
     const tryNext = (at: number): void => {
-      const to = hosts[at];
-      if (to === undefined) {
-        answer(new LatticeError("unavailable", "the peer is unreachable"));
-        return;
-      }
+      const fail = (): void => answer(new LatticeError("unavailable", "the peer is unreachable"));
+      if (at === ways.length) return fail();
+      const { to, address } = ways[at]!;
+      if (to === undefined) return void scheduler.after(HANDSHAKE_TIMEOUT_MS, `net ${host}`, fail);
       let state: "dialling" | "answered" | "given up" = "dialling";
       const stopWaiting = scheduler.after(HANDSHAKE_TIMEOUT_MS, `net ${host}`, () => {
         state = "given up";
@@ -179,7 +206,7 @@ export class SimNetwork {
       this.#carry(this.#route(host, to), new Uint8Array(1), () => {
         if (state !== "dialling" || isGreeted || !this.#on.has(to)) return;
         isGreeted = true;
-        const outcome = this.#welcome({ host, to, peer, protocol });
+        const outcome = this.#welcome({ host, to, address, peer, protocol });
         this.#carry(this.#route(to, host), new Uint8Array(1), () => {
           if (state === "given up" && outcome instanceof SimChannel) outcome.abort();
           if (state !== "dialling") return;
@@ -193,7 +220,28 @@ export class SimNetwork {
     tryNext(0);
   }
 
+  /** First an existing connection, and last the addresses whose packets are dropped. */
+  #waysTo(
+    host: HostId,
+    peer: PubKey,
+    addresses: readonly string[],
+  ): { to: HostId | undefined; address: string }[] {
+    const known = this.#ends
+      .values()
+      .find(
+        ({ from, to, channel, farAddress }) =>
+          from === host && equalBytes(channel.peer, peer) && farAddress === this.places.addressOf(to),
+      );
+    const all = addresses.map((address) => ({ to: this.places.resolve(host, address), address }));
+    if (known?.channel.route.kind === "direct")
+      all.unshift({ to: known.to, address: known.channel.route.address });
+    return all
+      .filter(({ to }, at) => to !== host && all.findIndex((each) => each.to === to) === at)
+      .sort((a, b) => Number(a.to === undefined) - Number(b.to === undefined));
+  }
+
   #welcome(call: {
+    address: string;
     host: HostId;
     to: HostId;
     peer: PubKey;
@@ -209,11 +257,13 @@ export class SimNetwork {
       peer: call.peer,
       protocol: call.protocol,
       outbound: true,
+      address: call.address,
     });
     const farEnd = this.#end(call.to, call.host, {
       peer: near.self,
       protocol: call.protocol,
       outbound: false,
+      address: `from ${this.places.addressOf(call.host)}`,
     });
     SimChannel.join(nearEnd, farEnd);
     near.adopt(nearEnd);
@@ -222,18 +272,23 @@ export class SimNetwork {
     return nearEnd;
   }
 
-  #end(from: HostId, to: HostId, about: { peer: PubKey; protocol: string; outbound: boolean }): SimChannel {
+  #end(
+    from: HostId,
+    to: HostId,
+    about: { peer: PubKey; protocol: string; outbound: boolean; address: string },
+  ): SimChannel {
     const route = this.#route(from, to);
     const onWay: Way = { carry: (packet, arrive) => this.#carry(route, packet, arrive) };
     const channel: SimChannel = new SimChannel({
       ...about,
+      route: { kind: "direct", address: about.address, scope: "public" },
       way: onWay,
       onEnded: () => {
         this.#ends.delete(ends);
         this.#transports.get(from)?.forget(channel);
       },
     });
-    const ends: Ends = { from, to, channel };
+    const ends: Ends = { from, to, channel, farAddress: this.places.addressOf(to) };
     this.#ends.add(ends);
     return channel;
   }
@@ -279,12 +334,4 @@ export class SimNetwork {
       scheduler.after(delayMs + random.below(1000) * (jitterMs / 250), label, deliver);
     }
   }
-}
-
-export function addressOf(host: HostId): string {
-  return `/sim/${host}`;
-}
-
-function hostOf(address: string): HostId | undefined {
-  return /^\/sim\/(.+)$/.exec(address)?.[1];
 }

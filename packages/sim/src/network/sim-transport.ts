@@ -1,12 +1,21 @@
 /** A node's transport on a simulated network. */
 import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
-import { acceptChannel, type Channel, type OpenOptions, type Transport } from "@lattice/net";
+import { acceptChannel, type Channel, type OpenOptions, type Transport, type Tunnel } from "@lattice/net";
+import type { HostId, Places } from "./places.ts";
 import type { SimChannel } from "./sim-channel.ts";
+import { SimTraversal } from "./sim-traversal.ts";
+import { dialTunnel } from "./sim-tunnel.ts";
 
 const CLOSE_GRACE_MS = 1_000;
+/** As in net/limits.ts. */
+const TUNNEL_STAGGER_MS = 1_500;
+const DIAL_TIMEOUT_MS = 10_000;
 
 export interface Wire {
-  readonly address: string;
+  readonly host: HostId;
+  readonly places: Places;
+  multicast(beacon: Uint8Array): void;
+  count(event: string): void;
   after(ms: number, run: () => void): void;
   dial(
     peer: PubKey,
@@ -19,6 +28,7 @@ export interface Wire {
 
 export class SimTransport implements Transport {
   readonly self: PubKey;
+  readonly traversal: SimTraversal;
   readonly #wire: Wire;
   readonly #handlers = new Map<string, (channel: Channel) => void>();
   readonly #channels = new Set<SimChannel>();
@@ -27,17 +37,60 @@ export class SimTransport implements Transport {
   constructor(self: PubKey, wire: Wire) {
     this.self = self;
     this.#wire = wire;
+    this.traversal = new SimTraversal(wire, (channel) => this.accept(channel.protocol, channel));
   }
 
   addresses(): readonly string[] {
-    return this.#isClosed ? [] : [this.#wire.address];
+    return this.#isClosed ? [] : this.traversal.listening;
   }
 
   handle(protocol: string, accept: (channel: Channel) => void): void {
     this.#handlers.set(protocol, accept);
   }
 
-  open(peer: PubKey, protocol: string, options: OpenOptions = {}): Promise<SimChannel> {
+  async open(peer: PubKey, protocol: string, options: OpenOptions = {}): Promise<Channel> {
+    const { tunnels = [], headStartMs = 0 } = options;
+    if (tunnels.length === 0 || options.signal?.aborted === true)
+      return await this.openDirect(peer, protocol, options);
+    const over = new AbortController();
+    const { signal } = over;
+    const end = (): void => over.abort();
+    options.signal?.addEventListener("abort", end);
+    this.#wire.after(DIAL_TIMEOUT_MS, end);
+    const attempts = [
+      this.openDirect(peer, protocol, { ...options, signal }),
+      ...tunnels.map((tunnel, at) =>
+        this.#openThrough(tunnel, { peer, protocol, signal, inMs: headStartMs + at * TUNNEL_STAGGER_MS }),
+      ),
+    ];
+    const winner = await Promise.any(attempts).catch(() => undefined);
+    options.signal?.removeEventListener("abort", end);
+    end();
+    for (const attempt of attempts)
+      attempt.then(
+        (channel) => channel !== winner && channel.abort(),
+        () => undefined,
+      );
+    if (winner === undefined) throw new LatticeError("unavailable", "no address and no relay works");
+    return winner;
+  }
+
+  async #openThrough(
+    tunnel: Tunnel,
+    { signal, inMs, ...about }: { peer: PubKey; protocol: string; signal: AbortSignal; inMs: number },
+  ): Promise<Channel> {
+    await new Promise<void>((resolve) => this.#wire.after(inMs, resolve));
+    signal.throwIfAborted();
+    const carrier = await tunnel.open(signal);
+    const abort = (): void => carrier.abort();
+    signal.addEventListener("abort", abort);
+    const channel = await dialTunnel(carrier, { ...about, self: this.self });
+    signal.removeEventListener("abort", abort);
+    this.#wire.count("tunnels");
+    return channel;
+  }
+
+  openDirect(peer: PubKey, protocol: string, options: OpenOptions = {}): Promise<SimChannel> {
     const { signal, addresses = [] } = options;
     return new Promise((resolve, reject) => {
       const cancelled = () =>
@@ -83,7 +136,7 @@ export class SimTransport implements Transport {
     return this.#handlers.has(protocol);
   }
 
-  accept(protocol: string, channel: SimChannel): void {
+  accept(protocol: string, channel: Channel): void {
     const handler = this.#handlers.get(protocol);
     if (handler === undefined) channel.abort();
     else acceptChannel(handler, channel);

@@ -5,6 +5,7 @@
  * example because the machine is off. So any part of a plan is a valid plan.
  */
 import type { Conditions } from "../network/conditions.ts";
+import type { Place } from "../network/places.ts";
 
 export type Deed =
   | { readonly kind: "write"; readonly machine: number; readonly store: number; readonly seed: number }
@@ -76,6 +77,8 @@ export type NetworkFault =
       readonly conditions: Conditions;
       readonly forMs: number;
     }
+  /** The machine goes to another network and gets a new address. */
+  | { readonly kind: "move"; readonly machine: number; readonly place: Place }
   | { readonly kind: "storm"; readonly times: number; readonly everyMs: number };
 
 export type Attack = {

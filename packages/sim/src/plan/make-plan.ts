@@ -6,6 +6,7 @@ import { GOOD_CONDITIONS, type Conditions } from "../network/conditions.ts";
 import { Prng } from "../prng.ts";
 import { ATTACKS } from "../byzantine/attack.ts";
 import type { Action, Attack, Deed, MachineFault, NetworkFault, Plan } from "./action.ts";
+import { drawMoves } from "./moves.ts";
 
 export interface PlanOptions {
   readonly seed: string;
@@ -45,7 +46,10 @@ export function makePlan({ seed, workloadCount, machineCount: wanted }: PlanOpti
     ...(liarCount > 0 ? attacks(draw) : []),
   ];
   const versions = drawVersions({ ...draw, random: new Prng(BigInt(`0x${seed}`)).fork("versions") });
-  actions.push(...versions.actions);
+  actions.push(
+    ...versions.actions,
+    ...drawMoves({ ...draw, random: new Prng(BigInt(`0x${seed}`)).fork("moves") }),
+  );
   return {
     seed,
     machineCount,

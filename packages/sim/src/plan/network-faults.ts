@@ -21,6 +21,12 @@ export async function performNetworkFault(world: World, fault: NetworkFault): Pr
       world.queue.after(fault.forMs, "weather", () => network.setConditions(from, to, undefined));
       return;
     }
+    case "move": {
+      const name = names[fault.machine];
+      if (name === undefined) return;
+      world.tell(name, `moves: ${JSON.stringify(fault.place)}`);
+      return network.move(name, fault.place);
+    }
     case "storm":
       world.tell("network", "resets all connections");
       for (let time = 0; time < fault.times; time++) {

@@ -24,6 +24,7 @@ async function performAny(world: World, action: Action): Promise<void> {
     case "partition":
     case "weather":
     case "bad-way":
+    case "move":
     case "storm":
       return performNetworkFault(world, action);
     case "attack":
