@@ -8,6 +8,9 @@ const conditions = ["@lattice/source", "node", "import", "default"];
 // Many tests start programs from the sources. With this cache, they start in half the time.
 process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.cache/node");
 
+// Some tests run examples that listen on all interfaces. They must send nothing into this machine's network.
+process.env["LATTICE_DISCOVERY"] = process.env["LATTICE_PORT_MAPPING"] = "off";
+
 const packages = "packages/*/test/**/*.test.ts";
 const product = [
   ...["apps/*/test/**/*.test.ts", "examples/*/test/**/*.test.ts"],

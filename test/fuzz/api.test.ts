@@ -111,6 +111,7 @@ describe("a node", async () => {
     Digest: { store: "notes" },
     ListPeers: { store: "notes" },
     Invite: { store: "notes", role: "writer", expiresInMs: 5n },
+    Why: { store: "notes" },
     ListInvites: { store: "notes" },
     Uninvite: { store: "notes", invite: "00" },
     Describe: { store: "notes" },

@@ -16,14 +16,14 @@ export interface Answer {
 export class NodeProcess {
   readonly dataDirectory: string;
   readonly env: Readonly<NodeJS.ProcessEnv>;
-  readonly #program: string;
+  protected readonly program: string;
   #daemon: ChildProcess | undefined;
   #errors = Promise.resolve("");
 
   /** `program` is the built command; it may be another version. */
   constructor(dataDirectory: string, env: NodeJS.ProcessEnv = {}, program: string = LATTICE) {
     this.dataDirectory = dataDirectory;
-    this.#program = program;
+    this.program = program;
     this.env = {
       ...process.env,
       LATTICE_DATA: dataDirectory,
@@ -83,7 +83,7 @@ export class NodeProcess {
 
   /** Starts `lattice` and does not wait for it. */
   spawn(...words: string[]): ChildProcessWithoutNullStreams {
-    return spawn(process.execPath, [this.#program, ...words], { env: this.env });
+    return spawn(process.execPath, [this.program, ...words], { env: this.env });
   }
 
   /** Runs a command, or a script passed as `input`. */

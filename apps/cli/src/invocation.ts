@@ -2,13 +2,13 @@
  * Parses the command line and environment of `lattice`. Flags override environment variables, which override
  * defaults. Only the values of `--types` and LATTICE_TYPES are combined.
  */
-import { isIPv6 } from "node:net";
 import { delimiter, resolve } from "node:path";
 import { listOf, userOfWord, type ClusterWish } from "./cluster/endpoint-words.ts";
 import { UsageError } from "./errors.ts";
 import { takeFlags, unknownFlag, type Flag, type FlagValues } from "./flags.ts";
 import { LOG_FORMATS, LOG_LEVELS, type LogOptions } from "./log.ts";
-import { defaultDataDirectory, type ListenAddress } from "./node-access.ts";
+import { NETWORK_FLAGS, networkWish } from "./network-flags.ts";
+import { defaultDataDirectory, type NetworkWish } from "./node-access.ts";
 import { COLOR_CHOICES, type ColorChoice } from "./print/paint.ts";
 import type { BytesForm } from "./print/value.ts";
 import type { Environment } from "./world.ts";
@@ -47,7 +47,7 @@ export const PROCESS_FLAGS: readonly Flag[] = [
   { name: "embedded", help: "run a node in this process" },
   COLOR_FLAG,
   { name: "data", value: "DIR", help: "data directory" },
-  { name: "listen", value: "HOST[:PORT]", help: "address for other nodes", repeated: true },
+  ...NETWORK_FLAGS,
   {
     name: "types",
     value: "MODULE",
@@ -83,7 +83,7 @@ export interface Invocation {
   readonly embedded: boolean;
   readonly dataDirectory: string;
   readonly hasOwnDataDirectory: boolean;
-  readonly listen: readonly ListenAddress[] | undefined;
+  readonly network: NetworkWish;
   /** Modules with store types, as given. */
   readonly types: readonly string[];
   /** Undefined if nothing is logged, which is the default without `--daemon`. */
@@ -131,10 +131,6 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
   const mode = modeOf(given, options.isTerminal);
   const embedded = given.switches.has("embedded");
   const data = given.values.get("data")?.[0] ?? nonEmpty(env["LATTICE_DATA"]);
-  const listen = given.values.get("listen") ?? (mode === "daemon" || embedded ? envListen(env) : undefined);
-  if (listen !== undefined && mode !== "daemon" && !embedded) {
-    throw new UsageError("--listen needs --daemon or --embedded");
-  }
   if (given.values.has("types") && mode !== "daemon" && !embedded) {
     throw new UsageError("--types needs --daemon or --embedded");
   }
@@ -155,7 +151,7 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     embedded,
     dataDirectory: resolve(data ?? defaultDataDirectory(env)),
     hasOwnDataDirectory: data !== undefined,
-    listen: listen?.map(parseListenAddress),
+    network: networkWish(given, { env, hasNode: mode === "daemon" || embedded }),
     types: [...(given.values.get("types") ?? []), ...envTypes(env)],
     log: logOptions(given, mode, env),
     web: webWish(given, mode, env),
@@ -205,7 +201,7 @@ function withoutNode(all: readonly string[], env: Environment): Invocation {
     embedded: false,
     dataDirectory: resolve(defaultDataDirectory(env)),
     hasOwnDataDirectory: false,
-    listen: undefined,
+    network: {},
     types: [],
     log: undefined,
     web: undefined,
@@ -263,12 +259,6 @@ function nonEmpty(text: string | undefined): string | undefined {
   return text === "" ? undefined : text;
 }
 
-function envListen(env: Environment): readonly string[] | undefined {
-  return nonEmpty(env["LATTICE_LISTEN"])
-    ?.split(/[\s,]+/)
-    .filter((part) => part !== "");
-}
-
 /** A daemon serves its web page by default. With `--embedded`, it must be requested. */
 function webWish(given: FlagValues, mode: Mode, env: Environment): WebWish | undefined {
   const flag = given.values.get("web")?.[0];
@@ -312,15 +302,4 @@ function parsePort(text: string, where: string): number {
 
 function envTypes(env: Environment): readonly string[] {
   return (env["LATTICE_TYPES"] ?? "").split(delimiter).filter((part) => part !== "");
-}
-
-/** Parses `HOST`, `HOST:PORT`, `[IPV6]` or `[IPV6]:PORT`. Without a port, the node chooses one. */
-export function parseListenAddress(text: string): ListenAddress {
-  const match = /^(?:\[([^\]]+)\]|([^:[\]]+))(?::(\d{1,5}))?$/.exec(text);
-  const [, ipv6 = isIPv6(text) ? text : undefined, name, port] = match ?? [];
-  const host = ipv6 !== undefined && isIPv6(ipv6) ? ipv6 : name;
-  if (host === undefined || Number(port ?? 0) > 65_535) {
-    throw new UsageError(`"${text}" is not an address; write HOST, HOST:PORT or [IPV6]:PORT`);
-  }
-  return port === undefined ? { host } : { host, port: Number(port) };
 }

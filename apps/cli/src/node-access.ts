@@ -31,10 +31,17 @@ export interface RunningNode {
   close(): Promise<void>;
 }
 
-export interface OpenOptions {
-  readonly dataDirectory: string;
-  /** Default: the node chooses. */
+/** See `NetworkOptions` of the runtime. */
+export interface NetworkWish {
   readonly listen?: readonly ListenAddress[];
+  readonly announce?: readonly string[];
+  readonly discovery?: boolean;
+  readonly portMapping?: boolean;
+  readonly relayQuotaBytes?: number;
+}
+
+export interface OpenOptions extends NetworkWish {
+  readonly dataDirectory: string;
   /** Modules with store types, in addition to those that the data directory remembers. */
   readonly typeModules: readonly string[];
   readonly log?: Log;

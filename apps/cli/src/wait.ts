@@ -81,7 +81,7 @@ export function explainOlderNode(error: unknown): never {
   if (LatticeError.from(error).code !== "unimplemented") throw error;
   throw new LatticeError(
     "unimplemented",
-    "the running node is too old for receipts; restart it with this version",
+    "the running node is too old for this; restart it with this version",
   );
 }
 

@@ -122,6 +122,7 @@ export class FakeNode {
         return {};
       },
       clusterStatus: async () => ({}),
+      connectPeer: async () => ({}),
       webLink: async () => ({ link: "http://localhost:8123/?token=code" }),
       listTypes: async () => ({ types: [{ type: "example:shelf", schema: 1 }] }),
       events: () => this.#follow(),
@@ -175,6 +176,7 @@ export class FakeNode {
         expiresMs: TIME_MS + (expiresInMs === 0n ? 604_800_000n : expiresInMs),
         invite: new Uint8Array(16).fill(0xcd),
       }),
+      why: async () => ({}),
       listInvites: async () => ({
         invites: [
           { invite: new Uint8Array(16).fill(0xcd), role: "writer", expiresMs: TIME_MS, state: "open" },

@@ -2,7 +2,8 @@ import { delimiter } from "node:path";
 import { describe, expect, test } from "vitest";
 import fc from "fast-check";
 import { takeFlags, type Flag } from "../src/flags.ts";
-import { parseListenAddress, readInvocation } from "../src/invocation.ts";
+import { readInvocation } from "../src/invocation.ts";
+import { parseListenAddress } from "../src/network-flags.ts";
 
 const FLAGS: readonly Flag[] = [
   { name: "store", value: "STORE", help: "" },
@@ -84,8 +85,8 @@ describe("readInvocation", () => {
       store: "t",
     });
     expect(read([], env)).toMatchObject({ dataDirectory: "/env", store: "s", listen: undefined });
-    expect(read(["--daemon"], env).listen).toEqual([{ host: "::1" }, { host: "10.0.0.1", port: 7 }]);
-    expect(read(["--daemon", "--listen", "a:1"], env).listen).toEqual([{ host: "a", port: 1 }]);
+    expect(read(["--daemon"], env).network.listen).toEqual([{ host: "::1" }, { host: "10.0.0.1", port: 7 }]);
+    expect(read(["--daemon", "--listen", "a:1"], env).network.listen).toEqual([{ host: "a", port: 1 }]);
   });
 
   test("takes modules of store types from flags and the environment, but only for a node", () => {
@@ -183,4 +184,25 @@ describe("parseListenAddress", () => {
   test.each(["", ":1", "a:b", "a:99999", "[x]:1", "a:1:2z"])("rejects %j", (text) => {
     expect(() => parseListenAddress(text)).toThrow("is not an address");
   });
+});
+
+describe("network flags", () => {
+  const read = (words: string[], env = {}) => readInvocation(words, { env, isTerminal: false });
+
+  test("reach the node", () => {
+    const flags = ["--daemon", "--no-discovery", "--no-port-mapping", "--relay-quota", "2"];
+    expect(read(flags, { LATTICE_ANNOUNCE: "a:1, b" }).network).toEqual({
+      announce: ["a:1", "b"],
+      discovery: false,
+      portMapping: false,
+      relayQuotaBytes: 2 << 20,
+    });
+    expect(read(["--embedded", "--no-relay"]).network).toEqual({ relayQuotaBytes: 0 });
+  });
+
+  test.each([
+    ["--announce a peer list", "--announce needs --daemon or --embedded"],
+    ["--daemon --relay-quota 1G", "not a whole number of MiB"],
+    ["--daemon --relay-quota 1 --no-relay", "not both"],
+  ])("%s is refused", (line, text) => expect(() => read(line.split(" "))).toThrow(text));
 });

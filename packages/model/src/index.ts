@@ -17,6 +17,7 @@ export * from "./keys.ts";
 export * from "./limits.ts";
 export * from "./ports.ts";
 export * from "./set-sum.ts";
+export { sizeText } from "./size-text.ts";
 export * from "./store-id.ts";
 export { systemClock, systemRandom } from "./system-ports.ts";
 export { isOutOfRoom, systemErrorName } from "./system-error.ts";

@@ -46,7 +46,7 @@ export class SharedMap extends KvMap implements AsyncDisposable {
   }
 
   /**
-   * Returns a text that lets one other device join, within seven days. This device must be online then. Throws
+   * Returns a text that lets one other device join, within seven days. This device must be reachable then. Throws
    * `permission-denied` on a device that has joined with an invite itself.
    */
   async invite(): Promise<string> {

@@ -15,24 +15,23 @@ import {
 import type { HttpServer } from "@lattice/http";
 import { loadIdentitySeed } from "@lattice/kernel";
 import { LatticeError, signerFromSeed, systemClock, systemRandom, toHex, type Log } from "@lattice/model";
-import { openLibp2pTransport, type ListenAddress, type Transport } from "@lattice/net";
+import type { Transport } from "@lattice/net";
 import { INVENTORY_TABLES, Inventory, Node, placesIn } from "@lattice/node";
 import { openLmdbStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { checkRuntimeOptions } from "./check-runtime-options.ts";
 import { dataPaths, lockDataDirectory } from "./data-directory.ts";
 import { logEvents } from "./node-log.ts";
+import { type NetworkOptions, openTransport } from "./open-transport.ts";
 import { portWarnings } from "./port-warnings.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
 import { shippedStoreTypes } from "./store-types.ts";
 import { traceSyncs } from "./trace-syncs.ts";
 import { VERSION } from "./version.ts";
 
-export interface RuntimeOptions {
+export interface RuntimeOptions extends NetworkOptions {
   /** Created if it does not exist. */
   readonly dataDirectory: string;
-  /** Default: all interfaces, on the port used last. */
-  readonly listen?: readonly ListenAddress[];
   /** Store types in addition to the built-in ones. */
   readonly types?: readonly StoreType[];
   /**
@@ -96,9 +95,9 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       durability: "journal",
     });
     opened.add(() => inventory.close());
-    const transport = await openTransport(seed, new Inventory(inventory), options.listen);
+    const transport = await openTransport(seed, new Inventory(inventory), options);
     opened.add(() => transport.close());
-    warnings.push(...portWarnings(options.listen ?? [], transport.addresses()));
+    warnings.push(...portWarnings(options.listen ?? [], transport.traversal?.listening ?? []));
     const surface = options.web && new (await import("./web-surface.ts")).WebSurface();
     const node = await startNode({
       ...options,
@@ -174,27 +173,6 @@ async function storeTypes(options: RuntimeOptions, file: string): Promise<Gather
   return { types: [...known, ...types], warnings };
 }
 
-async function openTransport(
-  seed: Uint8Array,
-  inventory: Inventory,
-  listen: readonly ListenAddress[] | undefined,
-): Promise<Transport> {
-  const port = Number(inventory.setting("port") ?? 0);
-  const wanted = (listen ?? [{ host: "0.0.0.0" }]).map((address) => ({ port, ...address }));
-  const transport = await openLibp2pTransport({ seed, listen: wanted });
-  // Peers remember the node's address, so it tries to keep its port.
-  const bound = portOf(transport.addresses());
-  if (bound !== undefined && bound !== port) await inventory.putSetting("port", String(bound));
-  return transport;
-}
-
-function portOf(addresses: readonly string[]): number | undefined {
-  const found = addresses
-    .map((address) => /\/(?:udp|tcp)\/(\d+)/.exec(address)?.[1])
-    .find((port) => port !== undefined);
-  return found === undefined ? undefined : Number(found);
-}
-
 async function orWarn<T>(
   work: Promise<T>,
   { isOptional = false, warnings }: { isOptional: boolean | undefined; warnings: string[] },
@@ -234,5 +212,6 @@ function startNode(
     types: options.types,
     clock: systemClock,
     random: systemRandom,
+    relayQuotaBytes: options.relayQuotaBytes,
   });
 }

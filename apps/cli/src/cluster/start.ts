@@ -4,7 +4,7 @@ import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { ToldError, UsageError } from "../errors.ts";
-import { parseListenAddress } from "../invocation.ts";
+import { parseListenAddress } from "../network-flags.ts";
 import { stopYoungGrowth } from "../keep-heap-small.ts";
 import { oneLine } from "../print/text.ts";
 import { aborted } from "../signals.ts";

@@ -1,7 +1,7 @@
 /** Implements `cluster status` and `cluster alarm`. It asks each member directly. */
 import type { ClusterClient } from "@lattice/cluster/client";
 import { EtcdErrors, etcdserverpb } from "@lattice/etcd-proto";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, sizeText } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import type { Json } from "../fields/json.ts";
@@ -210,15 +210,6 @@ function problemsOf({ status: found }: AskedMember): readonly string[] {
 
 function nameOf({ member }: AskedMember): string {
   return member.name === "" ? idText(member.id) : member.name;
-}
-
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
-
-function sizeText(bytes: bigint): string {
-  let size = Number(bytes);
-  let unit = 0;
-  for (; size >= 1024 && unit < UNITS.length - 1; unit++) size /= 1024;
-  return `${unit === 0 ? size : size.toFixed(1)} ${UNITS[unit]}`;
 }
 
 function throwIfLeaderless(asked: readonly AskedMember[]): void {

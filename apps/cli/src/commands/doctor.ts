@@ -9,17 +9,11 @@ export const doctorCommand: Command = {
   summary: "Check this machine, its node and its stores, and say how to fix problems",
   async run(context) {
     const { examine } = await import("../doctor/examine.ts");
-    const { findingLines } = await import("../print/findings.ts");
+    const { findingLines, throwIfProblems } = await import("../print/findings.ts");
     const findings = await examine(context);
     const { output } = context;
     if (output.json) output.document({ findings: findings.map((each) => ({ ...each })) });
     else for (const line of findingLines(findings, output.paint)) output.line(line);
-    const problemCount = findings.filter(({ verdict }) => verdict === "problem").length;
-    if (problemCount === 0) return;
-    const { counted, LatticeError } = await import("@lattice/model");
-    throw new LatticeError(
-      "failed-precondition",
-      `${counted(problemCount, "problem")} found; see the suggestions above`,
-    );
+    throwIfProblems(findings);
   },
 };

@@ -1,5 +1,6 @@
 import { parseDurationMs } from "../duration.ts";
 import { storeKey } from "../store-key.ts";
+import { explainOlderNode } from "../wait.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 
@@ -13,7 +14,30 @@ export const peerCommands: readonly Command[] = [
       const request = { store: storeKey(await context.store()) };
       await refreshReceipts(context, request.store);
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
-      context.output.show("ListPeersReply", reply);
+      const { output } = context;
+      if (output.json) return output.show("ListPeersReply", reply);
+      output.show("ListPeersReply", { ...reply, peers: reply.peers.map(({ problem: _, ...row }) => row) });
+      const { about, labelOf } = await import("../doctor/steps.ts");
+      for (const { check, text, remedy } of reply.peers.flatMap((peer) =>
+        peer.problem ? about(labelOf(peer), peer.problem) : [],
+      ))
+        output.note(`${check}: ${text}; ${remedy}`);
+    },
+  },
+  {
+    path: ["peer", "connect"],
+    json: "ConnectPeerReply",
+    group: "peer",
+    summary: "Connect to the member at HOST:PORT, and remember the address",
+    positionals: [{ name: "address" }],
+    async run({ client, output, signal }, args) {
+      const reply = await (
+        await client()
+      ).node
+        .connectPeer({ address: args.text("address") }, { signal })
+        .catch(explainOlderNode);
+      const { labelOf } = await import("../doctor/steps.ts");
+      output.show("ConnectPeerReply", reply, () => [`connected to ${labelOf(reply)}`]);
     },
   },
   {

@@ -15,6 +15,7 @@ import { receiptCommands, withWait } from "./receipts.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
 import { transferCommands } from "./transfer.ts";
+import { whyCommands } from "./why.ts";
 
 export const COMMANDS: readonly Command[] = [
   ...nodeCommands,
@@ -25,6 +26,7 @@ export const COMMANDS: readonly Command[] = [
   explainCommand,
   ...receiptCommands,
   ...peerCommands,
+  ...whyCommands,
   joinCommand,
   ...clusterCommands,
   ...debugCommands,

@@ -5,6 +5,8 @@ export interface Finding {
   /** `problem` means that something does not work; `warning`, that it works but needs attention. */
   readonly verdict: "ok" | "warning" | "problem";
   readonly text: string;
+  /** Further lines, such as one for each address. */
+  readonly details?: string[];
   /** Advice for the user; empty if no action is needed. */
   readonly remedy: string;
 }

@@ -9,6 +9,7 @@ import { storeKey } from "../store-key.ts";
 import { quoteForShell } from "../tokenizer.ts";
 import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "./finding.ts";
+import { about, labelOf } from "./steps.ts";
 
 /** Half of the clock difference at which other nodes hold back a write (weaver.md §3). */
 const AHEAD_MS_MAX = 150_000;
@@ -76,7 +77,7 @@ async function examineStore(
   ]);
   // The node's own warnings already cover a wrong clock.
   const clock = status.warnings.length > 0 ? [] : ofClock(name, page.intentions);
-  const faults = [...ofStatus(name, status), ...ofPeers(name, peers), ...clock];
+  const faults = [...ofStatus(name, status), ...ofPeers(name, store, peers), ...clock];
   return faults.length > 0
     ? faults
     : [ok(name, `${counted(status.intentionCount, "intention")}, ${counted(status.memberCount, "member")}`)];
@@ -118,18 +119,17 @@ function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {
   ];
 }
 
-function ofPeers(name: string, peers: readonly daemon.Peer[]): Finding[] {
-  const others = peers.filter(({ self }) => !self);
-  if (others.length === 0 || others.some(({ live }) => live)) return [];
-  return [
-    warning(
-      name,
-      others.length === 1
-        ? `${oneLine(others[0]!.name) || shortHex(others[0]!.peer)}, the other member, is not connected`
-        : `none of ${others.length} other members is connected`,
-      "peer list shows their addresses; store sync tries again",
-    ),
-  ];
+/** Members are often offline, so that is only a warning. A child store has the members of its root, which names them. */
+function ofPeers(name: string, { parentId }: daemon.Store, peers: readonly daemon.Peer[]): Finding[] {
+  return peers
+    .filter((peer) => !peer.live && (parentId.length === 0 || peer.problem?.check === "membership"))
+    .map((peer) => {
+      const text = `${labelOf(peer)} is not connected`;
+      // An older node gives no reason.
+      if (peer.problem === undefined) return warning(name, text, "store sync tries again");
+      const finding = about(name, peer.problem);
+      return { ...finding, verdict: "warning", text: `${text}; ${finding.text}` };
+    });
 }
 
 function ofClock(name: string, [latest]: readonly daemon.IntentionInfo[]): Finding[] {

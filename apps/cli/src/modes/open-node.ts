@@ -8,13 +8,13 @@ import type { World } from "../world.ts";
 
 /** Prints the node's warnings, or logs them if there is a log. */
 export async function openNode(world: World, invocation: Invocation): Promise<RunningNode> {
-  const { dataDirectory, listen, types, web, clusters } = invocation;
+  const { dataDirectory, network, types, web, clusters } = invocation;
   const log = invocation.log && openLog(world, invocation.log);
   const node = await world.node.open({
     dataDirectory,
     typeModules: types,
     ...(log === undefined ? {} : { log }),
-    ...(listen === undefined ? {} : { listen }),
+    ...network,
     ...(web === undefined ? {} : { web }),
     ...(clusters === undefined ? {} : { clusters }),
   });

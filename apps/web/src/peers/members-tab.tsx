@@ -13,9 +13,11 @@ import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toHex } from "../text/hex.ts";
 import { InviteDialog } from "./invite-dialog.tsx";
+import { WhyDialog } from "./why-dialog.tsx";
 
 export function MembersTab({ id, title }: { readonly id: string; readonly title: string }): ReactNode {
   const [isInviting, setIsInviting] = useState(false);
+  const [checked, setChecked] = useState<daemon.Peer>();
   return (
     <div className="stack">
       <div className="section-head">
@@ -24,17 +26,26 @@ export function MembersTab({ id, title }: { readonly id: string; readonly title:
           <Icon name="plus" /> Invite
         </button>
       </div>
-      <Members id={id} />
+      <Members id={id} onCheck={setChecked} />
       <div className="section-head">
         <h2>Invites</h2>
       </div>
       <Invites id={id} />
+      {checked === undefined ? null : (
+        <WhyDialog id={id} peer={checked} onClose={() => setChecked(undefined)} />
+      )}
       {isInviting ? <InviteDialog id={id} title={title} onClose={() => setIsInviting(false)} /> : null}
     </div>
   );
 }
 
-function Members({ id }: { readonly id: string }): ReactNode {
+function Members({
+  id,
+  onCheck,
+}: {
+  readonly id: string;
+  readonly onCheck: (peer: daemon.Peer) => void;
+}): ReactNode {
   const { data: peers, error, refetch } = usePeers(id);
   if (peers === undefined) {
     return error === null ? (
@@ -54,6 +65,9 @@ function Members({ id }: { readonly id: string }): ReactNode {
             <th scope="col">Copy</th>
             <th scope="col">Seen</th>
             <th scope="col">Addresses</th>
+            <th scope="col">
+              <span className="hidden-text">Actions</span>
+            </th>
           </tr>
         </thead>
         <tbody>
@@ -66,7 +80,9 @@ function Members({ id }: { readonly id: string }): ReactNode {
               <td>{peer.role}</td>
               <td>
                 <span className={peer.live ? "lamp lamp-on" : "lamp lamp-off"} aria-hidden="true" />{" "}
-                {peer.live ? "live" : "offline"}
+                {peer.self ? "this node" : peer.route}
+                {peer.problem === undefined ? null : <p className="field-help">{peer.problem.text}</p>}
+                {peer.relayed === "" ? null : <p className="field-help">relayed today: {peer.relayed}</p>}
               </td>
               <td>{peer.copy}</td>
               <td>{peer.self ? "" : <Ago ms={Number(peer.seenMs)} />}</td>
@@ -74,6 +90,13 @@ function Members({ id }: { readonly id: string }): ReactNode {
                 {peer.addresses.map((address) => (
                   <code key={address}>{address}</code>
                 ))}
+              </td>
+              <td className="row-actions">
+                {peer.self ? null : (
+                  <button type="button" className="button" onClick={() => onCheck(peer)}>
+                    Check
+                  </button>
+                )}
               </td>
             </tr>
           ))}

@@ -4,6 +4,7 @@ import { daemon, NodeServiceClient } from "@lattice/proto";
 import type { Entry, Node, NodeEvent, NodeEventKind } from "@lattice/node";
 import { implementService, type ServiceHandlers } from "../handlers.ts";
 import type { ClusterView } from "./cluster-view.ts";
+import { connectPeer } from "./peers.ts";
 import { toStore } from "./store-message.ts";
 
 /** Facts about the process that the node does not know. */
@@ -45,6 +46,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
     join: ({ token }, { signal }) => toProgress(node, node.join(token, { signal })),
+    connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
     webLink: async () => {
       const link = facts.webLink?.();
       if (link === undefined) {

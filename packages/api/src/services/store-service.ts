@@ -28,8 +28,9 @@ import { implementService, type ServiceHandlers } from "../handlers.ts";
 import { backupHandlers } from "./backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
+import { listPeers, why } from "./peers.ts";
 import { pipeline } from "./pipeline.ts";
-import { memberSummary, receiptsReply } from "./receipts-reply.ts";
+import { receiptsReply } from "./receipts-reply.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
 import { waitForMembers } from "./wait-for-members.ts";
@@ -152,6 +153,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       };
     },
     explain: async ({ store, subject }) => explain(node, node.open(store), subject),
+    why: (request, { signal }) => why(node, request, signal),
     listPeers: async ({ store, ...wish }) => listPeers(node, node.open(store), wish),
     receipts: async ({ store, awayMs, refresh }) => {
       if (refresh) await node.holdings.refresh(node.open(store));
@@ -332,31 +334,6 @@ async function findByPrefix(store: Store, prefix: Uint8Array, signal: AbortSigna
     from = step.next;
   } while (from !== undefined && found.length < FOUND_COUNT_MAX);
   return found;
-}
-
-function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {
-  const live = new Set(node.livePeers(store).map(bytesKey));
-  const copies = new Map(
-    node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
-  );
-  const forks = Map.groupBy(store.log.forks(), ({ author }) => bytesKey(author));
-  const { items, next } = pageOf(node.membersOf(store).members(), ({ key }) => key, wish);
-  const peers = items.map(({ key, name, role }) => {
-    const self = bytesKey(key) === bytesKey(node.self);
-    return {
-      peer: key,
-      name,
-      role: roleName(role),
-      self,
-      live: self || live.has(bytesKey(key)),
-      same: self || node.isInSync(store, key),
-      seenMs: BigInt(node.seenMs(key)),
-      copy: copies.get(bytesKey(key)) ?? "",
-      forkCount: forks.get(bytesKey(key))?.length ?? 0,
-      addresses: [...(self ? node.addresses() : node.addressesOf(key))],
-    };
-  });
-  return { peers, next };
 }
 
 function listInvites(store: Store, wish: PageWish): daemon.ListInvitesReply {

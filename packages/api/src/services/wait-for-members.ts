@@ -1,15 +1,15 @@
 /** Implements `StoreService.Wait`. */
-import { bytesKey, counted, didYouMean, LatticeError, toHex, type PubKey } from "@lattice/model";
+import { bytesKey, counted, LatticeError, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { Member } from "@lattice/systemstore";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
+import { findMember } from "./find-member.ts";
 import { memberLabel, memberSummary } from "./receipts-reply.ts";
 
 /** Longer numbers are the start of a key. */
 const COUNT = /^-?\d{1,7}$/;
-const KEY_DIGITS_MIN = 4;
 const EXPLAINED_COUNT_MAX = 3;
 
 /** The members that must hold a write. */
@@ -48,7 +48,7 @@ function parseQuorum(words: readonly string[], members: readonly Member[], self:
   for (const word of words.length === 0 ? ["all"] : words) {
     if (word === "all") for (const { key } of members) named.add(bytesKey(key));
     else if (COUNT.test(word)) count = Math.max(count, checkedCount(Number(word), members));
-    else named.add(bytesKey(findMember(word, members).key));
+    else named.add(bytesKey(findMember(word, members, "wait for").key));
   }
   return { count: Math.max(count, named.size), named };
 }
@@ -64,20 +64,6 @@ function checkedCount(count: number, members: readonly Member[]): number {
     "failed-precondition",
     `cannot wait for ${count} members: the store has ${counted(members.length, "member")}; add one with "peer invite"`,
   );
-}
-
-/** Members choose their own names, so a name must not take precedence over the key of another member. */
-function findMember(word: string, members: readonly Member[]): Member {
-  const isKeyOf = (key: PubKey): boolean =>
-    word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
-  const found = members.filter(({ name, key }) => (name !== "" && name === word) || isKeyOf(key));
-  if (found.length === 1) return found[0]!;
-  if (found.length > 1) {
-    const keys = found.map(({ key }) => toHex(key).slice(0, 16)).join(", ");
-    throw new LatticeError("ambiguous", `several members match "${word}"; use one of their keys: ${keys}`);
-  }
-  const hint = didYouMean(word, members.map(memberLabel)) || '; "peer list" shows the members';
-  throw new LatticeError("not-found", `cannot wait for "${word}": no such member${hint}`);
 }
 
 /** Other members cannot take the place of a named one. */

@@ -17,6 +17,8 @@ import type { WaitRequest } from "./daemon.ts";
 import type { ReceiptsReply } from "./daemon.ts";
 import type { ReceiptsRequest } from "./daemon.ts";
 import type { ListPeersReply } from "./daemon.ts";
+import type { WhyReply } from "./daemon.ts";
+import type { WhyRequest } from "./daemon.ts";
 import type { ExplainReply } from "./daemon.ts";
 import type { ExplainRequest } from "./daemon.ts";
 import type { DigestReply } from "./daemon.ts";
@@ -59,6 +61,8 @@ import type { ClusterStatusReply } from "./daemon.ts";
 import type { ClusterStatusRequest } from "./daemon.ts";
 import type { WebLinkReply } from "./daemon.ts";
 import type { WebLinkRequest } from "./daemon.ts";
+import type { ConnectPeerReply } from "./daemon.ts";
+import type { ConnectPeerRequest } from "./daemon.ts";
 import type { JoinProgress } from "./daemon.ts";
 import type { JoinStoreRequest } from "./daemon.ts";
 import type { NodeEvent } from "./daemon.ts";
@@ -97,6 +101,10 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress>;
+    /**
+     * @generated from protobuf rpc: ConnectPeer
+     */
+    connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply>;
     /**
      * @generated from protobuf rpc: WebLink
      */
@@ -151,17 +159,24 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: ConnectPeer
+     */
+    connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
 }
@@ -265,6 +280,10 @@ export interface IStoreServiceClient {
      * @generated from protobuf rpc: Explain
      */
     explain(input: ExplainRequest, options?: RpcOptions): UnaryCall<ExplainRequest, ExplainReply>;
+    /**
+     * @generated from protobuf rpc: Why
+     */
+    why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply>;
     /**
      * @generated from protobuf rpc: ListPeers
      */
@@ -468,45 +487,52 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<ExplainRequest, ExplainReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: Why
+     */
+    why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply> {
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        return stackIntercept<WhyRequest, WhyReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: ListPeers
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Receipts
      */
     receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReceiptsRequest, ReceiptsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Wait
      */
     wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<WaitRequest, WaitReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

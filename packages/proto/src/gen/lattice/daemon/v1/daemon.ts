@@ -1546,6 +1546,12 @@ export interface Peer {
      */
     live: boolean;
     /**
+     * How it is reached: "direct", "same network", "through NAME" or "offline, next try in …". Empty for this node.
+     *
+     * @generated from protobuf field: string route = 11
+     */
+    route: string;
+    /**
      * Last time it was heard from; 0 if never.
      *
      * @generated from protobuf field: uint64 seen_ms = 6
@@ -1571,6 +1577,130 @@ export interface Peer {
      * @generated from protobuf field: bool same = 9
      */
     same: boolean;
+    /**
+     * How much of its daily quota it has sent through this node to other members. Empty if nothing.
+     *
+     * @generated from protobuf field: string relayed = 12
+     */
+    relayed: string;
+    /**
+     * Why it is not connected, according to the last attempt.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.WhyStep problem = 13
+     */
+    problem?: WhyStep;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ConnectPeerRequest
+ */
+export interface ConnectPeerRequest {
+    /**
+     * HOST:PORT, or a multiaddr as in NodeStatus.
+     *
+     * @generated from protobuf field: string address = 1
+     */
+    address: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ConnectPeerReply
+ */
+export interface ConnectPeerReply {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.WhyRequest
+ */
+export interface WhyRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A name, or the start of a key. Empty for all members.
+     *
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.WhyReply
+ */
+export interface WhyReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.MemberSteps members = 1
+     */
+    members: MemberSteps[];
+    /**
+     * The checks of this node's own copy.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.WhyStep steps = 2
+     */
+    steps: WhyStep[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.MemberSteps
+ */
+export interface MemberSteps {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * As in Peer.
+     *
+     * @generated from protobuf field: string route = 3
+     */
+    route: string;
+    /**
+     * Ends early if there is no session.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.WhyStep steps = 4
+     */
+    steps: WhyStep[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.WhyStep
+ */
+export interface WhyStep {
+    /**
+     * discovery, address, dial, identity, membership, frontier, parents, clock or projection.
+     *
+     * @generated from protobuf field: string check = 1
+     */
+    check: string;
+    /**
+     * ok, warning or problem.
+     *
+     * @generated from protobuf field: string verdict = 2
+     */
+    verdict: string;
+    /**
+     * @generated from protobuf field: string text = 3
+     */
+    text: string;
+    /**
+     * One line for each address or relay, for example.
+     *
+     * @generated from protobuf field: repeated string details = 4
+     */
+    details: string[];
+    /**
+     * What to do; empty if no action is needed.
+     *
+     * @generated from protobuf field: string remedy = 5
+     */
+    remedy: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ReceiptsRequest
@@ -6198,11 +6328,14 @@ class Peer$Type extends MessageType<Peer> {
             { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "self", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "route", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 6, name: "seen_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 10, name: "copy", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "fork_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 8, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 9, name: "same", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 9, name: "same", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 12, name: "relayed", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 13, name: "problem", kind: "message", T: () => WhyStep }
         ]);
     }
     create(value?: PartialMessage<Peer>): Peer {
@@ -6212,11 +6345,13 @@ class Peer$Type extends MessageType<Peer> {
         message.role = "";
         message.self = false;
         message.live = false;
+        message.route = "";
         message.seenMs = 0n;
         message.copy = "";
         message.forkCount = 0;
         message.addresses = [];
         message.same = false;
+        message.relayed = "";
         if (value !== undefined)
             reflectionMergePartial<Peer>(this, message, value);
         return message;
@@ -6241,6 +6376,9 @@ class Peer$Type extends MessageType<Peer> {
                 case /* bool live */ 5:
                     message.live = reader.bool();
                     break;
+                case /* string route */ 11:
+                    message.route = reader.string();
+                    break;
                 case /* uint64 seen_ms */ 6:
                     message.seenMs = reader.uint64().toBigInt();
                     break;
@@ -6255,6 +6393,12 @@ class Peer$Type extends MessageType<Peer> {
                     break;
                 case /* bool same */ 9:
                     message.same = reader.bool();
+                    break;
+                case /* string relayed */ 12:
+                    message.relayed = reader.string();
+                    break;
+                case /* lattice.daemon.v1.WhyStep problem */ 13:
+                    message.problem = WhyStep.internalBinaryRead(reader, reader.uint32(), options, message.problem);
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -6298,6 +6442,15 @@ class Peer$Type extends MessageType<Peer> {
         /* string copy = 10; */
         if (message.copy !== "")
             writer.tag(10, WireType.LengthDelimited).string(message.copy);
+        /* string route = 11; */
+        if (message.route !== "")
+            writer.tag(11, WireType.LengthDelimited).string(message.route);
+        /* string relayed = 12; */
+        if (message.relayed !== "")
+            writer.tag(12, WireType.LengthDelimited).string(message.relayed);
+        /* lattice.daemon.v1.WhyStep problem = 13; */
+        if (message.problem)
+            WhyStep.internalBinaryWrite(message.problem, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6308,6 +6461,368 @@ class Peer$Type extends MessageType<Peer> {
  * @generated MessageType for protobuf message lattice.daemon.v1.Peer
  */
 export const Peer = /* @__PURE__ */ new Peer$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ConnectPeerRequest$Type extends MessageType<ConnectPeerRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ConnectPeerRequest", [
+            { no: 1, name: "address", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ConnectPeerRequest>): ConnectPeerRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.address = "";
+        if (value !== undefined)
+            reflectionMergePartial<ConnectPeerRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ConnectPeerRequest): ConnectPeerRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string address */ 1:
+                    message.address = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ConnectPeerRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string address = 1; */
+        if (message.address !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.address);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ConnectPeerRequest
+ */
+export const ConnectPeerRequest = /* @__PURE__ */ new ConnectPeerRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ConnectPeerReply$Type extends MessageType<ConnectPeerReply> {
+    constructor() {
+        super("lattice.daemon.v1.ConnectPeerReply", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ConnectPeerReply>): ConnectPeerReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        if (value !== undefined)
+            reflectionMergePartial<ConnectPeerReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ConnectPeerReply): ConnectPeerReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ConnectPeerReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ConnectPeerReply
+ */
+export const ConnectPeerReply = /* @__PURE__ */ new ConnectPeerReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class WhyRequest$Type extends MessageType<WhyRequest> {
+    constructor() {
+        super("lattice.daemon.v1.WhyRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<WhyRequest>): WhyRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.member = "";
+        if (value !== undefined)
+            reflectionMergePartial<WhyRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyRequest): WhyRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* string member */ 2:
+                    message.member = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: WhyRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* string member = 2; */
+        if (message.member !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.member);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.WhyRequest
+ */
+export const WhyRequest = /* @__PURE__ */ new WhyRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class WhyReply$Type extends MessageType<WhyReply> {
+    constructor() {
+        super("lattice.daemon.v1.WhyReply", [
+            { no: 1, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberSteps },
+            { no: 2, name: "steps", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep }
+        ]);
+    }
+    create(value?: PartialMessage<WhyReply>): WhyReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.members = [];
+        message.steps = [];
+        if (value !== undefined)
+            reflectionMergePartial<WhyReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyReply): WhyReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.daemon.v1.MemberSteps members */ 1:
+                    message.members.push(MemberSteps.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.daemon.v1.WhyStep steps */ 2:
+                    message.steps.push(WhyStep.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: WhyReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.daemon.v1.MemberSteps members = 1; */
+        for (let i = 0; i < message.members.length; i++)
+            MemberSteps.internalBinaryWrite(message.members[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.daemon.v1.WhyStep steps = 2; */
+        for (let i = 0; i < message.steps.length; i++)
+            WhyStep.internalBinaryWrite(message.steps[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.WhyReply
+ */
+export const WhyReply = /* @__PURE__ */ new WhyReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class MemberSteps$Type extends MessageType<MemberSteps> {
+    constructor() {
+        super("lattice.daemon.v1.MemberSteps", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "route", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "steps", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep }
+        ]);
+    }
+    create(value?: PartialMessage<MemberSteps>): MemberSteps {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        message.route = "";
+        message.steps = [];
+        if (value !== undefined)
+            reflectionMergePartial<MemberSteps>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: MemberSteps): MemberSteps {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* string route */ 3:
+                    message.route = reader.string();
+                    break;
+                case /* repeated lattice.daemon.v1.WhyStep steps */ 4:
+                    message.steps.push(WhyStep.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: MemberSteps, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* string route = 3; */
+        if (message.route !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.route);
+        /* repeated lattice.daemon.v1.WhyStep steps = 4; */
+        for (let i = 0; i < message.steps.length; i++)
+            WhyStep.internalBinaryWrite(message.steps[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.MemberSteps
+ */
+export const MemberSteps = /* @__PURE__ */ new MemberSteps$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class WhyStep$Type extends MessageType<WhyStep> {
+    constructor() {
+        super("lattice.daemon.v1.WhyStep", [
+            { no: 1, name: "check", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "verdict", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "details", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "remedy", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<WhyStep>): WhyStep {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.check = "";
+        message.verdict = "";
+        message.text = "";
+        message.details = [];
+        message.remedy = "";
+        if (value !== undefined)
+            reflectionMergePartial<WhyStep>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyStep): WhyStep {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string check */ 1:
+                    message.check = reader.string();
+                    break;
+                case /* string verdict */ 2:
+                    message.verdict = reader.string();
+                    break;
+                case /* string text */ 3:
+                    message.text = reader.string();
+                    break;
+                case /* repeated string details */ 4:
+                    message.details.push(reader.string());
+                    break;
+                case /* string remedy */ 5:
+                    message.remedy = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: WhyStep, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string check = 1; */
+        if (message.check !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.check);
+        /* string verdict = 2; */
+        if (message.verdict !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.verdict);
+        /* string text = 3; */
+        if (message.text !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.text);
+        /* repeated string details = 4; */
+        for (let i = 0; i < message.details.length; i++)
+            writer.tag(4, WireType.LengthDelimited).string(message.details[i]);
+        /* string remedy = 5; */
+        if (message.remedy !== "")
+            writer.tag(5, WireType.LengthDelimited).string(message.remedy);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.WhyStep
+ */
+export const WhyStep = /* @__PURE__ */ new WhyStep$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ReceiptsRequest$Type extends MessageType<ReceiptsRequest> {
     constructor() {
@@ -7497,6 +8012,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite" }, I: JoinStoreRequest, O: JoinProgress },
+    { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the member at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
     { name: "WebLink", options: { "lattice.options.v1.summary": "Print a one-time link to the web page of this node" }, I: WebLinkRequest, O: WebLinkReply },
     { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply }
 ]);
@@ -7528,6 +8044,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Forks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List forks" }, I: ListRequest, O: ForksReply },
     { name: "Digest", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show digests of the state and its tables" }, I: StoreRequest, O: DigestReply },
     { name: "Explain", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Explain a conflict, for example of a key: who wrote what, and which write is shown" }, I: ExplainRequest, O: ExplainReply },
+    { name: "Why", options: { "lattice.options.v1.summary": "Try to sync with members, and name the step that fails and what to do" }, I: WhyRequest, O: WhyReply },
     { name: "ListPeers", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the members of a store" }, I: ListRequest, O: ListPeersReply },
     { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold" }, I: ReceiptsRequest, O: ReceiptsReply },
     { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have all earlier writes of this node on disk" }, I: WaitRequest, O: WaitReply },

@@ -1,0 +1,35 @@
+/** The commands that say why writes do not arrive. */
+import type { Context } from "../context.ts";
+import { storeKey } from "../store-key.ts";
+import { explainOlderNode } from "../wait.ts";
+import type { Command } from "./command.ts";
+
+export const whyCommands: readonly Command[] = [
+  {
+    path: ["store", "why"],
+    json: "WhyReply",
+    group: "store",
+    summary: "Check this copy and each member, and say what keeps them from syncing",
+    run: (context) => why(context, ""),
+  },
+  {
+    path: ["peer", "why"],
+    json: "WhyReply",
+    group: "peer",
+    summary: "Check each step of syncing with a member, and say what to do if one fails",
+    positionals: [{ name: "member" }],
+    run: (context, args) => why(context, args.text("member")),
+  },
+];
+
+async function why(context: Context, member: string): Promise<void> {
+  const { output, signal } = context;
+  const request = { store: storeKey(await context.store()), member };
+  context.progress("trying to sync");
+  const reply = await (await context.client()).store.why(request, { signal }).catch(explainOlderNode);
+  const { whyFindings } = await import("../doctor/steps.ts");
+  const { findingLines, throwIfProblems } = await import("../print/findings.ts");
+  const findings = whyFindings(reply, { isOfMember: member !== "" && reply.members.length > 0 });
+  output.show("WhyReply", reply, () => findingLines(findings, output.paint));
+  throwIfProblems(findings);
+}

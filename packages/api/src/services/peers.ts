@@ -1,0 +1,81 @@
+/** Implements the methods about other members and the connections to them. */
+import { bytesKey, equalBytes, sizeText, type PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { roleName } from "@lattice/systemstore";
+import { findMember } from "./find-member.ts";
+import { pageOf, type PageWish } from "./list-page.ts";
+import { memberSummary } from "./receipts-reply.ts";
+
+export function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {
+  const live = new Set(node.livePeers(store).map(bytesKey));
+  const copies = new Map(
+    node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
+  );
+  const forks = Map.groupBy(store.log.forks(), ({ author }) => bytesKey(author));
+  const { items, next } = pageOf(node.membersOf(store).members(), ({ key }) => key, wish);
+  const peers = items.map(({ key, name, role }) => {
+    const self = bytesKey(key) === bytesKey(node.self);
+    return {
+      peer: key,
+      name,
+      role: roleName(role),
+      self,
+      live: self || live.has(bytesKey(key)),
+      same: self || node.isInSync(store, key),
+      seenMs: BigInt(node.seenMs(key)),
+      copy: copies.get(bytesKey(key)) ?? "",
+      forkCount: forks.get(bytesKey(key))?.length ?? 0,
+      addresses: [...(self ? node.addresses() : node.addressesOf(key))],
+      ...(self ? { route: "", relayed: "" } : connectionOf(node, store, key)),
+    };
+  });
+  return { peers, next };
+}
+
+function connectionOf(
+  node: Node,
+  store: Store,
+  peer: PubKey,
+): Pick<daemon.Peer, "route" | "relayed" | "problem"> {
+  const { route, steps } = node.diagnosis.ofConnection(store, peer);
+  const problem = steps.find(({ verdict }) => verdict === "problem");
+  const { sentBytes, quotaBytes } = node.relayUsage(peer);
+  return {
+    route,
+    relayed: sentBytes === 0 ? "" : `${sizeText(sentBytes)} of ${sizeText(quotaBytes)}`,
+    ...(problem && { problem }),
+  };
+}
+
+export async function why(
+  node: Node,
+  request: daemon.WhyRequest,
+  signal: AbortSignal,
+): Promise<daemon.WhyReply> {
+  await node.noticeClock();
+  const store = node.open(request.store);
+  const all = node.membersOf(store).members();
+  const chosen = request.member === "" ? all : [findMember(request.member, all, "check")];
+  const members = chosen
+    .filter(({ key }) => !equalBytes(key, node.self))
+    .map(async ({ key, name }) => ({
+      peer: key,
+      name,
+      ...(await node.diagnosis.examine(store, key, signal)),
+    }));
+  return { members: await Promise.all(members), steps: node.diagnosis.ofStore(store) };
+}
+
+export async function connectPeer(
+  node: Node,
+  address: string,
+  signal: AbortSignal,
+): Promise<daemon.ConnectPeerReply> {
+  const peer = await node.connect(address, { signal });
+  const names = node
+    .entries()
+    .map(({ store }) => (store === undefined ? "" : node.membersOf(store).memberName(peer)));
+  return { peer, name: names.find((name) => name !== "") ?? "" };
+}

@@ -1,0 +1,95 @@
+/** The built daemon with its default network settings, on a machine in a namespace. */
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, vi } from "vitest";
+import { json } from "../e2e/daemon.ts";
+import { QuickNode } from "../e2e/quick-node.ts";
+import type { Network } from "./internet.ts";
+import type { Namespace } from "./namespace.ts";
+
+/** SIGUSR2 lets a day pass. */
+const CALENDAR = "const now=Date.now;let ms=0;Date.now=()=>now()+ms;process.on('SIGUSR2',()=>{ms+=864e5})";
+const ENV = { LATTICE_LISTEN: "", LATTICE_DISCOVERY: "", LATTICE_PORT_MAPPING: "" };
+
+interface Peer {
+  readonly name: string;
+  readonly self: boolean;
+  readonly route: string;
+  readonly relayed: string;
+  readonly addresses: readonly string[];
+}
+
+export class Member extends QuickNode {
+  readonly name: string;
+  readonly machine: Namespace;
+  /** Empty while it is unplugged. */
+  host = "";
+
+  constructor({ name, machine, directory }: { name: string; machine: Namespace; directory: string }) {
+    super(join(directory, name), ENV);
+    this.name = name;
+    this.machine = machine;
+  }
+
+  override spawn(...words: string[]): ChildProcessWithoutNullStreams {
+    return this.machine.spawn(
+      [process.execPath, `--import=data:text/javascript,${CALENDAR}`, this.program, ...words],
+      this.env,
+    );
+  }
+
+  async unplug(): Promise<void> {
+    if (this.host !== "") await this.machine.sh("ip link delete eth0");
+    this.host = "";
+  }
+
+  async moveTo(network: Network): Promise<void> {
+    await this.unplug();
+    this.host = await network.plug(this.machine);
+  }
+
+  /** Creates a store that the others join. */
+  async share(...others: Member[]): Promise<void> {
+    await this.answer("store", "create", "--root");
+    for (const other of others) await other.answer("join", await this.answer("peer", "invite"));
+  }
+
+  async addresses(): Promise<string[]> {
+    return (await json<{ addresses: string[] }>(this, "node", "status")).addresses;
+  }
+
+  async port(): Promise<number> {
+    return Number(/\/127\.0\.0\.1\/udp\/(\d+)/.exec((await this.addresses()).join())![1]);
+  }
+
+  async peers(): Promise<Peer[]> {
+    return (await json<{ peers: Peer[] }>(this, "peer", "list")).peers.filter(({ self }) => !self);
+  }
+
+  async peer({ name }: Member): Promise<Peer | undefined> {
+    return (await this.peers()).find((peer) => peer.name === name);
+  }
+
+  /** Waits until `peer list` shows this route. */
+  reaches(other: Member, route: string | RegExp): Promise<void> {
+    return eventually(async () =>
+      expect((await this.peer(other))?.route, `${this.name} to ${other.name}`).toMatch(route),
+    );
+  }
+
+  /** Waits until a value has arrived. */
+  shows(key: string, value: string): Promise<void> {
+    return eventually(async () => expect(await this.answer("get", key)).toBe(value));
+  }
+
+  /** With all headers. */
+  receivedBytes(): number {
+    return Number(/eth0:\s*(\d+)/.exec(readFileSync(`/proc/${this.machine.pid}/net/dev`, "utf8"))![1]);
+  }
+}
+
+/** The timeout only guards against tests that hang. */
+export function eventually<T>(check: () => Promise<T>): Promise<T> {
+  return vi.waitFor(check, { timeout: Number(process.env["W"] ?? 180_000), interval: 200 });
+}
