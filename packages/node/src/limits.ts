@@ -5,7 +5,8 @@ export const REDIAL_MS_MIN = 500;
 export const REDIAL_MS_MAX = 60_000;
 /** How long a peer that broke the protocol is ignored. */
 export const FAULT_PAUSE_MS = 60_000;
-export const DIAL_WAIT_MS = 15_000;
+/** Longer than the transport needs to give up on a dead connection and a dial, so that it can say why. */
+export const DIAL_WAIT_MS = 16_000;
 /** How often a running dial starts over because a peer has told a new way. Otherwise a liar could keep it from ending. */
 export const DIAL_RESTARTS_MAX = 3;
 /** How long a diagnosis waits for a comparison with a member. */
@@ -53,6 +54,9 @@ export const SWITCH_WAIT_MS = 10_000;
 export const RECEIPTS_SAVE_MS = 5_000;
 /** How long a status waits for the receipts of connected members. */
 export const RECEIPTS_REFRESH_MS = 250;
+/** The first and the longest pause before a waiting node asks for receipts again. */
+export const HURRY_AGAIN_MS = 1_000;
+export const HURRY_AGAIN_MS_MAX = 30_000;
 /** By default, the stable frontier leaves out members that have been silent for this long. */
 export const AWAY_MS = 30 * 24 * 3_600_000;
 /** Records that are read to compare the parallel branches of an author that forked. */

@@ -5,12 +5,14 @@
  *
  * Both sides reconcile at the same time: each finds out what the other lacks and sends it.
  */
-import { equalBytes, LatticeError, steadyNow, type Clock } from "@lattice/model";
+import { type Clock, equalBytes, LatticeError, SetSum, steadyNow } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
 import {
   DEFERRED_COUNT_MAX,
+  LAG_WAIT_MS,
+  LAG_WAITS_MAX,
   RECONCILE_BUCKET_COUNT,
   RECONCILE_BYTES_MAX,
   RECONCILE_PASSES_MAX,
@@ -26,6 +28,8 @@ const OPTIONS = { frameBytesMax: RECONCILE_BYTES_MAX, bucketCount: RECONCILE_BUC
 interface Comparing {
   readonly kind: "comparing";
   readonly hasDiffered: boolean;
+  /** Set while this side waits for the spanning tree: by how many intentions the sets differed, and how often it has waited. */
+  readonly lag?: { readonly count: number; readonly waitCount: number };
 }
 
 /** Ends when both sides have sent `reconciled`. Neither side starts another one before that. */
@@ -63,6 +67,7 @@ export class Comparison {
   #deferredCount = 0;
   /** Somebody waits for the result. */
   #isRequested = false;
+  #cancelWait: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: ComparisonOptions) {
@@ -70,13 +75,15 @@ export class Comparison {
   }
 
   /** Compares now and then periodically. */
-  start(): void {
+  start({ isRequested }: { isRequested: boolean }): void {
+    this.#isRequested = isRequested;
     this.ask();
     this.#schedule();
   }
 
   close(): void {
     this.#cancelTimer?.();
+    this.#cancelWait?.();
   }
 
   /** Compares, and reconciles if the sets differ. */
@@ -98,7 +105,7 @@ export class Comparison {
 
   /**
    * Equality always counts. A difference counts only in an answer: the peer had received everything sent before the
-   * question, and the answer follows everything the peer had to send, so nothing is in transit either way.
+   * question, and the answer follows everything the peer had to send, so nothing is in transit in this session.
    */
   async receiveFingerprint(peer: Uint8Array, { isAnswer }: { isAnswer: boolean }): Promise<void> {
     const own = this.#options.store.replica.offered.setSum.encode();
@@ -146,9 +153,10 @@ export class Comparison {
   }
 
   async #confirmDifference(
-    { hasDiffered }: Comparing,
+    { hasDiffered, lag }: Comparing,
     { own, peer }: { own: Uint8Array; peer: Uint8Array },
   ): Promise<void> {
+    if (this.#options.isLazy() && this.#waitsForTree(lag, Math.abs(countOf(own) - countOf(peer)))) return;
     this.#state = { kind: "comparing", hasDiffered: !hasDiffered };
     if (!hasDiffered) return this.ask();
     // Everything found has been exchanged. The rest is withheld by one side, or is being written.
@@ -160,6 +168,22 @@ export class Comparison {
   #report(isSame: boolean): void {
     this.#isRequested = false;
     this.#options.onResult(isSame);
+  }
+
+  /** As long as the tree closes the gap, a reconciliation would only send everything a second time. */
+  #waitsForTree(before: Comparing["lag"], count: number): boolean {
+    if (this.#cancelWait !== undefined) return true;
+    if (before !== undefined && (count >= before.count || before.waitCount >= LAG_WAITS_MAX)) return false;
+    this.#state = {
+      kind: "comparing",
+      hasDiffered: true,
+      lag: { count, waitCount: (before?.waitCount ?? 0) + 1 },
+    };
+    this.#cancelWait = this.#options.clock.after(LAG_WAIT_MS, () => {
+      this.#cancelWait = undefined;
+      this.ask();
+    });
+    return true;
   }
 
   /** The peer has confirmed a difference, so this side need not. */
@@ -212,6 +236,10 @@ export class Comparison {
     if (reply !== undefined) this.#passesLeft ||= state.passesLeft;
     outbox.serve(have, { oneofKind: "reconciled", reconciled: {} });
   }
+}
+
+function countOf(fingerprint: Uint8Array): number {
+  return Number(SetSum.decode(fingerprint)?.count ?? 0);
 }
 
 function reconcileFrame(message: Uint8Array, { reply }: { reply: boolean }): Frame {

@@ -90,6 +90,7 @@ function isWellFormed(frame: Frame): boolean {
         frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
         isList(frame.receipts.wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES)
       );
+    case "claim":
     case "drained":
     case "reconcile":
     case "reconciled":

@@ -94,8 +94,18 @@ export const TREE_TICK_MS = 1_000;
 /** Sessions that a node may use in addition to the tree to repair it, and for how many ticks. */
 export const REPAIRS_MAX = 2;
 export const REPAIR_TICKS = 60;
+/** How long something announced may be missing while other writes arrive. */
+export const BUSY_PATIENCE_TICKS = 4;
 /** Ids in one announcement. */
 export const HAVE_COUNT_MAX = 8;
 export const VIEW_BYTES = 8;
 /** Periodic comparisons in a row whose difference a session outside the tree may put down to writes on their way. */
 export const DEFERRED_COUNT_MAX = 9;
+/** How long, and how often, such a session waits for the tree before it reconciles. */
+export const LAG_WAIT_MS = 500;
+export const LAG_WAITS_MAX = 90;
+/** In a large store, an author asks another peer to confirm its writes after this many delays of a receipt, a few times. */
+export const CONFIRM_EVERY_DELAYS = 3;
+export const CONFIRM_TRIES_MAX = 3;
+/** How often a node asks for outdated receipts while somebody looks at them. */
+export const RECEIPT_POLL_MS = 5_000;

@@ -98,7 +98,6 @@ export class Outbox {
 
   /** Queues those that the peer still lacks, and sends new ones again. */
   resumePushing(owed: readonly Owed[]): void {
-    if (this.#isPushing) return;
     this.#isPushing = true;
     if (this.#liveWseq !== undefined) this.#skipped = this.#owedBatches(owed, this.#liveWseq);
     this.wake();
@@ -228,8 +227,8 @@ export class Outbox {
 
   #takeLive(): Frame | undefined {
     if (this.#liveWseq === undefined) return undefined;
+    if (!this.#isPushing) this.#liveWseq = this.#store.durableWseq;
     const until = this.#store.durableWseq;
-    if (!this.#isPushing) this.#liveWseq = until;
     while (this.#runs.length > 0 && this.#runs[0]!.toWseq <= this.#liveWseq) this.#runs.shift();
     if (this.#liveWseq >= until) return undefined;
     for (const batch of toBatches(this.#store.log, this.#fresh(this.#liveWseq + 1, until))) {

@@ -134,7 +134,7 @@ export class SyncSession {
       onSilence: () => this.#finish({ kind: "closed", message: "the peer said nothing" }),
       onDone: () => {
         if (this.#treeLink !== undefined) options.tree?.add(this.#treeLink);
-        this.#comparison.start();
+        this.#comparison.start({ isRequested: this.#syncWaiters.length > 0 });
       },
     });
     this.#stopListening = store.listen({
@@ -337,12 +337,10 @@ export class SyncSession {
       case "reach":
         return this.#receiveReach?.(frame.reach);
       case "prune":
-        this.#treeLink?.receivePrune(frame.prune);
-        return this.#options.tree?.wake();
       case "graft":
-        return this.#treeLink?.receiveGraft(frame.graft);
       case "have":
-        this.#treeLink?.receiveHave(frame.have);
+      case "claim":
+        this.#treeLink?.receive(frame);
         return this.#options.tree?.wake();
       case "refused":
         return this.#onRefused(frame.refused);

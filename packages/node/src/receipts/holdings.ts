@@ -76,6 +76,11 @@ export class Holdings {
     };
   }
 
+  /** Call this when somebody looks at the holdings, so that the next look is up to date even in a large store. */
+  poll(store: Store): void {
+    this.#options.receipts.exchangeOf(store).poll();
+  }
+
   /** Gives connected members a moment to confirm recent writes, because receipts are usually delayed. */
   refresh(store: Store): Promise<void> {
     const { receipts, connector } = this.#options;

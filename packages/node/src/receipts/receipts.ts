@@ -3,6 +3,7 @@ import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signe
 import type { Store } from "@lattice/kernel";
 import { ReceiptExchange, type Receipt } from "@lattice/sync";
 import type { Inventory } from "../inventory.ts";
+import { HURRY_AGAIN_MS, HURRY_AGAIN_MS_MAX } from "../limits.ts";
 import type { Membership } from "../membership.ts";
 import { SavedReceipts } from "./saved-receipts.ts";
 
@@ -81,15 +82,29 @@ export class Receipts {
     };
     const waiter = { store, check, end };
     const abort = (): void => reject(LatticeError.from(signal?.reason));
-    this.exchangeOf(store).hurry();
+    const stopHurrying = this.#keepHurrying(store);
     const cancel = this.#options.clock.after(timeoutMs, end);
     this.#waiters.add(waiter);
     signal?.addEventListener("abort", abort);
     await promise.finally(() => {
       cancel();
+      stopHurrying();
       this.#waiters.delete(waiter);
       signal?.removeEventListener("abort", abort);
     });
+  }
+
+  /** In a large store, members send receipts only while they are asked. Returns a function that stops asking. */
+  #keepHurrying(store: Store): () => void {
+    let cancel: () => void;
+    const hurry = (count: number): void => {
+      this.exchangeOf(store).hurry();
+      cancel = this.#options.clock.after(Math.min(HURRY_AGAIN_MS * 1.1 ** count, HURRY_AGAIN_MS_MAX), () =>
+        hurry(count + 1),
+      );
+    };
+    hurry(0);
+    return () => cancel();
   }
 
   /** Must be called before a store is closed. */

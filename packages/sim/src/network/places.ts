@@ -39,7 +39,7 @@ export class Places {
 
   /** Returns the host at which a dial arrives; undefined if its packets are dropped. */
   resolve(from: HostId, address: string): HostId | undefined {
-    const to = /^\/sim\/([^@ ]+)/.exec(address)?.[1];
+    const to = /^\/sim\/(.+?)(?:@| for |$)/.exec(address)?.[1];
     if (to === undefined) return undefined;
     const routers = [to, from].map((host) => this.#places.get(host)?.router ?? "none");
     if (address === this.addressOf(to))

@@ -10,16 +10,19 @@
 import { bytesKey, equalBytes, LatticeError, steadyNow, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import {
+  CONFIRM_EVERY_DELAYS,
+  CONFIRM_TRIES_MAX,
   FLOOD_SESSIONS_MAX,
   HURRY_HOPS_MAX,
   HURRY_MS,
   RECEIPT_DELAY_MS,
+  RECEIPT_POLL_MS,
   RECEIPT_ROUND_BYTES_MAX,
   RECEIPTS_WANTED_MAX,
 } from "../limits.ts";
 import { ReceiptBook, type ReceiptBookOptions } from "./receipt-book.ts";
 import { ReceiptLink } from "./receipt-link.ts";
-import { decodeReceipt, fitTips, type Receipt, verifyReceipt, withTips } from "./receipt.ts";
+import { decodeReceipt, equalTips, fitTips, type Receipt, verifyReceipt, withTips } from "./receipt.ts";
 
 export interface ReceiptExchangeOptions extends ReceiptBookOptions {
   /** The present members except this node. */
@@ -36,8 +39,9 @@ export class ReceiptExchange {
   /** The members without a session; undefined after members or sessions changed. */
   #wanted: readonly PubKey[] | undefined;
   #hurried = { atMs: -Infinity, hops: 0 };
-  /** The sequence number of this node's latest write that a peer was asked to confirm. */
-  #askedSeq = 0;
+  /** This node's latest write, and for how many flushes it has waited for a confirmation. */
+  #unconfirmed = { seq: 0, flushCount: 0 };
+  #polledMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
   readonly book: ReceiptBook;
 
@@ -84,7 +88,7 @@ export class ReceiptExchange {
   receive(link: ReceiptLink, { receipts, wanted, hurryHops, short, asks }: sync.Receipts): void {
     link.noteWantedByPeer(wanted);
     for (const signed of receipts) this.#add(link, signed);
-    if (short !== undefined) this.#addShort(link, short);
+    if (short !== undefined && !link.isAsked) this.#addShort(link, short);
     if (asks === true) link.noteAsked();
     if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, link);
     if (this.#cancelTimer === undefined && (asks === true || link.hasNews)) this.#schedule();
@@ -99,6 +103,17 @@ export class ReceiptExchange {
   /** Asks the members to send receipts without delay for a short time. */
   hurry(): void {
     this.#hurry(HURRY_HOPS_MAX, undefined);
+  }
+
+  /** Asks the peers whose receipts differ from this node's for new ones, unless it has just done so. */
+  poll(): void {
+    const nowMs = steadyNow(this.#options.clock);
+    if (Math.abs(nowMs - this.#polledMs) < RECEIPT_POLL_MS) return;
+    for (const link of this.#links) {
+      if (equalTips(this.book.others.get(bytesKey(link.peer))?.tips ?? [], this.book.own!.tips)) continue;
+      this.#polledMs = nowMs;
+      link.ask();
+    }
   }
 
   /** Sends now what waits for the timer. */
@@ -118,7 +133,7 @@ export class ReceiptExchange {
       if (!this.#isLarge || this.#isRecent(link.hurriedMs)) link.sendOwn("whole");
       link.update(wanted);
     }
-    if (this.#isLarge) this.#askToConfirm();
+    if (this.#links.size + wanted.length > FLOOD_SESSIONS_MAX) this.#askToConfirm();
   }
 
   get #isLarge(): boolean {
@@ -129,10 +144,16 @@ export class ReceiptExchange {
   }
 
   #askToConfirm(): void {
-    const { tips, member } = this.book.own!;
-    const seq = tips.findLast(({ author }) => equalBytes(author, member))?.seq ?? 0;
-    if (seq !== this.#askedSeq) [...this.#links][seq % this.#links.size]!.ask();
-    this.#askedSeq = seq;
+    const own = this.book.own!;
+    const seqIn = ({ tips }: Receipt): number =>
+      tips.findLast(({ author }) => equalBytes(author, own.member))?.seq ?? 0;
+    const seq = seqIn(own);
+    if (this.#isHurried || this.book.others.values().some((receipt) => seqIn(receipt) >= seq)) return;
+    if (seq !== this.#unconfirmed.seq) this.#unconfirmed = { seq, flushCount: 0 };
+    const tryCount = this.#unconfirmed.flushCount++ / CONFIRM_EVERY_DELAYS;
+    if (tryCount >= CONFIRM_TRIES_MAX) return;
+    if (Number.isInteger(tryCount)) [...this.#links][(seq + tryCount) % this.#links.size]?.ask();
+    this.#schedule();
   }
 
   #addShort(link: ReceiptLink, short: sync.SignedReceipt): void {

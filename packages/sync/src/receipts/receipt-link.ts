@@ -27,6 +27,8 @@ export class ReceiptLink {
   #ownForm: "whole" | "short" | undefined;
   #asks = false;
   #isDue = false;
+  /** This node waits for the whole receipt that it has asked for. */
+  isAsked = false;
   /** When the peer last asked for receipts without delay. */
   hurriedMs = -Infinity;
 
@@ -39,6 +41,7 @@ export class ReceiptLink {
   }
 
   noteReceived(receipt: Receipt): void {
+    if (equalBytes(receipt.member, this.peer)) this.isAsked = false;
     this.#known.set(bytesKey(receipt.member), { receipt, isFromPeer: true });
   }
 
@@ -59,12 +62,12 @@ export class ReceiptLink {
   /** Sends this node's receipt, unless the peer has it. */
   sendOwn(form: "whole" | "short"): void {
     if (this.#ownSent === this.#options.book.own) return;
-    if (this.#ownForm !== "whole") this.#ownForm = form;
+    if (this.#ownForm !== "whole") this.#ownForm = this.#ownSent === undefined ? "whole" : form;
     this.#request();
   }
 
   ask(): void {
-    this.#asks = true;
+    this.#asks = this.isAsked = true;
     this.#request();
   }
 
@@ -78,9 +81,16 @@ export class ReceiptLink {
     const receipt = this.#options.book.others.get(key);
     if (receipt === undefined) return false;
     const known = this.#known.get(key);
+    if (!isLater(receipt, known?.receipt)) return false;
     // The answer to an outdated receipt travels back to its member, which may have lost what the later one names.
-    const isAnswer = known !== undefined && (known.isFromPeer || equalBytes(receipt.member, this.peer));
-    return (isAnswer || this.#wantedByPeer.has(key)) && isLater(receipt, known?.receipt);
+    // A node that has a session with the member tells it directly.
+    const isWayBack =
+      known?.isFromPeer === true && this.#wanted.some((member) => equalBytes(member, receipt.member));
+    return (
+      isWayBack ||
+      this.#wantedByPeer.has(key) ||
+      (known !== undefined && equalBytes(receipt.member, this.peer))
+    );
   }
 
   /** Sends a frame if the peer needs a receipt, or if this node wants those of other members than before. */

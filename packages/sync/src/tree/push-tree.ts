@@ -3,21 +3,23 @@
  *
  * A node sorts itself and its peers by key and reads the list as a heap. It takes new intentions from its parent and its
  * children there. Nodes with the same view, which is that list, thus build one spanning tree without talking about it.
+ * If views differ, a session is used when either side counts the other as its neighbour.
  * As in Plumtree, the other sessions carry announcements, and one of them steps in if something announced does not arrive.
  *
  * The tree affects only speed and cost. Comparisons make the nodes agree, whatever its shape.
  */
 import {
+  bytesKey,
+  type Clock,
   compareBytes,
   concatBytes,
-  equalBytes,
+  type IntentionId,
   LatticeError,
   sha256,
-  type Clock,
-  type IntentionId,
 } from "@lattice/model";
 import type { Store, Tip } from "@lattice/kernel";
 import {
+  BUSY_PATIENCE_TICKS,
   FLOOD_SESSIONS_MAX,
   HAVE_COUNT_MAX,
   REPAIR_TICKS,
@@ -41,6 +43,8 @@ export class PushTree {
   #repairs: { readonly link: TreeLink; ticksLeft: number }[] = [];
   /** Undefined after the sessions have changed. */
   #shape: Shape | undefined;
+  /** The end of the log at the last tick. */
+  #tickWseq = 0;
   #cancelTimer: (() => void) | undefined;
 
   constructor({ store, clock }: { store: Store; clock: Clock }) {
@@ -83,10 +87,16 @@ export class PushTree {
     const { view, neighbours } = (this.#shape ??= this.#findShape());
     this.#repair();
     const tips = this.#store.durableTips();
-    const own = latestIds(tips.filter(({ author }) => equalBytes(author, this.#store.author)));
-    const news = { view, own, all: latestIds(tips) };
+    const peers = new Set(this.#links.values().map(({ peer }) => bytesKey(peer)));
+    const news = {
+      view,
+      all: latestIds(tips),
+      rest: latestIds(tips.filter(({ author }) => !peers.has(bytesKey(author)))),
+    };
     for (const link of this.#links) {
-      if (neighbours.has(link) || this.#repairs.some((repair) => repair.link === link)) link.graft();
+      link.claim(neighbours.has(link));
+      if (neighbours.has(link) || link.isClaimed || this.#repairs.some((repair) => repair.link === link))
+        link.graft();
       else link.prune(view);
       link.announce(news);
     }
@@ -95,7 +105,11 @@ export class PushTree {
 
   /** Adds one session at a time, because it usually brings what the others have announced, too. */
   #repair(): void {
-    const [overdue] = [...this.#links].filter((link) => link.tick());
+    const { wseq } = this.#store.log.head;
+    // While other writes arrive, the tree is more likely slow than broken, and duplicates would slow it further.
+    const patience = wseq === this.#tickWseq ? 1 : BUSY_PATIENCE_TICKS;
+    this.#tickWseq = wseq;
+    const [overdue] = [...this.#links].filter((link) => link.tick() >= patience);
     const kept = this.#repairs.filter((repair) => this.#links.has(repair.link) && --repair.ticksLeft > 0);
     this.#repairs =
       overdue === undefined

@@ -105,21 +105,27 @@ export interface Frame {
     } | {
         oneofKind: "prune";
         /**
-         * @generated from protobuf field: lattice.sync.v1.Prune prune = 15
+         * @generated from protobuf field: lattice.sync.v1.Prune prune = 16
          */
         prune: Prune;
     } | {
         oneofKind: "graft";
         /**
-         * @generated from protobuf field: lattice.sync.v1.Graft graft = 16
+         * @generated from protobuf field: lattice.sync.v1.Graft graft = 17
          */
         graft: Graft;
     } | {
         oneofKind: "have";
         /**
-         * @generated from protobuf field: lattice.sync.v1.Have have = 17
+         * @generated from protobuf field: lattice.sync.v1.Have have = 18
          */
         have: Have;
+    } | {
+        oneofKind: "claim";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Claim claim = 19
+         */
+        claim: Claim;
     } | {
         oneofKind: undefined;
     };
@@ -181,7 +187,7 @@ export interface Hello {
      */
     reach?: boolean;
     /**
-     * The same for Prune, Graft and Have.
+     * The same for Prune, Graft, Have and Claim.
      *
      * @generated from protobuf field: optional bool tree = 10
      */
@@ -433,6 +439,17 @@ export interface Graft {
      * @generated from protobuf field: repeated lattice.sync.v1.Tip tips = 1
      */
     tips: Tip[];
+}
+/**
+ * Says whether the other side is a neighbour in the sender's tree, and so must take new intentions from it.
+ *
+ * @generated from protobuf message lattice.sync.v1.Claim
+ */
+export interface Claim {
+    /**
+     * @generated from protobuf field: bool is_neighbour = 1
+     */
+    isNeighbour: boolean;
 }
 /**
  * The sender has these intentions.
@@ -766,9 +783,10 @@ class Frame$Type extends MessageType<Frame> {
             { no: 12, name: "refused", kind: "message", oneof: "frame", T: () => Refused },
             { no: 13, name: "receipts", kind: "message", oneof: "frame", T: () => Receipts },
             { no: 14, name: "reach", kind: "message", oneof: "frame", T: () => Reach },
-            { no: 15, name: "prune", kind: "message", oneof: "frame", T: () => Prune },
-            { no: 16, name: "graft", kind: "message", oneof: "frame", T: () => Graft },
-            { no: 17, name: "have", kind: "message", oneof: "frame", T: () => Have }
+            { no: 16, name: "prune", kind: "message", oneof: "frame", T: () => Prune },
+            { no: 17, name: "graft", kind: "message", oneof: "frame", T: () => Graft },
+            { no: 18, name: "have", kind: "message", oneof: "frame", T: () => Have },
+            { no: 19, name: "claim", kind: "message", oneof: "frame", T: () => Claim }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -867,22 +885,28 @@ class Frame$Type extends MessageType<Frame> {
                         reach: Reach.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).reach)
                     };
                     break;
-                case /* lattice.sync.v1.Prune prune */ 15:
+                case /* lattice.sync.v1.Prune prune */ 16:
                     message.frame = {
                         oneofKind: "prune",
                         prune: Prune.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).prune)
                     };
                     break;
-                case /* lattice.sync.v1.Graft graft */ 16:
+                case /* lattice.sync.v1.Graft graft */ 17:
                     message.frame = {
                         oneofKind: "graft",
                         graft: Graft.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).graft)
                     };
                     break;
-                case /* lattice.sync.v1.Have have */ 17:
+                case /* lattice.sync.v1.Have have */ 18:
                     message.frame = {
                         oneofKind: "have",
                         have: Have.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).have)
+                    };
+                    break;
+                case /* lattice.sync.v1.Claim claim */ 19:
+                    message.frame = {
+                        oneofKind: "claim",
+                        claim: Claim.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).claim)
                     };
                     break;
                 default:
@@ -939,15 +963,18 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Reach reach = 14; */
         if (message.frame.oneofKind === "reach")
             Reach.internalBinaryWrite(message.frame.reach, writer.tag(14, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.sync.v1.Prune prune = 15; */
+        /* lattice.sync.v1.Prune prune = 16; */
         if (message.frame.oneofKind === "prune")
-            Prune.internalBinaryWrite(message.frame.prune, writer.tag(15, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.sync.v1.Graft graft = 16; */
+            Prune.internalBinaryWrite(message.frame.prune, writer.tag(16, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Graft graft = 17; */
         if (message.frame.oneofKind === "graft")
-            Graft.internalBinaryWrite(message.frame.graft, writer.tag(16, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.sync.v1.Have have = 17; */
+            Graft.internalBinaryWrite(message.frame.graft, writer.tag(17, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Have have = 18; */
         if (message.frame.oneofKind === "have")
-            Have.internalBinaryWrite(message.frame.have, writer.tag(17, WireType.LengthDelimited).fork(), options).join();
+            Have.internalBinaryWrite(message.frame.have, writer.tag(18, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Claim claim = 19; */
+        if (message.frame.oneofKind === "claim")
+            Claim.internalBinaryWrite(message.frame.claim, writer.tag(19, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1903,6 +1930,53 @@ class Graft$Type extends MessageType<Graft> {
  * @generated MessageType for protobuf message lattice.sync.v1.Graft
  */
 export const Graft = /* @__PURE__ */ new Graft$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Claim$Type extends MessageType<Claim> {
+    constructor() {
+        super("lattice.sync.v1.Claim", [
+            { no: 1, name: "is_neighbour", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Claim>): Claim {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.isNeighbour = false;
+        if (value !== undefined)
+            reflectionMergePartial<Claim>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Claim): Claim {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bool is_neighbour */ 1:
+                    message.isNeighbour = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Claim, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bool is_neighbour = 1; */
+        if (message.isNeighbour !== false)
+            writer.tag(1, WireType.Varint).bool(message.isNeighbour);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Claim
+ */
+export const Claim = /* @__PURE__ */ new Claim$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Have$Type extends MessageType<Have> {
     constructor() {
