@@ -55,7 +55,7 @@ export class Internet implements Network {
     const outside = await this.plug(router);
     await router.sh(`
       echo 1 > /proc/sys/net/ipv4/ip_forward
-      ip link add lan up type bridge mcast_snooping 0; ip address add 192.168.5.1/24 dev lan
+      ip link add lan up address 02:00:00:00:00:01 type bridge mcast_snooping 0; ip address add 192.168.5.1/24 dev lan
       nft 'table ip router {
         chain before { type nat hook prerouting priority -100; };
         chain after { type nat hook postrouting priority 100; oifname eth0 masquerade ${isSymmetric ? "fully-random" : ""}; };
@@ -72,11 +72,16 @@ export class Internet implements Network {
 
   /** Starts a node on a machine of its own. */
   async member(name: string, network: Network, ...flags: string[]): Promise<Member> {
-    const member = new Member({ name, machine: await this.machine(), directory: this.directory });
+    const member = this.memberOn(await this.machine(), name);
     await member.moveTo(network);
     await member.start(...flags);
     await member.answer("node", "set-name", name);
     return member;
+  }
+
+  /** The node is not started. */
+  memberOn(machine: Namespace, name: string): Member {
+    return new Member({ name, machine, directory: this.directory });
   }
 
   async close(): Promise<void> {

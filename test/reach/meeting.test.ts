@@ -29,7 +29,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     await ann.reaches(ben, "direct");
     lap("two NATs, direct");
 
-    expect((await server.peer(ann))!.relayed).toMatch(/B of 1\.0 GiB$/);
+    expect(await server.relayed()).toMatch(/B of 1\.0 GiB$/m);
     await server.kill();
     await ben.answer("put", "server", "gone");
     await ann.shows("server", "gone");

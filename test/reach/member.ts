@@ -71,6 +71,11 @@ export class Member extends QuickNode {
     return (await this.peers()).find((peer) => peer.name === name);
   }
 
+  /** What this node has relayed for each member, one line each. */
+  async relayed(): Promise<string> {
+    return (await this.peers()).map(({ relayed }) => relayed).join("\n");
+  }
+
   /** Waits until `peer list` shows this route. */
   reaches(other: Member, route: string | RegExp): Promise<void> {
     return eventually(async () =>
@@ -91,5 +96,5 @@ export class Member extends QuickNode {
 
 /** The timeout only guards against tests that hang. */
 export function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: Number(process.env["W"] ?? 180_000), interval: 200 });
+  return vi.waitFor(check, { timeout: 120_000, interval: 200 });
 }

@@ -84,7 +84,7 @@ describe("readInvocation", () => {
       dataDirectory: "/flag",
       store: "t",
     });
-    expect(read([], env)).toMatchObject({ dataDirectory: "/env", store: "s", listen: undefined });
+    expect(read([], env)).toMatchObject({ dataDirectory: "/env", store: "s", network: {} });
     expect(read(["--daemon"], env).network.listen).toEqual([{ host: "::1" }, { host: "10.0.0.1", port: 7 }]);
     expect(read(["--daemon", "--listen", "a:1"], env).network.listen).toEqual([{ host: "a", port: 1 }]);
   });

@@ -14,6 +14,8 @@ const WORDS: Readonly<Record<string, string>> = {
   key: "color",
   invite: "cd",
   token: "good",
+  address: "host:1",
+  member: "alice",
   prefix: "44",
 };
 

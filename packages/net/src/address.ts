@@ -71,6 +71,11 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
   );
 }
 
+/** Puts the carriers of each host side by side, so that a list keeps both when it is cut. */
+export function groupedByHost(addresses: Iterable<string>): string[] {
+  return [...Map.groupBy(addresses, (address) => parseEndpoint(address)?.host ?? address).values()].flat();
+}
+
 export function isWildcard(host: string): boolean {
   return host === "0.0.0.0" || host === "::";
 }

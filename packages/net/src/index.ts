@@ -2,6 +2,7 @@ export { acceptChannel } from "./accept.ts";
 export {
   covers,
   formatEndpoint,
+  groupedByHost,
   parseAddresses,
   parseEndpoint,
   scopeOf,

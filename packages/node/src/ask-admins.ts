@@ -3,6 +3,7 @@ import { equalBytes, LatticeError, sha256, toHex, type Clock, type PubKey } from
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
 import { JOIN_PROTOCOL, requestJoin, type JoinGrant } from "@lattice/sync";
 import type { InviteToken } from "@lattice/systemstore";
+import { WITHDRAWN } from "./invites.ts";
 import type { Dialler, Named } from "./reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "./reach/limits.ts";
 
@@ -40,11 +41,7 @@ export async function askAdmins(
         return { channel, grant: await requestJoin(channel, { ...token, ...options, signal }) };
       } catch (error) {
         const failure = LatticeError.from(error);
-        // Another admin may not have received the invite yet, or may run the first release.
-        const mayGoOn =
-          ["unavailable", "closed"].includes(failure.code) ||
-          (failure.code === "invite-invalid" && admin !== token.inviter);
-        if (!mayGoOn) throw error;
+        if (signal.aborted || isFinal(failure, { isInviter: admin === token.inviter })) throw error;
         failures.set(admin, failure);
       }
     }
@@ -59,11 +56,18 @@ export async function askAdmins(
   }
 }
 
+/** Another admin may not have received the invite yet, may run the first release, or may have a wrong clock. */
+function isFinal({ code, message }: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
+  return isInviter
+    ? code !== "unavailable" && code !== "closed"
+    : code === "invite-used" || message === WITHDRAWN;
+}
+
 function dialAdmins(
   token: InviteToken,
   { self, dialler, clock, signal }: AskOptions & { signal: AbortSignal },
 ): Map<PubKey, Promise<Channel>> {
-  const inviter = { peer: token.inviter, addresses: token.addresses };
+  const inviter = { peer: token.inviter, addresses: token.addresses, nameScope: "machine" } as const;
   const helpers = token.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
   const admins = helpers.filter(({ admits }) => admits);
   const relays = [...helpers.filter(({ admits }) => !admits), ...admins];

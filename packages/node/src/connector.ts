@@ -105,7 +105,7 @@ export class Connector {
       link === undefined || link.dialing !== undefined ? 0 : Math.max(0, this.#waitMs(link));
     return {
       session,
-      route: session && link?.route,
+      route: link?.route,
       failure: link?.session?.end ?? link?.failure,
       nextTryInMs,
     };

@@ -1,16 +1,17 @@
 /** Creates and redeems invites (weaver.md §7). */
 import {
+  bytesKey,
+  type Clock,
   durationText,
   equalBytes,
+  type Hash,
   hlcToMs,
   LatticeError,
-  sha256,
-  type Clock,
-  type Hash,
   type PubKey,
   type Random,
+  sha256,
 } from "@lattice/model";
-import type { sync } from "@lattice/proto";
+import { type sync, weaver } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import type { JoinGrant } from "@lattice/sync";
 import {
@@ -26,6 +27,9 @@ import {
 } from "@lattice/systemstore";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { WAIT_MS_MAX, NODE_NAME_CHARS_MAX } from "./limits.ts";
+
+/** Newcomers recognize this text, because unknown invites have the same code. */
+export const WITHDRAWN = "the invite was withdrawn: ask for a new one";
 
 export interface NewInvite {
   readonly role: Role;
@@ -108,6 +112,24 @@ export function conditionOf(invite: InviteState, nowMs: number): InviteCondition
   return Number(invite.expiresMs) <= nowMs ? "expired" : "open";
 }
 
+/** Finds members that were admitted with the invite of another, because two admins redeemed it while they were apart. */
+export function secondUses({ system, log }: Store): { member: PubKey; invite: InviteState }[] {
+  const invites = system.invites();
+  const firstUsers = new Set(invites.map(({ usedBy }) => bytesKey(usedBy)));
+  return system
+    .memberKeys()
+    .filter((member) => !firstUsers.has(bytesKey(member)))
+    .flatMap((member) => {
+      const ops = log.get(system.admissionOf(member)!)?.intention.ops;
+      const op = ops && weaver.Ops.fromBinary(ops).op;
+      if (op?.oneofKind !== "system" || op.system.op.oneofKind !== "admit") return [];
+      const { secretHash } = op.system.op.admit;
+      return invites
+        .filter((invite) => invite.usedBy.length > 0 && equalBytes(invite.secretHash, secretHash))
+        .map((invite) => ({ member, invite }));
+    });
+}
+
 /**
  * Admits a peer that has the secret of any admin's invite. Otherwise throws the reason, which the peer is told. The
  * peer can repeat the request.
@@ -123,7 +145,7 @@ export async function grantJoin(
   const invite = store?.system.invites().find((candidate) => equalBytes(candidate.secretHash, secretHash));
   if (store === undefined || invite === undefined) {
     limiter.noteWrong(peer);
-    throw new LatticeError("invite-invalid", "this member does not know the invite: ask for a new one");
+    throw new LatticeError("invite-invalid", "the admin does not know this invite: ask for a new one");
   }
   const isOwn = equalBytes(invite.inviter, store.author);
   if (
@@ -173,8 +195,7 @@ function assertBegun(store: Store, newcomerMs: number | undefined): void {
 function assertAllowed(condition: InviteCondition): void {
   if (condition === "used")
     throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
-  if (condition === "revoked")
-    throw new LatticeError("invite-invalid", "the invite was withdrawn: ask for a new one");
+  if (condition === "revoked") throw new LatticeError("invite-invalid", WITHDRAWN);
   if (condition === "expired")
     throw new LatticeError("invite-expired", "the invite has expired: ask for a new one");
 }

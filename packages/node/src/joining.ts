@@ -43,6 +43,7 @@ export async function* joinStore(tokenText: string, options: JoinOptions): Async
   const admin = channel.peer;
   for (const { peer, addresses } of grant.peers)
     reach.book.learn(peer as PubKey, addresses, sourceOf(channel));
+  reach.book.trust(token.inviter, token.addresses);
   const begun = await stores.begin(grant.genesis, { inviter: admin });
   const { store, problem } = begun;
   if (store === undefined)

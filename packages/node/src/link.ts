@@ -18,6 +18,7 @@ export type LinkFailure =
 /** The state of the link to one peer about one store. */
 export interface LinkStatus {
   readonly session: SyncSession | undefined;
+  /** Of the present or the last session. */
   readonly route: Route | undefined;
   readonly failure: LinkFailure | undefined;
   /** 0 during a dial. */

@@ -69,7 +69,7 @@ export interface NodeOptions {
   readonly types: readonly StoreType[];
   readonly clock: Clock;
   readonly random: Random;
-  /** How much each member may send through this node to others in a day. Default: 1 GiB. With 0, it does not relay. */
+  /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
 }
 
@@ -243,8 +243,8 @@ export class Node implements AsyncDisposable {
     return this.#reach.book.addresses(peer);
   }
 
-  /** How much a member has sent through this node to others today. */
-  relayUsage(member: PubKey): { sentBytes: number; quotaBytes: number } {
+  /** How much this node has relayed for a member today. */
+  relayUsage(member: PubKey): { usedBytes: number; quotaBytes: number } {
     return this.#reach.relay.usage(member);
   }
 

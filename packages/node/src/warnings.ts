@@ -1,8 +1,9 @@
 /** Lists problems that need attention, one line each: for the whole node, and for the users of one store. */
-import { durationText, formatStoreId, FUTURE_MS_MAX } from "@lattice/model";
+import { durationText, formatStoreId, FUTURE_MS_MAX, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { clockText, type ClockDifference } from "./clock-check.ts";
 import type { ClockRepair } from "./clock-repair.ts";
+import { secondUses } from "./invites.ts";
 import { WAIT_MS_MAX } from "./limits.ts";
 import type { Membership } from "./membership.ts";
 import type { PeerStates } from "./peer-states.ts";
@@ -34,7 +35,9 @@ export class Warnings {
     const ofStores = this.#catalog.entries().flatMap((entry) => {
       const name = this.#catalog.nameOf(entry) || formatStoreId(entry.row.id).slice(0, 8);
       const ofOpen = ({ store }: Entry) =>
-        store === undefined ? [] : [...this.#waitOf(store), ...this.#differencesOf(store)];
+        store === undefined
+          ? []
+          : [...this.#waitOf(store), ...this.#differencesOf(store), ...this.#secondUsesOf(store)];
       const problems = [...problemsOf(entry), ...ofOpen(entry)];
       return problems.map((problem) => `store ${name}: ${problem}`);
     });
@@ -86,6 +89,13 @@ export class Warnings {
     return this.#membership.peersOf(store).flatMap((peer) => {
       const difference = this.#peerStates.differenceOf(store, peer);
       return difference === "" ? [] : [`${this.#membership.labelOf(store, peer)}: ${difference}`];
+    });
+  }
+
+  #secondUsesOf(store: Store): string[] {
+    return secondUses(store).map(({ member, invite }) => {
+      const names = [invite.usedBy as PubKey, member].map((key) => this.#membership.labelOf(store, key));
+      return `${names.join(" and ")} have joined with the same invite; check that both belong here`;
     });
   }
 

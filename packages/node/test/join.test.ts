@@ -196,7 +196,9 @@ describe("a join", () => {
     mesh.network.cut(alice.self, bob.self);
     const { code, message } = await errorOf(redeem(bob, token));
     expect(code).toBe("unavailable");
-    expect(message).toContain(`cannot join: inviter ${toHex(alice.self).slice(0, 8)} `);
+    expect(message).toContain(
+      `cannot join: inviter ${toHex(alice.self).slice(0, 8)}: no answer (${alice.addresses()[0]})`,
+    );
     mesh.network.heal(alice.self, bob.self);
     await redeem(bob, token);
   });

@@ -12,7 +12,7 @@ export interface NetworkOptions {
   readonly discovery?: boolean;
   /** Whether to ask the router to forward the node's port. Default: true, unless `LATTICE_PORT_MAPPING` is `off`. */
   readonly portMapping?: boolean;
-  /** How much each member may send through this node to others in a day. Default: 1 GiB. With 0, it does not relay. */
+  /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number;
 }
 

@@ -329,6 +329,11 @@ export class SystemState implements RoleSource {
     ));
   }
 
+  /** The intention that first admitted a member. */
+  admissionOf(member: PubKey): IntentionId | undefined {
+    return this.#row(concatBytes(MEMBER, member), weaver.MemberRow)?.grants[0]?.id as IntentionId | undefined;
+  }
+
   memberCount(): number {
     return this.memberKeys().length;
   }

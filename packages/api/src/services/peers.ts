@@ -9,6 +9,7 @@ import { pageOf, type PageWish } from "./list-page.ts";
 import { memberSummary } from "./receipts-reply.ts";
 
 export function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {
+  node.holdings.poll(store);
   const live = new Set(node.livePeers(store).map(bytesKey));
   const copies = new Map(
     node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
@@ -41,10 +42,10 @@ function connectionOf(
 ): Pick<daemon.Peer, "route" | "relayed" | "problem"> {
   const { route, steps } = node.diagnosis.ofConnection(store, peer);
   const problem = steps.find(({ verdict }) => verdict === "problem");
-  const { sentBytes, quotaBytes } = node.relayUsage(peer);
+  const { usedBytes, quotaBytes } = node.relayUsage(peer);
   return {
     route,
-    relayed: sentBytes === 0 ? "" : `${sizeText(sentBytes)} of ${sizeText(quotaBytes)}`,
+    relayed: usedBytes === 0 ? "" : `${sizeText(usedBytes)} of ${sizeText(quotaBytes)}`,
     ...(problem && { problem }),
   };
 }

@@ -183,6 +183,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
   const { log, system, replica } = store;
   const members = node.membersOf(store);
   const tips = log.tips();
+  node.holdings.poll(store);
   return {
     store: toStore(node, entry),
     schema: system.schemaNow(),

@@ -42,6 +42,7 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
       getStatus: ({ read }) => ({ name: String(numberOf(read, "a", isIndexed ? "copies" : "numbers")) }),
       listTypes: () => ({}),
       webLink: () => ({}),
+      connectPeer: () => ({}),
       clusterStatus: () => ({}),
     },
     streams: {

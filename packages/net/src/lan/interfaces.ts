@@ -10,6 +10,12 @@ export interface Interface {
   readonly isLoopback: boolean;
 }
 
+export interface InterfaceChange {
+  readonly lost: readonly Interface[];
+  readonly kept: readonly Interface[];
+  readonly hasSlept: boolean;
+}
+
 export class Interfaces {
   #all: readonly Interface[] = readInterfaces() ?? [];
   #timer: NodeJS.Timeout | undefined;
@@ -19,7 +25,7 @@ export class Interfaces {
   }
 
   /** Also calls `onChange` after the machine has slept, because it may be in another network with the same address. */
-  watch(onChange: (lost: readonly Interface[]) => void): void {
+  watch(onChange: (change: InterfaceChange) => void): void {
     // Only the wall clock runs during sleep.
     let lastMs = Date.now();
     this.#timer = setInterval(() => {
@@ -28,7 +34,8 @@ export class Interfaces {
       const before = this.#all;
       this.#all = readInterfaces() ?? before;
       const lost = before.filter(({ cidr }) => !this.#all.some((each) => each.cidr === cidr));
-      if (hasSlept || lost.length > 0 || this.#all.length !== before.length) onChange(lost);
+      if (hasSlept || lost.length > 0 || this.#all.length !== before.length)
+        onChange({ lost, kept: before.filter((each) => !lost.includes(each)), hasSlept });
     }, INTERFACES_EVERY_MS).unref();
   }
 

@@ -20,6 +20,7 @@ interface PortMapperOptions {
 interface Mapping extends Lease {
   readonly gateway: Gateway;
   readonly inside: Endpoint;
+  readonly sinceMs: number;
 }
 
 export class PortMapper {
@@ -74,9 +75,7 @@ export class PortMapper {
       (found) => this.#request(...found),
       () => [],
     );
-    // If closing has cut the search short, the earlier mappings must still be removed.
-    if (this.#closed.signal.aborted && mappings.length === 0) return;
-    this.#mappings = mappings;
+    this.#mappings = mappings.length > 0 ? mappings : this.#mappings.filter((each) => this.#stillHolds(each));
     this.#retryMs = mappings.length === 0 ? 2 * this.#retryMs : RENEW_MS_MIN;
     const dueMs =
       mappings.length === 0
@@ -87,6 +86,14 @@ export class PortMapper {
       Math.max(RENEW_MS_MIN, Math.min(RENEW_MS_MAX, dueMs)),
     ).unref();
     if (this.addresses.join() !== before) this.#options.onChange();
+  }
+
+  /** A mapping outlives a renewal that the router has missed. */
+  #stillHolds({ inside, sinceMs, seconds }: Mapping): boolean {
+    return (
+      Date.now() < sinceMs + seconds * 1000 &&
+      this.#options.networks().some(({ host }) => host === inside.host)
+    );
   }
 
   async #find(): Promise<readonly [LocalNetwork, Gateway]> {
@@ -106,7 +113,7 @@ export class PortMapper {
       const earlier = this.#mappings.find((each) => formatEndpoint(each.inside) === formatEndpoint(inside));
       const wanted = { outsidePort: earlier?.outsidePort ?? inside.port, seconds: LEASE_SECONDS };
       const lease = await gateway.map(inside, wanted, call.signal).catch(() => undefined);
-      if (lease !== undefined) mappings.push({ ...lease, gateway, inside });
+      if (lease !== undefined) mappings.push({ ...lease, gateway, inside, sinceMs: Date.now() });
     }
     return mappings;
   }

@@ -1,7 +1,7 @@
 /**
  * Knows the route of each connection and which ones to reuse, and closes those that nobody needs.
  *
- * An inbound connection is reused only after its peer has opened a channel on it. Until then it may be a dial that lost
+ * An inbound connection is the last choice until its peer has opened a channel on it. Until then it may be a dial that lost
  * a race, or a probe, which the peer is about to close.
  */
 import type { Connection, PeerId } from "@libp2p/interface";
@@ -15,6 +15,7 @@ import { relayOf } from "./tunnel.ts";
 interface Use {
   readonly route: Route;
   readonly number: number;
+  heardCount: number;
   timer: NodeJS.Timeout | undefined;
 }
 
@@ -35,11 +36,21 @@ export class Connections {
       this.#uses.set(connection, {
         route: this.#routeOf(connection, dialled),
         number: ++this.#count,
+        heardCount: 0,
         timer: undefined,
       });
       this.closeIfUnusedLater(connection);
     }
     return this.#uses.get(connection)!.route;
+  }
+
+  noteHeard(connection: Connection): void {
+    this.#uses.get(connection)!.heardCount++;
+  }
+
+  /** How often data has arrived on the channels of a connection. */
+  heardCount(connection: Connection): number {
+    return this.#uses.get(connection)?.heardCount ?? 0;
   }
 
   isAdopted(connection: Connection): boolean {
@@ -48,11 +59,15 @@ export class Connections {
 
   /** Newest first, because a peer that was killed or has moved reconnects before its old connection times out. */
   to(peer: PeerId | undefined, { isDirect = false }: { isDirect?: boolean } = {}): Connection[] {
+    const numberOf = (connection: Connection): number => this.#uses.get(connection)?.number ?? 0;
     return this.#libp2p
       .getConnections(peer)
-      .filter((connection) => connection.status === "open" && this.#uses.has(connection))
-      .filter((connection) => !isDirect || this.#uses.get(connection)!.route.kind === "direct")
-      .sort((a, b) => this.#uses.get(b)!.number - this.#uses.get(a)!.number);
+      .filter(
+        (connection) =>
+          connection.status === "open" && (connection.direction === "inbound" || this.#uses.has(connection)),
+      )
+      .filter((connection) => !isDirect || relayOf(connection) === undefined)
+      .sort((a, b) => numberOf(b) - numberOf(a));
   }
 
   closeIfUnusedLater(connection: Connection): void {

@@ -146,6 +146,7 @@ export class Libp2pTransport implements Transport {
 
   #channel(connection: Connection, options: ConstructorParameters<typeof StreamChannel>[0]): StreamChannel {
     const channel = new StreamChannel({ ...options, route: this.#connections.adopt(connection) });
+    options.stream.addEventListener("message", () => this.#connections.noteHeard(connection));
     this.#channels.add(channel);
     void channel.ended.then(() => {
       this.#channels.delete(channel);

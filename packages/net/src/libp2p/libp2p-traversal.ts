@@ -4,30 +4,22 @@
  * A node that listens only on loopback sends no multicast, maps no port and opens no hole.
  */
 import { isIPv4 } from "node:net";
-import type { Connection } from "@libp2p/interface";
-import { LatticeError, type PubKey } from "@lattice/model";
-import {
-  formatEndpoint,
-  parseAddresses,
-  parseEndpoint,
-  scopeOfHost,
-  subnets,
-  type Endpoint,
-} from "../address.ts";
+import { LatticeError } from "@lattice/model";
+import { type Endpoint, formatEndpoint, parseAddresses } from "../address.ts";
 import { Cancellation } from "../cancellation.ts";
 import { Discovery } from "../lan/discovery.ts";
 import { findGateway } from "../lan/find-gateway.ts";
-import type { Interface, Interfaces } from "../lan/interfaces.ts";
+import type { InterfaceChange, Interfaces } from "../lan/interfaces.ts";
 import type { LocalNetwork } from "../lan/local-network.ts";
 import { PortMapper } from "../lan/port-mapper.ts";
-import { OBSERVE_TIMEOUT_MS } from "../limits.ts";
 import type { Channel } from "../transport.ts";
 import type { Beacons, Hole, PeerAddress, Traversal } from "../traversal.ts";
-import { abortConnection, type Connections } from "./connections.ts";
+import type { Connections } from "./connections.ts";
+import { dropDeadConnections } from "./drop-dead-connections.ts";
 import { Holes } from "./holes.ts";
 import type { Libp2pNode } from "./libp2p-node.ts";
 import { expandWildcards, listenOn, localNetworks } from "./listening.ts";
-import { observe, serveObservations } from "./observe.ts";
+import { serveObservations } from "./observe.ts";
 import type { Libp2pTransportOptions } from "./open-libp2p-transport.ts";
 import type { PeerDialler } from "./peer-dialler.ts";
 import { pubKeyOf } from "./peer-key.ts";
@@ -71,7 +63,7 @@ export class Libp2pTraversal implements Traversal {
     this.#bound = await listenOn(node, listen);
     this.#announced = announce.flatMap((text) => parseAddresses(text, this.#bound[0]?.port));
     if (listen.length === 0 || this.#outward.length > 0)
-      interfaces.watch((lost) => this.#onNetworkChanged(lost));
+      interfaces.watch((change) => this.#onNetworkChanged(change));
   }
 
   /** The listeners' own addresses, QUIC first. */
@@ -98,9 +90,13 @@ export class Libp2pTraversal implements Traversal {
     void acceptTunnel(this.#options.node, carrier);
   }
 
-  async identify(addresses: readonly string[], signal?: AbortSignal): Promise<PubKey> {
+  async identify(
+    addresses: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<Pick<Channel, "peer" | "route">> {
     using call = new Cancellation({ parents: [this.#options.closed, signal] });
-    return pubKeyOf((await this.#options.dialler.connect(undefined, { addresses }, call.signal)).remotePeer)!;
+    const connection = await this.#options.dialler.connect(undefined, { addresses }, call.signal);
+    return { peer: pubKeyOf(connection.remotePeer)!, route: this.#options.connections.adopt(connection) };
   }
 
   outsideAddress(observer: PeerAddress): Promise<string> {
@@ -133,24 +129,10 @@ export class Libp2pTraversal implements Traversal {
     return this.#bound.filter(({ host }) => !host.startsWith("127.") && host !== "::1");
   }
 
-  #onNetworkChanged(lost: readonly Interface[]): void {
-    const wasNeighbour = subnets(
-      ...lost.filter(({ host }) => scopeOfHost(host) === "private").map(({ cidr }) => cidr),
-    );
-    for (const connection of this.#options.connections.to(undefined, { isDirect: true })) {
-      const remote = parseEndpoint(connection.remoteAddr.toString());
-      if (remote !== undefined && wasNeighbour(remote.host)) abortConnection(connection);
-      else void abortIfSilent(connection);
-    }
+  #onNetworkChanged(change: InterfaceChange): void {
+    dropDeadConnections(this.#options.connections, change);
     this.#discovery.reset();
     this.#portMapper.noteNetworkChanged();
     this.#watcher?.("network");
   }
-}
-
-/** Any answer will do, even the refusal of an older node. */
-async function abortIfSilent(connection: Connection): Promise<void> {
-  using call = new Cancellation({ timeoutMs: OBSERVE_TIMEOUT_MS });
-  await observe(connection, call.signal).catch(() => undefined);
-  if (call.signal.aborted) abortConnection(connection);
 }

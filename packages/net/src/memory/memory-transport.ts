@@ -3,6 +3,7 @@ import { acceptChannel, type Accept } from "../accept.ts";
 import { Cancellation } from "../cancellation.ts";
 import { raceSignal } from "../race-signal.ts";
 import type { Channel, OpenOptions, Transport } from "../transport.ts";
+import { failedAttempt, UnreachableError } from "../unreachable-error.ts";
 import { MemoryChannel, type Schedule } from "./memory-channel.ts";
 
 export interface MemoryWire {
@@ -40,7 +41,9 @@ export class MemoryTransport implements Transport {
     this.#checkOpen(options.signal);
     const remote = this.#wire.find(this.self, peer);
     if (remote === undefined || !this.#leadsTo(peer, options.addresses)) {
-      throw new LatticeError("unavailable", "the peer is unreachable");
+      throw new UnreachableError(
+        (options.addresses ?? []).map((address) => failedAttempt(address, "silent")),
+      );
     }
     const accept = remote.#handlers.get(protocol);
     if (accept === undefined) throw new LatticeError("unavailable", `the peer does not speak ${protocol}`);

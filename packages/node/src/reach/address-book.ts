@@ -3,7 +3,8 @@
  *
  * Invariants
  *  1. A private address is accepted only from a source in a private network, and a loopback address only from this machine.
- *     So nobody outside can make this node probe its own network.
+ *     So no single member outside can make this node probe its own network. The exceptions are the user's word, and a
+ *     third member that sees both nodes behind one router.
  *  2. Only a peer itself can replace its addresses, directly or by a signed record.
  *  3. However often a peer changes its addresses, only a bounded number of unproven ones is dialled.
  */
@@ -16,7 +17,7 @@ import {
   type Clock,
   type PubKey,
 } from "@lattice/model";
-import { covers, scopeOf, SCOPES, type Route, type Scope } from "@lattice/net";
+import { covers, groupedByHost, type Route, type Scope, scopeOf, SCOPES } from "@lattice/net";
 import type { Inventory } from "../inventory.ts";
 import { isNewer, verifyAddresses, type AddressRecord } from "./address-record.ts";
 import { decodeContact, encodeContact, type Contact } from "./contact.ts";
@@ -25,6 +26,7 @@ import {
   NEARBY_MS,
   PROVEN_COUNT_MAX,
   PUBLIC_ADDRESSES_MAX,
+  RECORD_ADDRESSES_MAX,
   UNPROVEN_COUNT_MAX,
   UNPROVEN_WITHIN_MS,
 } from "./limits.ts";
@@ -40,6 +42,8 @@ export interface AddressBookOptions {
 export interface Source {
   readonly teller: PubKey;
   readonly scope: Scope;
+  /** The teller sees the peer behind this node's router. */
+  readonly isSameRouter?: boolean;
 }
 
 export function sourceOf({ peer, route }: { peer: PubKey; route?: Route | undefined }): Source {
@@ -87,7 +91,7 @@ export class AddressBook {
     return heard !== undefined && this.#ageMs(heard) < NEARBY_MS ? heard.addresses : [];
   }
 
-  /** The addresses to dial now, best first. */
+  /** The addresses to dial, best first. A dial must `ration` them. */
   candidates(peer: PubKey): string[] {
     const { proven } = this.contact(peer);
     const told = this.addresses(peer);
@@ -99,7 +103,18 @@ export class AddressBook {
       ...told.filter((address) => !local.includes(address)).slice(0, PUBLIC_ADDRESSES_MAX),
       ...proven,
     ]);
-    return [...all].filter((address) => proven.includes(address) || this.#mayTry(peer, address));
+    return [...all];
+  }
+
+  /** Leaves out the unproven addresses beyond a peer's budget. */
+  ration(peer: PubKey, addresses: readonly string[]): string[] {
+    const free = [...this.contact(peer).proven, ...this.nearby(peer)];
+    return addresses.filter((address) => free.includes(address) || this.#mayTry(peer, address));
+  }
+
+  /** Takes the addresses of an invite. The private ones may be those of a VPN. */
+  trust(peer: PubKey, addresses: readonly string[]): void {
+    this.#accept(peer, [...new Set([...addresses, ...this.addresses(peer)])], "private");
   }
 
   /** Takes addresses without a signature. Those from a third party count only if nothing is known. */
@@ -107,19 +122,27 @@ export class AddressBook {
     const isUnknown = (): boolean =>
       this.contact(peer).record === undefined && this.addresses(peer).length === 0;
     if (equalBytes(peer, teller) || isUnknown()) this.#accept(peer, addresses, scope);
+    if (equalBytes(peer, teller)) this.#noteScope(peer, scope);
   }
 
   /** Throws `invalid-argument` if the record is forged. */
-  learnRecord(record: AddressRecord, { teller, scope }: Source): void {
+  learnRecord(record: AddressRecord, { teller, scope, isSameRouter }: Source): void {
     const { member } = record;
     const kept = this.contact(member).record;
-    if (kept === undefined || !equalBytes(kept.body, record.body)) {
+    const isKnown = kept !== undefined && equalBytes(kept.body, record.body);
+    if (!isKnown) {
       if (!equalBytes(member, teller) && !isNewer(record, kept, this.#options.clock.now())) return;
       if (!verifyAddresses(record))
         throw new LatticeError("invalid-argument", "the peer sent addresses with an invalid signature");
       this.#update(member, { record });
     }
-    this.#accept(member, record.addresses, scope);
+    // The member may have told newer addresses since, without a record.
+    const addresses = new Set([
+      ...(isKnown && !equalBytes(member, teller) ? this.addresses(member) : []),
+      ...record.addresses,
+    ]);
+    this.#noteScope(member, scope);
+    this.#accept(member, [...addresses], scope === "public" && isSameRouter === true ? "private" : scope);
   }
 
   /** Returns whether the addresses are new. */
@@ -154,12 +177,15 @@ export class AddressBook {
   #accept(peer: PubKey, addresses: readonly string[], scope: Scope): void {
     if (addresses.length === 0) return;
     const before = this.addresses(peer);
-    const accepted = addresses.filter(
-      (address) => before.includes(address) || covers(scope, scopeOf(address)),
-    );
+    const accepted = groupedByHost(addresses)
+      .slice(0, RECORD_ADDRESSES_MAX)
+      .filter((address) => before.includes(address) || covers(scope, scopeOf(address)));
     this.#options.inventory.putAddresses(peer, accepted);
-    if (scope !== "public" && !this.contact(peer).isLocal) this.#update(peer, { isLocal: true });
     if (accepted.some((address) => !before.includes(address))) this.#options.onNews(peer);
+  }
+
+  #noteScope(peer: PubKey, scope: Scope): void {
+    if (scope !== "public" && !this.contact(peer).isLocal) this.#update(peer, { isLocal: true });
   }
 
   #mayTry(peer: PubKey, address: string): boolean {

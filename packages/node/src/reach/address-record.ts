@@ -11,7 +11,7 @@ import {
 } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { isAddressBook } from "@lattice/sync";
-import { RECORD_ADDRESSES_MAX, RECORD_BYTES_MAX } from "./limits.ts";
+import { RECORD_BYTES_MAX } from "./limits.ts";
 
 const CONTEXT = utf8("lattice/addresses/1");
 
@@ -24,7 +24,7 @@ export interface AddressRecord extends Signed {
 }
 
 export function signAddresses(signer: Signer, addresses: readonly string[], timeMs: number): AddressRecord {
-  const fields = { member: signer.publicKey, timeMs, addresses: addresses.slice(0, RECORD_ADDRESSES_MAX) };
+  const fields = { member: signer.publicKey, timeMs, addresses: [...addresses] };
   const body = sync.AddressRecordBody.toBinary(fields);
   return { ...fields, body, signature: signer.sign(signedBytes(body)) };
 }

@@ -1,20 +1,23 @@
 /** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
-import { bytesKey, equalBytes, type Clock, type Hash, type PubKey } from "@lattice/model";
+import { once } from "node:events";
+import { bytesKey, type Clock, equalBytes, type Hash, type PubKey, steadyNow } from "@lattice/model";
 import {
-  failedAttempt,
-  scopeOf,
-  UnreachableError,
   type Channel,
+  failedAttempt,
   type OpenOptions,
+  type Scope,
+  scopeOf,
   type Transport,
   type Tunnel,
+  UnreachableError,
 } from "@lattice/net";
 import { sync } from "@lattice/proto";
 import type { AddressBook } from "./address-book.ts";
 import type { Directory } from "./directory.ts";
-import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX } from "./limits.ts";
+import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
 import { RELAY_PROTOCOL } from "./relay.ts";
 import { ask } from "./requests.ts";
+import { withTimeout } from "./with-timeout.ts";
 
 export interface DiallerOptions {
   readonly transport: Transport;
@@ -23,19 +26,23 @@ export interface DiallerOptions {
   readonly directory: Directory;
 }
 
-/** A member as an invite names it. The user has chosen to trust these addresses. */
+/** A member as an invite names it. */
 export interface Named {
   readonly peer: PubKey;
   readonly addresses: readonly string[];
+  /** Default: public, since the inviter has only passed these addresses on. */
+  readonly nameScope?: Scope;
 }
 
 export class Dialler {
   readonly #options: DiallerOptions;
+  readonly #startedMs: number;
   /** How often each relay was used for each peer. Relays take turns, so a bad one is not chosen again at once. */
   readonly #useCounts = new Map<string, number>();
 
   constructor(options: DiallerOptions) {
     this.#options = options;
+    this.#startedMs = steadyNow(options.clock);
   }
 
   /** If the signal aborts, all ways count as silent. */
@@ -60,6 +67,7 @@ export class Dialler {
         signal,
       });
     } catch (error) {
+      if (tunnels.length === 0 && !signal.aborted) await this.#graceAfterStart(signal);
       if (!signal.aborted) throw error;
       throw new UnreachableError(
         [...known.addresses, ...tunnels.map(({ relay }) => relay)].map((way) => failedAttempt(way, "silent")),
@@ -74,7 +82,8 @@ export class Dialler {
     invite: { relays: readonly Named[]; secretHash: Hash; signal: AbortSignal },
   ): Promise<Channel> {
     const { relays, secretHash, signal } = invite;
-    const waysTo = ({ peer, addresses }: Named): OpenOptions => ({
+    const waysTo = ({ peer, addresses, nameScope = "public" }: Named): OpenOptions => ({
+      nameScope,
       addresses: [...new Set([...addresses, ...this.#options.book.contact(peer).proven])],
     });
     const tunnels = relays.map((relay) =>
@@ -98,9 +107,23 @@ export class Dialler {
     return channel;
   }
 
+  /** A node that runs for one command would otherwise give up just before it learns of a way. That aborts the signal. */
+  async #graceAfterStart(signal: AbortSignal): Promise<void> {
+    const { transport, clock } = this.#options;
+    const timeoutMs = START_GRACE_MS - Math.abs(steadyNow(clock) - this.#startedMs);
+    if (
+      timeoutMs > 0 &&
+      transport.traversal?.listening.some((address) => scopeOf(address) !== "machine") === true
+    )
+      await withTimeout({ clock, timeoutMs, signal }, (over) => once(over, "abort"));
+  }
+
   #knownWays(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
     const { book } = this.#options;
-    return { addresses: book.candidates(peer), nameScope: book.contact(peer).isLocal ? "private" : "public" };
+    return {
+      addresses: book.ration(peer, book.candidates(peer)),
+      nameScope: book.contact(peer).isLocal ? "private" : "public",
+    };
   }
 
   #relaysTo(peer: PubKey): PubKey[] {

@@ -215,13 +215,10 @@ function isSameRouter(a: Route | undefined, b: Route | undefined): boolean {
   return host !== undefined && host === parseEndpoint(b.address)?.host;
 }
 
-/** A record is trusted no more than any step of its way, unless a third member sees both nodes behind one router. */
+/** A record is trusted no more than any step of its way. */
 function sourceOfRecord(link: Link, member: PubKey, signed: sync.AddressRecord): Source {
   const { teller, scope: ofLink } = sourceOf(link);
   const ofTeller = SCOPES[signed.scope] ?? "public";
   const scope = covers(ofLink, ofTeller) ? ofTeller : ofLink;
-  return {
-    teller,
-    scope: scope === "public" && signed.sameRouter && !equalBytes(member, teller) ? "private" : scope,
-  };
+  return { teller, scope, isSameRouter: signed.sameRouter && isDirect(link) && !equalBytes(member, teller) };
 }

@@ -16,7 +16,7 @@ import type { AddressBook } from "./address-book.ts";
 import { Allowance } from "./allowance.ts";
 import type { Dialler } from "./dialler.ts";
 import type { Directory } from "./directory.ts";
-import { HOLES_PER_MINUTE_MAX, OBSERVERS_COUNT_MAX, PUNCH_DIAL_MS, PUNCH_HOP_COUNTS } from "./limits.ts";
+import { HOLES_PER_HOUR_MAX, OBSERVERS_COUNT_MAX, PUNCH_DIAL_MS, PUNCH_HOP_COUNTS } from "./limits.ts";
 import { accept, ask, hangUp, readFirst, refuse } from "./requests.ts";
 import { withTimeout } from "./with-timeout.ts";
 
@@ -38,7 +38,7 @@ export class HolePuncher {
 
   constructor(options: HolePuncherOptions) {
     this.#options = options;
-    this.#holes = new Allowance({ clock: options.clock, max: HOLES_PER_MINUTE_MAX, periodMs: 60_000 });
+    this.#holes = new Allowance({ clock: options.clock, max: HOLES_PER_HOUR_MAX, periodMs: 3_600_000 });
   }
 
   /** Opens a direct channel. Rejects with the reason for people. */
@@ -66,8 +66,7 @@ export class HolePuncher {
     try {
       const { address: from, hopCount } = (await readFirst(channel, sync.PunchRequest, clock)).first;
       assertPublic(from);
-      if (!this.#holes.spend(bytesKey(channel.peer)))
-        throw new LatticeError("resource-exhausted", "too many holes were requested");
+      this.#spend(channel.peer);
       const hole = await this.#observe((traversal, observer) =>
         channel.closed ? Promise.resolve("") : traversal.openHole({ observer, from, hopCount }),
       );
@@ -80,11 +79,17 @@ export class HolePuncher {
 
   async #askForHole(peer: PubKey, request: sync.PunchRequest, signal: AbortSignal): Promise<string> {
     const { dialler, clock } = this.#options;
+    this.#spend(peer);
     const channel = await dialler.open(peer, PUNCH_PROTOCOL, { signal });
     const { answer } = await ask(channel, sync.PunchRequest.toBinary(request), { clock, signal });
     channel.abort();
     assertPublic(answer);
     return answer;
+  }
+
+  #spend(peer: PubKey): void {
+    if (!this.#holes.spend(bytesKey(peer)))
+      throw new LatticeError("resource-exhausted", "too many holes were requested");
   }
 
   #observe(
@@ -95,7 +100,9 @@ export class HolePuncher {
       const observers = this.#observers();
       for (const observer of observers) {
         signal?.throwIfAborted();
-        const address = await work(this.#options.transport.traversal!, observer).catch(() => undefined);
+        const address = await work(this.#options.transport.traversal!, observer).catch((error: unknown) => {
+          if (LatticeError.from(error).code === "failed-precondition") throw error;
+        });
         if (address !== undefined) return address;
       }
       throw new LatticeError(
@@ -137,6 +144,6 @@ export class HolePuncher {
 }
 
 function assertPublic(address: string): void {
-  if (scopeOf(address) !== "public")
-    throw new LatticeError("invalid-argument", "a hole needs public addresses on both sides");
+  if (scopeOf(address) !== "public" || parseEndpoint(address)?.carrier === "tcp")
+    throw new LatticeError("invalid-argument", "a hole needs public UDP addresses on both sides");
 }

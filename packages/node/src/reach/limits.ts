@@ -4,7 +4,7 @@
 export const PUBLIC_ADDRESSES_MAX = 8;
 export const LOCAL_ADDRESSES_MAX = 16;
 /** Different addresses of one member that are dialled within this time without having worked before. */
-export const UNPROVEN_COUNT_MAX = 32;
+export const UNPROVEN_COUNT_MAX = 64;
 export const UNPROVEN_WITHIN_MS = 600_000;
 export const PROVEN_COUNT_MAX = 4;
 /** Addresses and bytes in a signed record. */
@@ -31,11 +31,13 @@ export const TAGS_PER_SECOND_MAX = 10_000;
 /** Head start of a member's addresses over relays, and the same if the member is known to be near. */
 export const HEAD_START_MS = 300;
 export const NEAR_HEAD_START_MS = 3_000;
+/** For this long after the start, a failed dial waits for beacons and relays. */
+export const START_GRACE_MS = 1_500;
 /** Relays in one attempt. */
 export const RELAYS_COUNT_MAX = 3;
 /** Timeout for a request to a relay, or for a hole. */
 export const REQUEST_WAIT_MS = 10_000;
-/** What each member may send through a relay in a day, by default. */
+/** What a relay carries in a day for each member that asks, by default. */
 export const RELAY_QUOTA_BYTES = 2 ** 30;
 export const RELAY_PERIOD_MS = 24 * 3_600_000;
 /** Tunnels that one member may have opened through a relay. */
@@ -51,10 +53,11 @@ export const DIRECT_RETRY_MS_MAX = 900_000;
 export const PUNCH_HOP_COUNTS: readonly number[] = [2, 64];
 export const PUNCH_DIAL_MS = 2_000;
 export const OBSERVERS_COUNT_MAX = 2;
-export const HOLES_PER_MINUTE_MAX = 8;
+/** Holes with one member, in either direction. */
+export const HOLES_PER_HOUR_MAX = 60;
 
 /** Head start of the inviter over other admins. It is the first to know if it withdrew the invite. */
-export const INVITER_HEAD_START_MS = 1_000;
+export const INVITER_HEAD_START_MS = 2_500;
 /** Members that an invite names as relays, and addresses for each member beside the inviter. */
 export const INVITE_RELAYS_MAX = 2;
 export const INVITE_ADDRESSES_MAX = 4;

@@ -1,9 +1,9 @@
 /** This node's addresses: those of its transport, and those at which peers see it beyond its router. */
 import { bytesKey, type Clock, type PubKey, type Signer } from "@lattice/model";
-import { formatEndpoint, parseEndpoint, scopeOf, type Transport } from "@lattice/net";
+import { formatEndpoint, groupedByHost, parseEndpoint, scopeOf, type Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { signAddresses, type AddressRecord } from "./address-record.ts";
-import { OBSERVED_COUNT_MAX } from "./limits.ts";
+import { OBSERVED_COUNT_MAX, RECORD_ADDRESSES_MAX } from "./limits.ts";
 
 interface OwnAddressesOptions {
   readonly transport: Transport;
@@ -32,7 +32,12 @@ export class OwnAddresses {
     const { transport } = this.#options;
     const [all, listening = []] = [transport.addresses(), transport.traversal?.listening];
     const named = all.filter((address) => !listening.includes(address));
-    return all.length === 0 ? [] : [...new Set([...named, ...this.#observed(listening), ...all])];
+    return all.length === 0
+      ? []
+      : groupedByHost(new Set([...named, ...this.#observed(listening), ...all])).slice(
+          0,
+          RECORD_ADDRESSES_MAX,
+        );
   }
 
   /** Returns the same object while the addresses stay the same. */

@@ -21,13 +21,14 @@ import type { sync } from "@lattice/proto";
 import type { SyncSession } from "@lattice/sync";
 import type { Connector } from "../connector.ts";
 import type { Inventory } from "../inventory.ts";
+import { conditionOf } from "../invites.ts";
 import { ADDRESS_BOOK_PEERS_MAX } from "../limits.ts";
-import { AddressBook, type Source } from "./address-book.ts";
+import { AddressBook, type Source, sourceOf } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
 import { DirectPaths } from "./direct-paths.ts";
 import { Directory } from "./directory.ts";
 import { HolePuncher, PUNCH_PROTOCOL } from "./hole-puncher.ts";
-import { RECORD_ADDRESSES_MAX, RELAY_QUOTA_BYTES } from "./limits.ts";
+import { RELAY_QUOTA_BYTES } from "./limits.ts";
 import { NearbySearch } from "./nearby-search.ts";
 import { OwnAddresses } from "./own-addresses.ts";
 import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "./relay.ts";
@@ -78,7 +79,9 @@ export class Reach {
         roster
           .roots()
           .some((store) =>
-            roster.peersOf(store).some((peer) => connector.linkTo(store, peer).route?.kind !== "direct"),
+            roster
+              .peersOf(store)
+              .some((peer) => connector.session(store, peer) === undefined || connector.isRelayed(peer)),
           ),
       onFound: (peer, addresses) =>
         this.#tryAgain(peer, { hasNewWay: this.book.noteNearby(peer, addresses) }),
@@ -89,15 +92,15 @@ export class Reach {
   /** Call this after stores, members or invites have changed. */
   evaluate(): void {
     if (this.#isClosed) return;
-    const { roster, transport, connector } = this.#options;
+    const { roster, transport, connector, clock } = this.#options;
+    const hasOpenInvite = ({ system }: Store): boolean =>
+      system.invites().some((invite) => conditionOf(invite, clock.now()) === "open");
     connector.evaluate();
     this.directory.noteChange();
     try {
       this.#nearby.evaluate();
       // The router's port stays closed until somebody has a reason to dial.
-      if (
-        roster.roots().some((store) => roster.peersOf(store).length > 0 || store.system.invites().length > 0)
-      )
+      if (roster.roots().some((store) => roster.peersOf(store).length > 0 || hasOpenInvite(store)))
         void transport.traversal?.mapPort();
     } catch (error) {
       // A store is damaged, which it reports itself.
@@ -117,10 +120,7 @@ export class Reach {
   addressList(store: Store): sync.PeerAddresses[] {
     const { roster, transport } = this.#options;
     const others = roster.peersOf(store).map((peer) => ({ peer, addresses: this.book.addresses(peer) }));
-    const all = [
-      { peer: transport.self, addresses: this.own.list().slice(0, RECORD_ADDRESSES_MAX) },
-      ...others,
-    ];
+    const all = [{ peer: transport.self, addresses: this.own.list() }, ...others];
     return all.filter(({ addresses }) => addresses.length > 0).slice(0, ADDRESS_BOOK_PEERS_MAX);
   }
 
@@ -145,12 +145,13 @@ export class Reach {
         "invalid-argument",
         `${text} is this node; use an address from "node status" on the other member`,
       );
-    const peer = await traversal.identify(addresses, signal).catch((error: unknown) => {
+    const found = await traversal.identify(addresses, signal).catch((error: unknown) => {
       if (!(error instanceof UnreachableError)) throw error;
       const remedy = 'compare it with "node status" there, and check its firewall and port forwarding';
       throw new LatticeError("unavailable", `cannot connect: ${attemptsText(error.attempts)}; ${remedy}`);
     });
-    this.book.prove(peer, addresses, "private");
+    const { peer } = found;
+    this.book.prove(peer, addresses, sourceOf(found).scope);
     if (!shareStore(roster, peer))
       throw new LatticeError(
         "failed-precondition",

@@ -4,7 +4,8 @@
  *
  * Invariants
  *  1. Both ends are members of one store of the relay, or one has an open invite to it and the other is an admin.
- *  2. Nobody sends more than its quota. Newcomers with the same invite share one.
+ *  2. Both directions count against the quota of the member that has asked, so others can still reach a member whose quota
+ *     is used up. Newcomers with the same invite share one.
  *  3. A tunnel never runs inside another one.
  */
 import {
@@ -47,8 +48,8 @@ export class Relay {
     this.#quota = new Allowance({ clock: options.clock, max: options.quotaBytes, periodMs: RELAY_PERIOD_MS });
   }
 
-  usage(member: PubKey): { sentBytes: number; quotaBytes: number } {
-    return { sentBytes: this.#quota.spent(bytesKey(member)), quotaBytes: this.#options.quotaBytes };
+  usage(member: PubKey): { usedBytes: number; quotaBytes: number } {
+    return { usedBytes: this.#quota.spent(bytesKey(member)), quotaBytes: this.#options.quotaBytes };
   }
 
   /** Resolves when the tunnel has ended. Never rejects. */
@@ -64,7 +65,7 @@ export class Relay {
     }
   }
 
-  /** Returns whose quota pays for the frames from this channel. */
+  /** Returns whose quota pays for the tunnel. */
   #authorize({ peer, route }: Channel, request: sync.RelayRequest): string {
     const { roster, quotaBytes } = this.#options;
     const isMember = shareStore(roster, peer, request.target);
@@ -79,7 +80,7 @@ export class Relay {
       );
     if (quotaBytes === 0) throw new LatticeError("permission-denied", "it does not relay");
     const user = bytesKey(isMember ? peer : request.secretHash);
-    if ([user, bytesKey(request.target)].some((each) => this.#quota.spent(each) >= quotaBytes))
+    if (this.#quota.spent(user) >= quotaBytes)
       throw new LatticeError("resource-exhausted", "the quota for today is used up");
     if ((this.#tunnelCounts.get(user) ?? 0) >= TUNNELS_COUNT_MAX)
       throw new LatticeError("resource-exhausted", "too many tunnels are open");
@@ -106,7 +107,7 @@ export class Relay {
       });
     try {
       await accept(near);
-      await Promise.all([this.#pass(near, far, user), this.#pass(far, near, bytesKey(target))]);
+      await Promise.all([this.#pass(near, far, user), this.#pass(far, near, user)]);
     } catch {
       near.abort();
       far.abort();

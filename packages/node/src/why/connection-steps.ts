@@ -1,6 +1,6 @@
 /** Explains how a member is connected, or why it is not. Pure. */
 import { counted, durationText, type PubKey } from "@lattice/model";
-import type { DialAttempt, DialFailure } from "@lattice/net";
+import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { LinkFailure, LinkStatus } from "../link.ts";
 import { ok, problem, warning, type Step } from "./step.ts";
 
@@ -13,6 +13,8 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
   /** Connected members that are connected to this one. */
   readonly neighbours: readonly { readonly peer: PubKey; readonly relays: boolean }[];
   readonly addresses: readonly string[];
+  /** The hosts at which the member has been seen. */
+  readonly seenAt: readonly (string | undefined)[];
   /** Addresses that this node may not dial. */
   readonly ignored: readonly string[];
   /** Why a relayed member has no direct path. */
@@ -20,7 +22,7 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
 }
 
 const CONNECT = 'run "peer connect HOST:PORT" with an address from its "node status"';
-const FORWARD = "if it is behind a router, forward its port there, or add a member that both can reach";
+const ELSEWHERE = 'forward its port and run "peer connect HOST:PORT", or add a member that both can reach';
 
 export function routeText({ isConnected, route, nextTryInMs, nameOf }: ConnectionFacts): string {
   if (!isConnected)
@@ -54,15 +56,16 @@ function discovery({ isNearby, neighbours, nameOf, isConnected, hasDiscovery }: 
 }
 
 function address({ addresses, ignored, isConnected, neighbours, failure }: ConnectionFacts): Step {
-  const details = ignored.map(
-    (each) => `${each}: not dialled, because it is valid only in the member's own network`,
-  );
+  const details = ignored
+    .filter((each) => scopeOf(each) === "private")
+    .map((each) => `${each}: not dialled, because it is private; within a VPN, use "peer connect"`);
   if (addresses.length > 0)
     return { ...ok("address", `${counted(addresses.length, "address", "addresses")} to dial`), details };
   const text = "no address of it can be dialled from here";
-  const hasOtherWay = isConnected || neighbours.length > 0 || failure?.kind === "refused";
+  const hasOtherWay =
+    isConnected || neighbours.length > 0 || (failure !== undefined && failure.kind !== "dial");
   return {
-    ...(hasOtherWay ? ok("address", text) : problem("address", text, `${CONNECT}; ${FORWARD}`)),
+    ...(hasOtherWay ? ok("address", text) : problem("address", text, ELSEWHERE)),
     details,
   };
 }
@@ -129,7 +132,12 @@ function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): S
   const details = attempts.map(
     ({ way, text }) => `${typeof way === "string" ? way : `through ${facts.nameOf(way)}`}: ${text}`,
   );
-  const failures = attempts.filter(({ way }) => typeof way === "string").map(({ failure }) => failure);
+  const direct = attempts.flatMap(({ way, failure }) => (typeof way === "string" ? { way, failure } : []));
+  // A private address that has never worked may lead to any machine, even to this one.
+  const telling = direct.filter(
+    ({ way }) => scopeOf(way) === "public" || facts.seenAt.includes(parseEndpoint(way)?.host),
+  );
+  const failures = (telling.length > 0 ? telling : direct).map(({ failure }) => failure);
   if (facts.neighbours.length > 0 || !failures.includes("other-identity"))
     return [{ ...dialProblem(facts, failures), details }];
   const remedy = `if ${facts.name} has moved, ${CONNECT}; if it has lost its key, invite it again`;
@@ -160,7 +168,7 @@ function dialProblem(
     return problem(
       "dial",
       "nothing listens at its address",
-      `start the node of ${name}; if it has moved, ${CONNECT}`,
+      `start the node of ${name}; if it runs, ${ELSEWHERE}`,
     );
   if (isNearby)
     return problem(
@@ -180,6 +188,6 @@ function dialProblem(
   return problem(
     "dial",
     "none of its addresses answers",
-    `check that ${name} is online; ${FORWARD}; if it has moved, ${CONNECT}`,
+    `check that ${name} is online; if it is, ${ELSEWHERE}`,
   );
 }

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Clock, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Transport } from "@lattice/net";
+import { parseEndpoint, type Transport } from "@lattice/net";
 import type { SyncSession } from "@lattice/sync";
 import type { Connector } from "../connector.ts";
 import { DIAL_WAIT_MS, WHY_WAIT_MS } from "../limits.ts";
@@ -108,6 +108,10 @@ export class Diagnosis {
       isNearby: reach.book.nearby(peer).length > 0,
       neighbours: reach.directory.neighbours(peer),
       addresses: reach.book.candidates(peer),
+      seenAt: [
+        ...reach.book.contact(peer).proven,
+        ...(link.route?.kind === "direct" ? [link.route.address] : []),
+      ].map((address) => parseEndpoint(address)?.host),
       ignored: reach.book.ignored(peer),
       obstacle: reach.directPaths.obstacleTo(peer),
     };

@@ -1578,7 +1578,7 @@ export interface Peer {
      */
     same: boolean;
     /**
-     * How much of its daily quota it has sent through this node to other members. Empty if nothing.
+     * How much this node has relayed for it today, and the quota. Empty if nothing.
      *
      * @generated from protobuf field: string relayed = 12
      */

@@ -1,0 +1,71 @@
+import type { Hash } from "@lattice/model";
+import { MemoryNetwork } from "@lattice/net";
+import { sync } from "@lattice/proto";
+import { Role } from "@lattice/systemstore";
+import { FakeClock } from "@lattice/testkit";
+import { expect, it, onTestFinished } from "vitest";
+import { RELAY_PERIOD_MS } from "../src/reach/limits.ts";
+import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "../src/reach/relay.ts";
+import { ask } from "../src/reach/requests.ts";
+import { createRoot, join2, Mesh } from "./mesh.ts";
+
+/** A relay with the store of an owner and a writer, and a quota of 100 bytes. Each target sends 60 bytes. */
+async function setUp() {
+  const clock = new FakeClock();
+  const mesh = new Mesh({ clock });
+  onTestFinished(() => mesh[Symbol.asyncDispose]());
+  const owner = await mesh.node("owner");
+  const store = await createRoot(owner);
+  await join2(owner, store, await mesh.node("writer"));
+  const network = new MemoryNetwork();
+  const nodes = Object.fromEntries(
+    ["owner", "writer", "stranger", "relay"].map((name) => [
+      name,
+      network.transport(mesh.signer(name).publicKey),
+    ]),
+  );
+  for (const node of Object.values(nodes))
+    node.handle(TUNNEL_PROTOCOL, (channel) => void channel.send(new Uint8Array(60)));
+  const transport = nodes["relay"]!;
+  const relay = new Relay({
+    transport,
+    clock,
+    quotaBytes: 100,
+    roster: { roots: () => [store], peersOf: () => store.system.memberKeys() },
+  });
+  transport.handle(RELAY_PROTOCOL, (channel) => void relay.serve(channel));
+  const fetch = async (from: string, to: string, secretHash?: Hash) => {
+    const request = sync.RelayRequest.toBinary({
+      target: nodes[to]!.self,
+      secretHash: secretHash ?? new Uint8Array(0),
+    });
+    const { rest } = await ask(await nodes[from]!.open(transport.self, RELAY_PROTOCOL), request, {
+      clock,
+      signal: new AbortController().signal,
+    });
+    for await (const frame of rest.frames) return frame.length;
+    return 0;
+  };
+  return { clock, owner, store, fetch };
+}
+
+it("a relay serves strangers only with an open invite, and only towards an admin", async () => {
+  const { owner, store, fetch } = await setUp();
+  const { secretHash } = await owner.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+  await expect(fetch("stranger", "owner")).rejects.toThrow("only for members");
+  await expect(fetch("owner", "stranger")).rejects.toThrow("only for members");
+  await expect(fetch("stranger", "writer", secretHash)).rejects.toThrow("only for members");
+  expect(await fetch("stranger", "owner", secretHash)).toBe(60);
+  await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } });
+  await expect(fetch("stranger", "owner", secretHash)).rejects.toThrow("only for members");
+});
+
+it("a used-up quota stops only the member that has asked, for a day", async () => {
+  const { clock, fetch } = await setUp();
+  expect(await fetch("writer", "owner")).toBe(60);
+  expect(await fetch("writer", "owner").catch(() => 0)).toBe(0);
+  await expect(fetch("writer", "owner")).rejects.toThrow("quota for today");
+  expect(await fetch("owner", "writer")).toBe(60);
+  clock.advance(RELAY_PERIOD_MS);
+  expect(await fetch("writer", "owner")).toBe(60);
+});

@@ -1,0 +1,119 @@
+import { describe, expect } from "vitest";
+import { expectRefusal } from "../e2e/daemon.ts";
+import { IS_MEASURING, stopwatch } from "./figure.ts";
+import { test } from "./internet.ts";
+import { eventually } from "./member.ts";
+import { twoHomes } from "./two-homes.ts";
+
+describe("a node", { concurrent: !IS_MEASURING }, () => {
+  test("dials few of a liar's addresses, and none that is private or loopback", async ({ internet }) => {
+    const home = await internet.home();
+    const inside = [
+      "127.0.0.1:7001",
+      "192.168.5.1:7002",
+      "10.1.1.1:7003",
+      "localhost:7004",
+      "[::ffff:192.168.5.1]:7005",
+    ];
+    const outside = Array.from({ length: 10 }, (_, at) => `198.51.100.1:${7100 + at}`);
+    const [ann, liar] = await Promise.all([internet.member("ann", home), internet.member("liar", internet)]);
+    await liar.share(ann);
+    const sent = await ann.machine.recordSent("th dport 7000-7999");
+    await liar.stop();
+    await liar.start(...[...inside, ...outside].flatMap((address) => ["--announce", address]));
+    await eventually(async () =>
+      expect((await ann.run(["peer", "why", "liar"])).out).toContain(
+        "/ip4/192.168.5.1/tcp/7002: not dialled",
+      ),
+    );
+    await liar.stop();
+
+    expect((await ann.run(["peer", "why", "liar"])).out).toContain("/dns/localhost/tcp/7004: not dialled");
+    expect((await sent()).toSorted()).toEqual(outside.slice(0, 3));
+  });
+
+  test("leaves a stranger alone that has a member's private address in another network", async ({
+    internet,
+  }) => {
+    const { homes, ann, ben, server } = await twoHomes(internet);
+    await ben.moveTo(homes[1]);
+    const stranger = await internet.member("stranger", homes[0], "--listen", `0.0.0.0:${await ben.port()}`);
+    expect(stranger.host).toBe(ben.host);
+    const sent = await ann.machine.recordSent();
+    await server.share(ann, ben);
+    await ann.reaches(ben, "direct");
+
+    // Beside the members: its own router, and the groups for multicast DNS and UPnP.
+    const hosts = new Set((await sent()).map((address) => address.split(":")[0]));
+    expect(hosts).toEqual(
+      new Set([server.host, homes[1].outside, "127.0.0.1", "192.168.5.1", "224.0.0.251", "239.255.255.250"]),
+    );
+    expectRefusal(await ann.run(["peer", "connect", `${ben.host}:${await ben.port()}`]), "shares no store");
+  });
+
+  test("on loopback sends nothing beyond it", async ({ internet }) => {
+    const ann = await internet.member("ann", await internet.home(), "--listen", "127.0.0.1");
+    const ben = internet.memberOn(ann.machine, "ben");
+    const sent = await ann.machine.recordSent();
+    await ben.start("--listen", "127.0.0.1");
+    await ann.share(ben);
+    await Promise.all([ann.stop(), ben.stop()]);
+    expect(new Set((await sent()).map((address) => address.split(":")[0]))).toEqual(new Set(["127.0.0.1"]));
+  });
+
+  test("catches up after it has slept for a day, and wakes with the same address in another network", async ({
+    internet,
+  }) => {
+    const { ann, ben, server } = await twoHomes(internet);
+    await server.share(ann, ben);
+    await ann.reaches(ben, "direct");
+    const { host } = ben;
+    process.kill(ben.pid, "SIGSTOP");
+    await ben.moveTo(await internet.home());
+    expect(ben.host).toBe(host);
+    await Promise.all([ann.reaches(ben, "offline"), server.reaches(ben, "offline")]);
+    for (const { pid } of [ann, ben, server]) process.kill(pid, "SIGUSR2");
+    await ann.answer("put", "while", "asleep");
+
+    process.kill(ben.pid, "SIGCONT");
+    const lap = stopwatch();
+    await ben.shows("while", "asleep");
+    lap("first write after a day of sleep");
+    await ben.answer("put", "now", "awake");
+    await ann.shows("now", "awake");
+    await ann.reaches(ben, "direct");
+  });
+
+  test("explains a lost member, and remembers the address from peer connect", async ({ internet }) => {
+    const [home, other] = [await internet.home(), await internet.home()];
+    const [ann, ben] = await Promise.all([internet.member("ann", home), internet.member("ben", home)]);
+    await ann.share(ben);
+    const before = `/ip4/${ben.host}/tcp/${await ben.port()}`;
+    await ben.stop();
+    const reason = "nothing listens at its address";
+    const why = await ann.run(["peer", "why", "ben"]);
+    expect(why).toMatchObject({
+      code: 1,
+      out: expect.stringContaining(`${before}: nothing listens on this port`),
+    });
+    for (const words of ["peer why ben", "store why", "peer list", "node doctor"]) {
+      const { out, err } = await ann.run(words.split(" "));
+      expect(out + err, words).toMatch(new RegExp(`${reason}[^]*start the node of ben`));
+    }
+
+    await ben.moveTo(other);
+    await ben.start();
+    expectRefusal(await ann.run(["peer", "connect", other.outside]), "write HOST:PORT");
+    expectRefusal(
+      await ann.run(["peer", "connect", `${other.outside}:4000`]),
+      "nothing listens",
+      "port forwarding",
+    );
+    await other.forward(4000, ben);
+    expect(await ann.answer("peer", "connect", `${other.outside}:4000`)).toBe("connected to ben");
+    await eventually(async () => expect(await ben.addresses()).toContain(`/ip4/${other.outside}/tcp/4000`));
+    await ann.stop();
+    await ann.start();
+    expect(await ann.answer("store", "why")).toMatch(/ok +ben +in sync, direct/);
+  });
+});

@@ -1,0 +1,94 @@
+/** Many members behind one router. They start once, since that takes most of the time. */
+import { readdirSync, readFileSync } from "node:fs";
+import { setInterval, setTimeout } from "node:timers/promises";
+import { expect } from "vitest";
+import { KeyValues } from "../e2e/daemon.ts";
+import { figure, IS_MEASURING } from "./figure.ts";
+import { test } from "./internet.ts";
+import { eventually, type Member } from "./member.ts";
+
+const OFFICE_COUNT = IS_MEASURING ? 30 : 6;
+const IDLE_PEER_COUNT = 20;
+/** When measuring, the writes and the idle time each cover two periodic comparisons. */
+const WRITE_COUNT = IS_MEASURING ? 600 : 40;
+const WRITE_EVERY_MS = 100;
+const IDLE_MS = 60_000;
+
+test(
+  `${OFFICE_COUNT} members behind one router meet, and get each write about once`,
+  { timeout: 1_200_000 },
+  async ({ internet }) => {
+    const office = await internet.home();
+    const server = await internet.member("server", internet);
+    // Half of them find each other only because the server sees them behind one router.
+    const members = await Promise.all(
+      Array.from({ length: OFFICE_COUNT }, (_, at) =>
+        internet.member(`m${at}`, office, ...(at % 2 === 0 ? [] : ["--no-discovery"])),
+      ),
+    );
+    await server.share(members[0]!);
+    const alone = await bytesPerWrite([server], [members[0]!], 20);
+
+    if (IS_MEASURING) await measureIdle(await gather(server, members.slice(0, IDLE_PEER_COUNT)));
+    await gather(server, members);
+
+    await bytesPerWrite(members, members, 30);
+    const together = await bytesPerWrite(IS_MEASURING ? members : [server], members, WRITE_COUNT);
+    figure(
+      "bytes received per member and write",
+      `${together.toFixed(0)}, ${(together / alone).toFixed(2)} × the ${alone.toFixed(0)} between two members`,
+    );
+    expect(together / alone).toBeLessThan(IS_MEASURING ? 2 : OFFICE_COUNT / 2);
+  },
+);
+
+/** Lets the members join that have not yet, and waits until all are connected without a relay. */
+async function gather(server: Member, members: Member[]): Promise<Member[]> {
+  for (const member of members.slice((await server.peers()).length))
+    await member.answer("join", await server.answer("peer", "invite"));
+  const routes = ["direct", ...Array<string>(members.length - 1).fill("same network")];
+  for (const member of members)
+    await eventually(async () =>
+      expect((await member.peers()).map(({ route }) => route).toSorted()).toEqual(routes),
+    );
+  return members;
+}
+
+/** Counts everything that arrives, with the headers of Ethernet, IP and QUIC. Values have 256 bytes. */
+async function bytesPerWrite(writers: Member[], readers: Member[], count: number): Promise<number> {
+  const stores = await Promise.all(writers.map((writer) => KeyValues.connect(writer)));
+  const received = () => readers.reduce((sum, reader) => sum + reader.receivedBytes(), 0);
+  const total = String(Number(await writers[0]!.answer("count")) + count);
+  const before = received();
+  let at = 0;
+  for await (const _ of setInterval(WRITE_EVERY_MS)) {
+    await stores[at % stores.length]!.put(`${total}/${at}`, "x".repeat(256));
+    if (++at === count) break;
+  }
+  for (const reader of readers)
+    await eventually(async () => expect(await reader.answer("count")).toBe(total));
+  for (const store of stores) await store.client.close();
+  return (received() - before) / readers.length / count;
+}
+
+async function measureIdle(members: Member[]): Promise<void> {
+  // After work, V8 collects garbage and shrinks its heap.
+  await setTimeout(IDLE_MS);
+  const before = members.map(cpuMs);
+  await setTimeout(IDLE_MS);
+  const percents = members
+    .map((member, at) => (100 * (cpuMs(member) - before[at]!)) / IDLE_MS)
+    .toSorted((a, b) => a - b);
+  figure(
+    `CPU of an idle node with ${members.length} peers`,
+    `${percents[members.length >> 1]!.toFixed(2)} % (highest ${percents.at(-1)!.toFixed(2)} %)`,
+  );
+}
+
+function cpuMs({ pid }: Member): number {
+  const threads = readdirSync(`/proc/${pid}/task`);
+  return threads.reduce(
+    (sum, thread) => sum + parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8")) / 1e6,
+    0,
+  );
+}

@@ -1,0 +1,119 @@
+import { randomBytes } from "node:crypto";
+import { describe, expect } from "vitest";
+import { expectVerified, KeyValues } from "../e2e/daemon.ts";
+import { IS_MEASURING, stopwatch } from "./figure.ts";
+import { test } from "./internet.ts";
+import { eventually, type Member } from "./member.ts";
+import { twoHomes } from "./two-homes.ts";
+
+describe("a relay", { concurrent: !IS_MEASURING }, () => {
+  test("stays in use behind symmetric NATs, returns after a restart, and keeps to its settings", async ({
+    internet,
+  }) => {
+    const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true, serverFlags: ["--no-relay"] });
+    await server.share(ann, ben);
+    await eventually(async () =>
+      expect((await ann.run(["peer", "why", "ben"])).out).toContain("start server without --no-relay"),
+    );
+
+    await server.kill();
+    await server.start("--relay-quota", "1");
+    await ann.reaches(ben, "through server");
+    await eventually(async () =>
+      expect((await ann.answer("peer", "why", "ben")) + (await ben.answer("peer", "why", "ann"))).toContain(
+        "symmetric NAT",
+      ),
+    );
+    expect((await ben.peer(ann))!.route).toBe("through server");
+
+    await eventually(async () => {
+      await fill(ann, 3);
+      expect((await ann.run(["peer", "why", "ben"])).out).toContain(
+        "through server: the quota for today is used up",
+      );
+    });
+    expect((await server.peer(ann))!.relayed).toBe("1.0 MiB of 1.0 MiB");
+    // The relay is a member, so the writes still arrive through its copy.
+    await ann.answer("put", "after", "the quota");
+    await ben.shows("after", "the quota");
+  });
+
+  test("works over TCP if UDP is blocked", async ({ internet }) => {
+    const { homes, ann, ben, server } = await twoHomes(internet);
+    for (const home of homes) await home.block("meta l4proto udp");
+    await server.share(ann, ben);
+    await ann.reaches(ben, "through server");
+    expect(await ann.answer("peer", "why", "server")).toContain(`direct, at /ip4/${server.host}/tcp/`);
+    await eventually(async () =>
+      expect((await ann.answer("peer", "why", "ben")) + (await ben.answer("peer", "why", "ann"))).toContain(
+        "UDP seems to be blocked",
+      ),
+    );
+  });
+
+  test("that disappears during a transfer is replaced by another", async ({ internet }) => {
+    const { homes, ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
+    const spare = await internet.member("spare", internet);
+    await server.share(ann, ben, spare);
+    await spare.stop();
+    await ann.reaches(ben, "through server");
+    await homes[0].router.sh("tc qdisc add dev eth0 root tbf rate 1mbit burst 32k latency 200ms");
+    await fill(ann, 24);
+    await eventually(async () => expect(await server.relayed()).toMatch(/^(\d{3,}\.\d KiB|[\d.]+ MiB)/m));
+    await server.unplug();
+    const lap = stopwatch();
+    expect((await ben.run(["get", "last"])).code).not.toBe(0);
+
+    await homes[0].router.sh("tc qdisc delete dev eth0 root");
+    await spare.start();
+    await ann.reaches(ben, "through spare");
+    lap("a relay vanishes, through the next one");
+    await ben.shows("last", "written");
+    expect(await ben.answer("count")).toBe("25");
+    await expectVerified(ben);
+  });
+
+  test("that drops and delays packets still carries a store that it does not hold", async ({ internet }) => {
+    const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
+    await server.share(ann, ben);
+    await ann.reaches(ben, "through server");
+    await server.machine.sh(`tc qdisc add dev eth0 root tbf rate 4mbit burst 16k latency 500ms
+      nft 'table ip loss { chain in { type filter hook input priority 0; numgen random mod 100 < 5 drop; }; }'`);
+    await ann.answer("store", "create", "--root", "private");
+    const value = randomBytes(200_000).toString("hex");
+    await ann.answer("--store", "private", "put", "k", value);
+    await ben.answer("join", await ann.answer("--store", "private", "peer", "invite"));
+    expect(await ben.answer("--store", "private", "get", "k", "--raw")).toBe(value);
+    expect(await server.answer("store", "list")).not.toContain("private");
+  });
+
+  test("lets a newcomer reach an admin behind a router while the inviter is offline", async ({
+    internet,
+  }) => {
+    const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
+    const cleo = await internet.member("cleo", await internet.home());
+    // The server is only a reader.
+    await ann.moveTo(internet);
+    await eventually(async () => expect((await ann.addresses()).join()).toContain(ann.host));
+    await ann.share();
+    await server.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
+    await ben.answer("join", await ann.answer("peer", "invite", "--role", "admin"));
+    await ben.reaches(server, "direct");
+    const invite = await ann.answer("peer", "invite", "--wait", "all");
+    await ann.kill();
+
+    await cleo.answer("join", invite);
+    await cleo.reaches(ben, "through server");
+    await cleo.answer("put", "from", "cleo");
+    await ann.start();
+    await ann.shows("from", "cleo");
+    expect(await ann.answer("peer", "invites")).toContain("used");
+  });
+});
+
+/** Writes values of 256 KiB, and then the key `last`. */
+async function fill(member: Member, count: number): Promise<void> {
+  await using values = await KeyValues.connect(member);
+  for (let at = 0; at < count; at++) await values.put(`k${at}`, randomBytes(128 << 10).toString("hex"));
+  await values.put("last", "written");
+}
