@@ -111,6 +111,8 @@ function environmentIn({ folder, home }: Where): NodeJS.ProcessEnv {
   const installed = [join(folder, "node_modules/.bin"), join(home, "bin")];
   return {
     ...Object.fromEntries(kept.map((name) => [name, process.env[name]])),
+    LATTICE_DISCOVERY: "off",
+    LATTICE_PORT_MAPPING: "off",
     npm_config_userconfig: join(homedir(), ".npmrc"),
     npm_config_prefer_offline: "true",
     npm_config_audit: "false",

@@ -39,6 +39,7 @@ export const SECTIONS: readonly Section[] = [
     title: "Run it",
     pages: [
       page("Operations", "docs/operations.md"),
+      page("Network", "docs/network.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster.md"),
       page("Security", "docs/security.md"),

@@ -48,7 +48,9 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     expect(hosts).toEqual(
       new Set([server.host, homes[1].outside, "127.0.0.1", "192.168.5.1", "224.0.0.251", "239.255.255.250"]),
     );
-    expectRefusal(await ann.run(["peer", "connect", `${ben.host}:${await ben.port()}`]), "shares no store");
+    expect((await ann.run(["peer", "connect", `${ben.host}:${await ben.port()}`])).err).toContain(
+      "share no store",
+    );
   });
 
   test("on loopback sends nothing beyond it", async ({ internet }) => {

@@ -23,7 +23,8 @@ export const test = base.extend<{ internet: Internet }>({
     skip(OBSTACLE !== "", OBSTACLE);
     const internet = new Internet(await Namespace.create());
     await internet.core.sh("echo 1 > /proc/sys/net/ipv4/ip_forward");
-    await use(internet).finally(() => internet.close());
+    await use(internet);
+    await internet.close();
   },
 });
 

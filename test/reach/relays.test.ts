@@ -93,9 +93,8 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
     const cleo = await internet.member("cleo", await internet.home());
     // The server is only a reader.
-    await ann.moveTo(internet);
-    await eventually(async () => expect((await ann.addresses()).join()).toContain(ann.host));
     await ann.share();
+    await ann.answer("peer", "connect", `${server.host}:${await server.port()}`);
     await server.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
     await ben.answer("join", await ann.answer("peer", "invite", "--role", "admin"));
     await ben.reaches(server, "direct");

@@ -42,6 +42,20 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
   });
   afterAll(() => rmSync(workshop, { recursive: true, force: true }));
 
+  it("use each other's invites, and share writes with a spanning tree between them", async () => {
+    const [eve, fay] = [newNode(undefined, {}, released), newNode(undefined, {}, released)];
+    const [ann, ...others] = [newNode(), newNode(), newNode(), newNode(), newNode()] as const;
+    const all = [eve, fay, ann, ...others];
+    await Promise.all(all.map((node) => node.start()));
+    await eve.answer("store", "create", "--root");
+    await join2(eve, ann, "--role", "admin");
+    // The last invite names further members, in fields that the first release does not know.
+    for (const guest of [...others, fay]) await join2(ann, guest);
+    await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
+    for (const node of all) await expect.poll(() => node.answer("count"), { timeout: 120_000 }).toBe("7");
+    expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
+  });
+
   it("show the same data until an upgrade, after which the older node waits for its update", async () => {
     const ann = newNode();
     const eve = newNode(undefined, {}, released);

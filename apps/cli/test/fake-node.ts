@@ -122,7 +122,7 @@ export class FakeNode {
         return {};
       },
       clusterStatus: async () => ({}),
-      connectPeer: async () => ({}),
+      connectPeer: async () => ({ member: true }),
       webLink: async () => ({ link: "http://localhost:8123/?token=code" }),
       listTypes: async () => ({ types: [{ type: "example:shelf", schema: 1 }] }),
       events: () => this.#follow(),

@@ -49,6 +49,8 @@ export const DIAL_SPREAD_MS = 1_000;
 export const TUNNEL_STAGGER_MS = 1_500;
 /** A connection without channels is closed after this time. */
 export const UNUSED_MS = 10_000;
+/** The same for one that the user has asked for. */
+export const IDENTIFIED_UNUSED_MS = 600_000;
 /** Timeout for a peer to say where it sees this node, or only that it is still there. */
 export const OBSERVE_TIMEOUT_MS = 2_000;
 /** Node has no event for a change of network, so the interfaces are read at this interval. */

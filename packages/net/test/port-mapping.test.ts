@@ -69,7 +69,10 @@ it("a mapping is renewed with its port, outlives a missed renewal, and ends with
   const asked: number[] = [];
   const gateway: Gateway = {
     outsideHost: "203.0.113.7",
-    map: async (_, { outsidePort }) => (asked.push(outsidePort), { outsidePort: 5000, seconds: 100 }),
+    map: async (_, { outsidePort }) => {
+      asked.push(outsidePort);
+      return { outsidePort: 5000, seconds: 100 };
+    },
     unmap: async () => {},
   };
   const mapper = new PortMapper({

@@ -95,6 +95,6 @@ function nobodyAdmits({ inviter }: InviteToken, failures: ReadonlyMap<PubKey, La
     return `${admin === inviter ? "inviter" : "admin"} ${toHex(admin).slice(0, 8)}: ${reason}`;
   });
   const remedy =
-    "try again while an admin is online; if all members are behind routers, one must forward its port and use --announce";
+    'try again while an admin is online; if it is behind a router, forward its port, or run "peer connect" there with the address of this node';
   return new LatticeError("unavailable", `cannot join: ${reasons.join("; ")}; ${remedy}`);
 }

@@ -248,7 +248,7 @@ export class Node implements AsyncDisposable {
     return this.#reach.relay.usage(member);
   }
 
-  /** Connects to the member at `HOST:PORT` or a multiaddr, and remembers the address. Returns the member. */
+  /** Connects to the node at `HOST:PORT` or a multiaddr, and remembers the address. Returns its key. */
   connect(address: string, { signal }: { signal?: AbortSignal } = {}): Promise<PubKey> {
     return this.#reach.connect(address, signal);
   }

@@ -1,7 +1,6 @@
-import { systemClock } from "@lattice/model";
+import { encodeIntention, type Hlc, type IntentionId, signIntention, systemClock } from "@lattice/model";
 import { failedAttempt } from "@lattice/net";
 import { expect, it } from "vitest";
-import { craft } from "../../sync/test/stores.ts";
 import { connectionSteps, type ConnectionFacts } from "../src/why/connection-steps.ts";
 import type { Step } from "../src/why/step.ts";
 import { createRoot, join2, Mesh } from "./mesh.ts";
@@ -48,7 +47,7 @@ it("walks all steps, and finds a missing parent, a wrong clock and a lost store"
     await mesh.node("ben", { clock: { ...systemClock, now: () => Date.now() + aheadMs } }),
   ];
   const store = await createRoot(ann);
-  await join2(ann, store, ben);
+  const copy = await join2(ann, store, ben);
   const examine = async () => (await ann.diagnosis.examine(store, ben.self)).steps;
   expect(
     (await examine())
@@ -57,8 +56,13 @@ it("walks all steps, and finds a missing parent, a wrong clock and a lost store"
       .join(" "),
   ).toBe("discovery address dial identity membership frontier parents clock projection");
 
-  const signer = mesh.signer("ben");
-  await store.ingest([craft(store, { signer, prev: craft(store, { signer }) })]);
+  const last = copy.log.at(copy.log.head.wseq).intention;
+  const [timestamp, storePrev] = [
+    (last.timestamp + 1n) as Hlc,
+    last.id.with(-1, last.id.at(-1)! ^ 1) as IntentionId,
+  ];
+  const orphan = encodeIntention({ ...last, author: ben.self, seq: 9, timestamp, storePrev, condition: [] });
+  await store.ingest([{ body: orphan.body, signature: signIntention(mesh.signer("ben"), orphan.hash) }]);
   aheadMs = 2 * 3_600_000;
   expect(faultsOf(await examine())).toEqual([
     "parents: 1 write is held back",

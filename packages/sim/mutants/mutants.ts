@@ -1,6 +1,7 @@
 import { durabilityMutants } from "./durability.ts";
 import type { Mutant } from "./mutant.ts";
 import { nodeMutants } from "./node.ts";
+import { reachMutants } from "./reach.ts";
 import { receiptMutants } from "./receipts.ts";
 import { ruleMutants } from "./rules.ts";
 import { stateMutants } from "./state.ts";
@@ -13,4 +14,5 @@ export const mutants: readonly Mutant[] = [
   ...syncMutants,
   ...nodeMutants,
   ...receiptMutants,
+  ...reachMutants,
 ];

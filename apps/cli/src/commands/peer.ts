@@ -28,7 +28,7 @@ export const peerCommands: readonly Command[] = [
     path: ["peer", "connect"],
     json: "ConnectPeerReply",
     group: "peer",
-    summary: "Connect to the member at HOST:PORT, and remember the address",
+    summary: "Connect to the node at HOST:PORT, and remember the address",
     positionals: [{ name: "address" }],
     async run({ client, output, signal }, args) {
       const reply = await (
@@ -38,6 +38,10 @@ export const peerCommands: readonly Command[] = [
         .catch(explainOlderNode);
       const { labelOf } = await import("../doctor/steps.ts");
       output.show("ConnectPeerReply", reply, () => [`connected to ${labelOf(reply)}`]);
+      if (!reply.member)
+        output.note(
+          "the nodes share no store yet; for ten minutes, either can join the other with an invite",
+        );
     },
   },
   {

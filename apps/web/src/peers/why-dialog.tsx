@@ -4,7 +4,7 @@ import { useState, type FormEvent, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { Dialog } from "../parts/dialog.tsx";
-import { Problem } from "../parts/notice.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
 import { TextField } from "../parts/text-field.tsx";
 import { toHex } from "../text/hex.ts";
 
@@ -82,6 +82,9 @@ function ConnectForm({ onConnected }: { readonly onConnected: () => void }): Rea
     <form onSubmit={onSubmit}>
       <TextField label="Another address" placeholder="HOST:PORT" value={address} onChange={setAddress} />
       <Problem error={connect.error} />
+      {connect.data?.member === false ? (
+        <Notice kind="warning">The node at this address is not a member.</Notice>
+      ) : null}
       <div className="form-end">
         <button type="submit" className="button" disabled={connect.isPending || address.trim() === ""}>
           {connect.isPending ? "Connecting…" : "Connect"}

@@ -75,8 +75,9 @@ export async function connectPeer(
   signal: AbortSignal,
 ): Promise<daemon.ConnectPeerReply> {
   const peer = await node.connect(address, { signal });
-  const names = node
+  const found = node
     .entries()
-    .map(({ store }) => (store === undefined ? "" : node.membersOf(store).memberName(peer)));
-  return { peer, name: names.find((name) => name !== "") ?? "" };
+    .flatMap(({ store }) => store?.system.members() ?? [])
+    .find(({ key }) => equalBytes(key, peer));
+  return { peer, name: found?.name ?? "", member: found !== undefined };
 }

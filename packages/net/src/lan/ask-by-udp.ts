@@ -26,5 +26,5 @@ export async function askByUdp<T>({ from, to, message, read, signal }: Question<
     const answer = read(packet, address);
     if (answer !== undefined) return answer;
   }
-  throw signal.reason;
+  throw signal.reason as Error;
 }

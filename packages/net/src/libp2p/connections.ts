@@ -70,10 +70,10 @@ export class Connections {
       .sort((a, b) => numberOf(b) - numberOf(a));
   }
 
-  closeIfUnusedLater(connection: Connection): void {
+  closeIfUnusedLater(connection: Connection, afterMs: number = UNUSED_MS): void {
     const use = this.#uses.get(connection)!;
     clearTimeout(use.timer);
-    if (connection.status === "open") use.timer = setTimeout(closeIfUnused, UNUSED_MS, connection).unref();
+    if (connection.status === "open") use.timer = setTimeout(closeIfUnused, afterMs, connection).unref();
   }
 
   #routeOf(connection: Connection, dialled: string | undefined): Route {

@@ -12,6 +12,7 @@ import { findGateway } from "../lan/find-gateway.ts";
 import type { InterfaceChange, Interfaces } from "../lan/interfaces.ts";
 import type { LocalNetwork } from "../lan/local-network.ts";
 import { PortMapper } from "../lan/port-mapper.ts";
+import { IDENTIFIED_UNUSED_MS } from "../limits.ts";
 import type { Channel } from "../transport.ts";
 import type { Beacons, Hole, PeerAddress, Traversal } from "../traversal.ts";
 import type { Connections } from "./connections.ts";
@@ -96,6 +97,7 @@ export class Libp2pTraversal implements Traversal {
   ): Promise<Pick<Channel, "peer" | "route">> {
     using call = new Cancellation({ parents: [this.#options.closed, signal] });
     const connection = await this.#options.dialler.connect(undefined, { addresses }, call.signal);
+    this.#options.connections.closeIfUnusedLater(connection, IDENTIFIED_UNUSED_MS);
     return { peer: pubKeyOf(connection.remotePeer)!, route: this.#options.connections.adopt(connection) };
   }
 

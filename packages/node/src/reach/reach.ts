@@ -1,13 +1,5 @@
 /** Finds a way to each member, and helps members to reach each other (docs/network.md). Service. */
-import {
-  bytesKey,
-  LatticeError,
-  toHex,
-  type Clock,
-  type PubKey,
-  type Random,
-  type Signer,
-} from "@lattice/model";
+import { bytesKey, type Clock, LatticeError, type PubKey, type Random, type Signer } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import {
   attemptsText,
@@ -131,12 +123,9 @@ export class Reach {
       if (members.has(bytesKey(peer))) this.book.learn(new Uint8Array(peer) as PubKey, addresses, source);
   }
 
-  /** Dials an address from the user and remembers it. Returns the member that answers. */
+  /** Dials an address from the user and remembers it. Returns the node that answers, which may be about to join. */
   async connect(text: string, signal?: AbortSignal): Promise<PubKey> {
-    const {
-      transport: { traversal },
-      roster,
-    } = this.#options;
+    const { traversal } = this.#options.transport;
     const addresses = parseAddresses(text.trim());
     if (traversal === undefined)
       throw new LatticeError("unimplemented", "this transport cannot dial an address");
@@ -152,11 +141,6 @@ export class Reach {
     });
     const { peer } = found;
     this.book.prove(peer, addresses, sourceOf(found).scope);
-    if (!shareStore(roster, peer))
-      throw new LatticeError(
-        "failed-precondition",
-        `node ${toHex(peer).slice(0, 8)} answers, but shares no store with this node; if you have an invite from it, run "join" now`,
-      );
     this.#tryAgain(peer);
     return peer;
   }

@@ -1613,6 +1613,12 @@ export interface ConnectPeerReply {
      * @generated from protobuf field: string name = 2
      */
     name: string;
+    /**
+     * The nodes share a store. If not, either can join the other over this connection within ten minutes.
+     *
+     * @generated from protobuf field: bool member = 3
+     */
+    member: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.WhyRequest
@@ -6513,13 +6519,15 @@ class ConnectPeerReply$Type extends MessageType<ConnectPeerReply> {
     constructor() {
         super("lattice.daemon.v1.ConnectPeerReply", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "member", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<ConnectPeerReply>): ConnectPeerReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.peer = new Uint8Array(0);
         message.name = "";
+        message.member = false;
         if (value !== undefined)
             reflectionMergePartial<ConnectPeerReply>(this, message, value);
         return message;
@@ -6534,6 +6542,9 @@ class ConnectPeerReply$Type extends MessageType<ConnectPeerReply> {
                     break;
                 case /* string name */ 2:
                     message.name = reader.string();
+                    break;
+                case /* bool member */ 3:
+                    message.member = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -6553,6 +6564,9 @@ class ConnectPeerReply$Type extends MessageType<ConnectPeerReply> {
         /* string name = 2; */
         if (message.name !== "")
             writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* bool member = 3; */
+        if (message.member !== false)
+            writer.tag(3, WireType.Varint).bool(message.member);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -8012,7 +8026,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite" }, I: JoinStoreRequest, O: JoinProgress },
-    { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the member at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
+    { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the node at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
     { name: "WebLink", options: { "lattice.options.v1.summary": "Print a one-time link to the web page of this node" }, I: WebLinkRequest, O: WebLinkReply },
     { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply }
 ]);
