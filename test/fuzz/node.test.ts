@@ -1,7 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sha256, signerFromSeed, storeIdOf, utf8 } from "../../packages/model/src/index.ts";
+import { scopeOf, SCOPES } from "../../packages/net/src/index.ts";
 import { Inventory, INVENTORY_TABLES, type StoreRow } from "../../packages/node/src/index.ts";
+import {
+  decodeAddresses,
+  signAddresses,
+  verifyAddresses,
+} from "../../packages/node/src/reach/address-record.ts";
 import { MemoryStorage } from "../../packages/storage/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 import { outcomeOf } from "./outcome.ts";
@@ -65,6 +71,22 @@ describe("an inventory", async () => {
         expect(inventory.addresses(key("one"))).toEqual(["/ip4/10.0.0.3/tcp/1"]);
       }),
       fuzzRuns(2500),
+    );
+  });
+});
+
+describe("an address record", () => {
+  it("of arbitrary bytes is malformed or forged, and its addresses can be classified", () => {
+    const addresses = ["/ip4/10.0.0.1/tcp/1", "/ip6/::ffff:1.2.3.4/udp/1/quic-v1", "/dns/example.org/tcp/1"];
+    const signed = signAddresses(signerFromSeed(sha256(utf8("one"))), addresses, 1);
+    fc.assert(
+      fc.property(mutateBytes([signed.body]), (body) => {
+        const record = decodeAddresses({ ...signed, body });
+        if (record === undefined) return;
+        expect(verifyAddresses(record)).toBe(Buffer.from(body).equals(signed.body));
+        for (const address of record.addresses) expect(SCOPES).toContain(scopeOf(address));
+      }),
+      fuzzRuns(600),
     );
   });
 });

@@ -6,7 +6,7 @@ import { sync } from "../../packages/proto/src/index.ts";
 import { decodeFrame, encodeFrame, type Frame } from "../../packages/sync/src/frames.ts";
 import { requestJoin, serveJoin, type JoinGrant } from "../../packages/sync/src/join.ts";
 import { FRONTIER_PART_COUNT } from "../../packages/sync/src/limits.ts";
-import { SyncSession, type SyncChannel } from "../../packages/sync/src/index.ts";
+import { PushTree, type SyncChannel, SyncSession } from "../../packages/sync/src/index.ts";
 import {
   FRAME_BYTES_MIN,
   Initiator,
@@ -40,6 +40,7 @@ const hello: Frame = {
     frontierDigest: new Uint8Array(32),
     level: 1,
     schema: 1,
+    tree: true,
   },
 };
 const frames: readonly Frame[] = [
@@ -47,6 +48,9 @@ const frames: readonly Frame[] = [
   ...framesOf(),
   { oneofKind: "frontier", frontier: { tips: store.log.tips(), last: true } },
   { oneofKind: "fetch", fetch: { ids } },
+  { oneofKind: "prune", prune: { view: new Uint8Array(8) } },
+  { oneofKind: "graft", graft: { tips: store.log.tips() } },
+  { oneofKind: "have", have: { ids: ids.slice(0, 2) } },
   ...messages.flatMap((message) =>
     [true, false].map((reply): Frame => ({ oneofKind: "reconcile", reconcile: { message, reply } })),
   ),
@@ -131,7 +135,13 @@ describe("a session", () => {
         const own = openOn(kvstore, sample.rows);
         const before = own.log.head.wseq;
         const channel = channelOf(isGreeted ? [encodeFrame(hello), ...given] : given);
-        const session = new SyncSession({ store: own, channel, clock: still, addressBook: () => [] });
+        const session = new SyncSession({
+          store: own,
+          channel,
+          clock: still,
+          addressBook: () => [],
+          tree: new PushTree({ store: own, clock: still }),
+        });
         const end = await session.run(channel.frames[Symbol.asyncIterator]());
         expect(["closed", "fault", "refused"]).toContain(end.kind);
         if (end.kind === "closed") expect(end.message).toBeUndefined();

@@ -145,7 +145,23 @@ describeInBrowser("the web page of a node", () => {
     await expectShown(adas.page.getByRole("cell", { name: "used" }));
     await expectShown(adas.page.getByRole("cell", { name: "has everything" }));
     await expectShown(adas.page.getByText("everybody has your latest write"));
-    await expectShown(adas.page.getByRole("row", { name: /bert admin live/ }));
+    await expectShown(adas.page.getByRole("row", { name: /bert admin same network/ }));
+  });
+
+  it("checks each step of syncing with a member, and says why one fails", async () => {
+    const { page } = adas;
+    await bert.stop();
+    await expectShown(page.getByRole("cell", { name: /offline.*nothing listens at its address/ }));
+    await page.getByRole("button", { name: "Check" }).click();
+    await expectShown(dialog(page).getByRole("row", { name: /^dial problem .*start the node of bert/ }));
+    await bert.start();
+    const { addresses } = JSON.parse(await bert.node.answer("node", "status", "--json")) as {
+      addresses: string[];
+    };
+    await dialog(page).getByLabel("Another address").fill(addresses[0]!);
+    await dialog(page).getByRole("button", { name: "Connect" }).click();
+    await expectShown(dialog(page).getByRole("row", { name: /^projection ok/ }));
+    await dialog(page).getByRole("button", { name: "Close" }).click();
   });
 
   it("shows a conflict on both nodes until one of them resolves it", async () => {
