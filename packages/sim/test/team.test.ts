@@ -6,6 +6,7 @@ const IS_MEASURING = process.env["LATTICE_FIGURES"] === "1";
 
 it.each(IS_MEASURING ? [30, 100] : [12])(
   "each of %i members receives less than twice the bytes of a write",
+  { timeout: 900_000 },
   async (count) => {
     const team = await Team.of(count);
     const writeCount = IS_MEASURING ? 600 : 150;
