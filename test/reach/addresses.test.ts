@@ -73,6 +73,10 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     process.kill(ben.pid, "SIGSTOP");
     await ben.moveTo(await internet.home());
     expect(ben.host).toBe(host);
+    expect(await ben.run(["node", "doctor"])).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("is running, but does not answer"),
+    });
     await Promise.all([ann.reaches(ben, "offline"), server.reaches(ben, "offline")]);
     for (const { pid } of [ann, ben, server]) process.kill(pid, "SIGUSR2");
     await ann.answer("put", "while", "asleep");
@@ -90,6 +94,7 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     const [home, other] = [await internet.home(), await internet.home()];
     const [ann, ben] = await Promise.all([internet.member("ann", home), internet.member("ben", home)]);
     await ann.share(ben);
+    expect((await ann.run(["peer", "invite"])).err).toContain("only within this network");
     const before = `/ip4/${ben.host}/tcp/${await ben.port()}`;
     await ben.stop();
     const reason = "nothing listens at its address";

@@ -44,7 +44,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     await ann.share();
     const invite = await ann.answer("peer", "invite");
     expect((await ben.run(["join", invite])).err).toMatch(
-      /nothing listens on this port \(.*\/tcp\/4000.*forward its port/,
+      /forward its port.*nothing listens on this port \(.*\/tcp\/4000/,
     );
     await home.forward(4000, ann);
     await ben.answer("join", invite);

@@ -34,10 +34,15 @@ export async function connect(socketPath: string, options: CallOptions = {}): Pr
       await untilAborted(signal, () => caller.ready());
     } catch (error) {
       await caller.close();
-      throw error;
+      throw !signal.aborted && (await isListening(path)) ? silentNode(path, error) : error;
     }
     return clientOf(caller);
   });
+}
+
+function silentNode(path: string, cause: unknown): LatticeError {
+  const text = `the node on ${path} is running, but does not answer: it may be suspended or overloaded; try again, or restart it`;
+  return new LatticeError("unavailable", text, { cause, details: { running: "true" } });
 }
 
 function noNode(path: string, cause?: unknown): LatticeError {

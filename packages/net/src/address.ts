@@ -64,10 +64,15 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
     ? [text]
     : [formatEndpoint({ carrier: "quic", ...where }), formatEndpoint({ carrier: "tcp", ...where })];
   const endpoints = addresses.map(parseEndpoint).filter((endpoint) => endpoint !== undefined);
-  if (endpoints.length > 0 && !isWildcard(endpoints[0]!.host)) return endpoints.map(formatEndpoint);
+  if (isWildcard(endpoints[0]?.host ?? ""))
+    throw new LatticeError(
+      "invalid-argument",
+      `nobody can dial "${text}"; use the address of the machine or its router`,
+    );
+  if (endpoints.length > 0) return endpoints.map(formatEndpoint);
   throw new LatticeError(
     "invalid-argument",
-    `"${text}" is not the address of a node; write HOST:PORT, [IPV6]:PORT, or an address from "node status"`,
+    `"${text}" is not the address of a node; write HOST:PORT or [IPV6]:PORT with a port from 1 to 65535, or an address from "node status"`,
   );
 }
 

@@ -33,7 +33,8 @@ it("an address from a user means both carriers, unless it names one", () => {
     "/ip6/2001:db8::1/tcp/9",
   ]);
   expect(parseAddresses("/ip4/10.0.0.1/tcp/7")).toEqual(["/ip4/10.0.0.1/tcp/7"]);
-  for (const text of ["", "host", "host:70000", "0.0.0.0:1", "http://host:1", "a b:1", "300.1.1.1:1"])
+  expect(() => parseAddresses("0.0.0.0:1")).toThrow("nobody can dial");
+  for (const text of ["", "host", "host:70000", "http://host:1", "a b:1", "300.1.1.1:1"])
     expect(() => parseAddresses(text), text).toThrow("write HOST:PORT");
 });
 

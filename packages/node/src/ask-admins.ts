@@ -95,6 +95,9 @@ function nobodyAdmits({ inviter }: InviteToken, failures: ReadonlyMap<PubKey, La
     return `${admin === inviter ? "inviter" : "admin"} ${toHex(admin).slice(0, 8)}: ${reason}`;
   });
   const remedy =
-    'try again while an admin is online; if it is behind a router, forward its port, or run "peer connect" there with the address of this node';
-  return new LatticeError("unavailable", `cannot join: ${reasons.join("; ")}; ${remedy}`);
+    'try again when one is online; if it is behind a router, forward its port, or run "peer connect" there with the address of this node';
+  return new LatticeError(
+    "unavailable",
+    `cannot join, because no admin is available: ${remedy}. Tried ${reasons.join("; ")}`,
+  );
 }

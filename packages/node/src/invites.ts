@@ -11,6 +11,7 @@ import {
   type Random,
   sha256,
 } from "@lattice/model";
+import { scopeOf } from "@lattice/net";
 import { type sync, weaver } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import type { JoinGrant } from "@lattice/sync";
@@ -41,6 +42,8 @@ export interface MadeInvite {
   readonly token: string;
   readonly secretHash: Hash;
   readonly expiresMs: number;
+  /** The token has private addresses, but no public one. */
+  readonly isLocal: boolean;
 }
 
 /** Writes an invite to a root store and returns its token. */
@@ -65,15 +68,17 @@ export async function createInvite(
   const secretHash = sha256(secret);
   const row = { secretHash, role: invite.role, expiresMs: BigInt(expiresMs) };
   await store.submitSystem({ oneofKind: "invite", invite: row });
+  const contacts = await ports.contacts();
+  const scopes = [contacts, ...(contacts.helpers ?? [])].flatMap(({ addresses }) => addresses.map(scopeOf));
   const token = encodeInviteToken({
     genesisHash: store.genesisHash,
     inviter: store.replica.self,
-    ...(await ports.contacts()),
+    ...contacts,
     secret,
     role: invite.role,
     expiresMs,
   });
-  return { token, secretHash, expiresMs };
+  return { token, secretHash, expiresMs, isLocal: scopes.includes("private") && !scopes.includes("public") };
 }
 
 function assertMayInvite(store: Store, role: Role): void {

@@ -197,7 +197,7 @@ describe("a join", () => {
     const { code, message } = await errorOf(redeem(bob, token));
     expect(code).toBe("unavailable");
     expect(message).toContain(
-      `cannot join: inviter ${toHex(alice.self).slice(0, 8)}: no answer (${alice.addresses()[0]})`,
+      `Tried inviter ${toHex(alice.self).slice(0, 8)}: no answer (${alice.addresses()[0]})`,
     );
     mesh.network.heal(alice.self, bob.self);
     await redeem(bob, token);

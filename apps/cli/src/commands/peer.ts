@@ -16,7 +16,12 @@ export const peerCommands: readonly Command[] = [
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
       const { output } = context;
       if (output.json) return output.show("ListPeersReply", reply);
-      output.show("ListPeersReply", { ...reply, peers: reply.peers.map(({ problem: _, ...row }) => row) });
+      output.show("ListPeersReply", {
+        ...reply,
+        peers: reply.peers.map(({ problem: _, ...row }) =>
+          output.verbose ? row : { ...row, addresses: [] },
+        ),
+      });
       const { about, labelOf } = await import("../doctor/steps.ts");
       for (const { check, text, remedy } of reply.peers.flatMap((peer) =>
         peer.problem ? about(labelOf(peer), peer.problem) : [],
@@ -73,7 +78,10 @@ export const peerCommands: readonly Command[] = [
         for (const line of qrLines(reply.token, session.options.console.paintError)) output.aside(line);
       }
       const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
-      output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}`);
+      const limit = reply.local
+        ? "; it works only within this network, unless you forward a port and use --announce"
+        : "";
+      output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
     },
   },
   {

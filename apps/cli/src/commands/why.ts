@@ -1,5 +1,6 @@
 /** The commands that say why writes do not arrive. */
 import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
 import { storeKey } from "../store-key.ts";
 import { explainOlderNode } from "../wait.ts";
 import type { Command } from "./command.ts";
@@ -18,7 +19,10 @@ export const whyCommands: readonly Command[] = [
     group: "peer",
     summary: "Check each step of syncing with a member, and say what to do if one fails",
     positionals: [{ name: "member" }],
-    run: (context, args) => why(context, args.text("member")),
+    async run(context, args) {
+      if (args.text("member") === "") throw new UsageError('MEMBER is empty; "store why" checks all members');
+      await why(context, args.text("member"));
+    },
   },
 ];
 

@@ -19,9 +19,10 @@ export async function examineNode(context: Context): Promise<Finding[]> {
   try {
     client = await context.client();
   } catch (error) {
-    const { code, message } = LatticeError.from(error);
+    const { code, message, details } = LatticeError.from(error);
     if (code === "permission-denied")
       return [problem("node", oneLine(message), "run this as the user of the node")];
+    if ("running" in details) return [problem("node", oneLine(message), "")];
     if (code !== "unavailable") return [problem("node", oneLine(message), "restart it")];
     const directory = quoteForShell(context.session.options.dataDirectory);
     const remedy = `start one with: lattice --daemon --data ${directory}`;

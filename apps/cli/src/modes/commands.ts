@@ -96,7 +96,8 @@ function daemonNode(world: World, invocation: Invocation): Node {
 
 /** Adds how to start a node. */
 function noDaemon(invocation: Invocation, cause: unknown): unknown {
-  if (!(cause instanceof LatticeError) || cause.code !== "unavailable") return cause;
+  if (!(cause instanceof LatticeError) || cause.code !== "unavailable" || "running" in cause.details)
+    return cause;
   const data = invocation.hasOwnDataDirectory ? ` --data ${quoteForShell(invocation.dataDirectory)}` : "";
   return new LatticeError(
     "unavailable",

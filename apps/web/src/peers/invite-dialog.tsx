@@ -98,6 +98,7 @@ function MadeInvite({
         <p className="field-help">
           Anyone who has it can join until {timeText(Number(invite.expiresMs))}, so treat it like a password.
           It is shown only once.
+          {invite.local ? " It works only within this network, because no member has a public address." : ""}
         </p>
       </div>
       <div className="form-end">

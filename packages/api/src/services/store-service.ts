@@ -170,7 +170,12 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         );
       }
       const made = await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) });
-      return { token: made.token, expiresMs: BigInt(made.expiresMs), invite: made.secretHash };
+      return {
+        token: made.token,
+        expiresMs: BigInt(made.expiresMs),
+        invite: made.secretHash,
+        local: made.isLocal,
+      };
     },
     listInvites: async ({ store, ...wish }) => listInvites(node.open(store), wish),
     uninvite: async ({ store, invite }) => uninvite(node.open(store), invite),

@@ -90,7 +90,13 @@ export class PeerDialler {
       const attempt = failedAttempt(tunnel.relay, signal.aborted ? "silent" : "broken");
       const isExplained = !signal.aborted && error instanceof LatticeError;
       throw new UnreachableError([
-        isExplained ? { ...attempt, failure: "refused", text: error.message } : attempt,
+        isExplained
+          ? {
+              ...attempt,
+              failure: "refused",
+              text: error instanceof UnreachableError ? "the relay is unreachable" : error.message,
+            }
+          : attempt,
       ]);
     }
   }

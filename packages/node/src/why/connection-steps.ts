@@ -24,9 +24,9 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
 const CONNECT = 'run "peer connect HOST:PORT" with an address from its "node status"';
 const ELSEWHERE = 'forward its port and run "peer connect HOST:PORT", or add a member that both can reach';
 
-export function routeText({ isConnected, route, nextTryInMs, nameOf }: ConnectionFacts): string {
-  if (!isConnected)
-    return nextTryInMs < 1_000 ? "offline, trying now" : `offline, next try in ${durationText(nextTryInMs)}`;
+export function routeText({ isConnected, route, nextTryInMs, nameOf, neighbours }: ConnectionFacts): string {
+  const next = nextTryInMs < 1_000 ? "trying now" : `next try in ${durationText(nextTryInMs)}`;
+  if (!isConnected) return `${neighbours.length > 0 ? "online but unreachable" : "offline"}, ${next}`;
   if (route?.kind === "relayed") return `through ${nameOf(route.relay)}`;
   return route?.scope === "public" ? "direct" : "same network";
 }
@@ -139,7 +139,7 @@ function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): S
   );
   const failures = (telling.length > 0 ? telling : direct).map(({ failure }) => failure);
   if (facts.neighbours.length > 0 || !failures.includes("other-identity"))
-    return [{ ...dialProblem(facts, failures), details }];
+    return [{ ...(relayProblem(facts, attempts) ?? dialProblem(facts, failures)), details }];
   const remedy = `if ${facts.name} has moved, ${CONNECT}; if it has lost its key, invite it again`;
   return [
     ok("dial", "a node answers"),
@@ -147,23 +147,35 @@ function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): S
   ];
 }
 
-function dialProblem(
-  { name, nameOf, neighbours, isNearby }: ConnectionFacts,
-  failures: readonly DialFailure[],
-): Step {
-  const relay = neighbours.find(({ relays }) => relays);
-  if (relay !== undefined)
-    return problem(
-      "dial",
-      "it is online, but no address and no relay works",
-      `check "peer list" and --relay-quota on ${nameOf(relay.peer)}, or forward the port of ${name}`,
-    );
-  if (neighbours[0] !== undefined)
-    return problem(
-      "dial",
-      "it is online, but no address works and no member relays",
-      `start ${nameOf(neighbours[0].peer)} without --no-relay, or forward the port of ${name}`,
-    );
+/** Undefined if no other member is involved. */
+function relayProblem(
+  { name, nameOf, neighbours }: ConnectionFacts,
+  attempts: readonly DialAttempt[],
+): Step | undefined {
+  const [tried] = attempts.flatMap(({ way }) => (typeof way === "string" ? [] : nameOf(way)));
+  const neighbour = neighbours.find(({ relays }) => relays) ?? neighbours[0];
+  if (neighbour === undefined)
+    return tried === undefined
+      ? undefined
+      : problem(
+          "dial",
+          `it was last reached through ${tried}, which does not lead to it now`,
+          `check that ${tried} and ${name} are online`,
+        );
+  const third = nameOf(neighbour.peer);
+  const text = `no address and no relay works, but writes still travel by way of ${third}'s copy`;
+  if (!neighbour.relays)
+    return problem("dial", text, `start ${third} without --no-relay, or forward the port of ${name}`);
+  if (attempts.some((attempt) => attempt.text.includes("quota")))
+    return problem("dial", text, `raise --relay-quota on ${third}, or forward the port of ${name}`);
+  return problem(
+    "dial",
+    text,
+    `this node keeps trying through ${third}; if that fails, run "store why" there`,
+  );
+}
+
+function dialProblem({ name, isNearby }: ConnectionFacts, failures: readonly DialFailure[]): Step {
   if (failures.includes("refused"))
     return problem(
       "dial",

@@ -57,14 +57,16 @@ export class Diagnosis {
 
   /** Dials the member if necessary, compares with it, and checks all steps. */
   async examine(store: Store, peer: PubKey, signal?: AbortSignal): Promise<MemberDiagnosis> {
-    const { clocks, membership, peerStates } = this.#options;
+    const { clocks, connector, membership, peerStates } = this.#options;
     // A session can turn out to be dead, or move to another path.
     const compared = (await this.#compare(store, peer, signal)) ?? (await this.#compare(store, peer, signal));
     const { route, steps } = this.ofConnection(store, peer);
     if (compared === undefined || compared === "unreachable" || steps.at(-1)!.verdict === "problem")
       return { route, steps };
+    const way = connector.linkTo(store, peer).route;
+    const relay = way?.kind === "relayed" ? membership.labelOf(store, way.relay) : undefined;
     steps.push(
-      frontierStep(compared, membership.labelOf(store, peer)),
+      frontierStep(compared, { name: membership.labelOf(store, peer), relay }),
       parentsStep(store, peer),
       peerClockStep(clocks.checkOf(store)?.aheadMsOf(peer)),
     );

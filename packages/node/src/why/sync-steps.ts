@@ -10,7 +10,10 @@ const EXAMPLES_MAX = 3;
 /** The result of a comparison with a limited time. */
 export type Compared = "same" | "different" | "busy" | "silent";
 
-export function frontierStep(compared: Compared, name: string): Step {
+export function frontierStep(
+  compared: Compared,
+  { name, relay }: { name: string; relay: string | undefined },
+): Step {
   switch (compared) {
     case "same":
       return ok("frontier", "both nodes hold the same writes");
@@ -29,8 +32,8 @@ export function frontierStep(compared: Compared, name: string): Step {
     case "silent":
       return problem(
         "frontier",
-        "it is connected, but does not answer",
-        `run "node doctor" on ${name}; it may be asleep or overloaded`,
+        `it does not answer${relay === undefined ? "" : ` through ${relay}`}; the connection may just have broken`,
+        `try again in half a minute; if it stays so, run "node doctor" on ${relay === undefined ? name : `${relay} and ${name}`}`,
       );
   }
 }

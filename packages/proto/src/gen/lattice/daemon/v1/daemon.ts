@@ -1546,7 +1546,7 @@ export interface Peer {
      */
     live: boolean;
     /**
-     * How it is reached: "direct", "same network", "through NAME" or "offline, next try in …". Empty for this node.
+     * How it is reached: "direct", "same network", "through NAME", or "offline" or "online but unreachable" with the next try. Empty for this node.
      *
      * @generated from protobuf field: string route = 11
      */
@@ -1884,6 +1884,12 @@ export interface InviteReply {
      * @generated from protobuf field: bytes invite = 3
      */
     invite: Uint8Array;
+    /**
+     * It names only private addresses, so it works only within that network.
+     *
+     * @generated from protobuf field: bool local = 4
+     */
+    local: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListInvitesReply
@@ -7260,7 +7266,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
         super("lattice.daemon.v1.InviteReply", [
             { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 3, name: "invite", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "invite", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<InviteReply>): InviteReply {
@@ -7268,6 +7275,7 @@ class InviteReply$Type extends MessageType<InviteReply> {
         message.token = "";
         message.expiresMs = 0n;
         message.invite = new Uint8Array(0);
+        message.local = false;
         if (value !== undefined)
             reflectionMergePartial<InviteReply>(this, message, value);
         return message;
@@ -7285,6 +7293,9 @@ class InviteReply$Type extends MessageType<InviteReply> {
                     break;
                 case /* bytes invite */ 3:
                     message.invite = reader.bytes();
+                    break;
+                case /* bool local */ 4:
+                    message.local = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -7307,6 +7318,9 @@ class InviteReply$Type extends MessageType<InviteReply> {
         /* bytes invite = 3; */
         if (message.invite.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.invite);
+        /* bool local = 4; */
+        if (message.local !== false)
+            writer.tag(4, WireType.Varint).bool(message.local);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
