@@ -1,5 +1,5 @@
 /** Runs the contract suite of `RaftStorage` on files. */
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RaftStorage } from "@lattice/raft";
@@ -10,6 +10,20 @@ import { openRaftLog } from "../src/index.ts";
 const root = mkdtempSync(join(tmpdir(), "lattice-raft-log-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 let made = 0;
+
+/** A removal that has begun on another thread can end during the copy. */
+function copyOf(directory: string): string {
+  const copy = join(root, `${made++}`);
+  mkdirSync(copy);
+  for (const name of readdirSync(directory)) {
+    try {
+      copyFileSync(join(directory, name), join(copy, name));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    }
+  }
+  return copy;
+}
 
 /** To simulate a crash, it opens a copy of the files while the log is still open. */
 function logUnderTest(segmentBytes: number): RaftStorageUnderTest {
@@ -26,8 +40,7 @@ function logUnderTest(segmentBytes: number): RaftStorageUnderTest {
       return await open(directories.get(log));
     },
     crash: async (log) => {
-      const directory = join(root, `${made++}`);
-      cpSync(directories.get(log)!, directory, { recursive: true });
+      const directory = copyOf(directories.get(log)!);
       await log.close();
       return await open(directory);
     },
