@@ -111,6 +111,8 @@ describe("a node", async () => {
     Digest: { store: "notes" },
     ListPeers: { store: "notes" },
     Invite: { store: "notes", role: "writer", expiresInMs: 5n },
+    Link: { store: "notes" },
+    ResumeWrites: { store: "notes" },
     Why: { store: "notes" },
     ListInvites: { store: "notes" },
     Uninvite: { store: "notes", invite: "00" },

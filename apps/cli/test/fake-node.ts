@@ -176,6 +176,8 @@ export class FakeNode {
         expiresMs: TIME_MS + (expiresInMs === 0n ? 604_800_000n : expiresInMs),
         invite: new Uint8Array(16).fill(0xcd),
       }),
+      link: async () => ({ link: "latticelink1" }),
+      resumeWrites: async () => ({}),
       why: async () => ({}),
       listInvites: async () => ({
         invites: [

@@ -98,6 +98,11 @@ export class Replica {
   /** Counts since the last signature. */
   #unsignedBytes = 0;
   #unsignedCount = 0;
+  /** The latest intention that this replica has written since it was opened. */
+  #lastWritten: IntentionId | undefined;
+  #isCloned = false;
+  /** While this returns a reason, `submit` throws it. */
+  whyWritesPause: (() => string) | undefined;
 
   /** Requires a log with at least a genesis. */
   constructor(options: ReplicaOptions) {
@@ -214,6 +219,16 @@ export class Replica {
     return waitedMs < OWN_CHAIN_PATIENCE_MS;
   }
 
+  /** Whether another running node has this identity. A backup cannot have continued what this replica has just written. */
+  get isCloned(): boolean {
+    return this.#isCloned;
+  }
+
+  #noteClone({ witnessed }: IngestReport): void {
+    const last = this.#lastWritten;
+    this.#isCloned ||= last !== undefined && witnessed.some(({ storePrev }) => equalBytes(storePrev, last));
+  }
+
   /** Whether this node lacks part of its own chain, so that a write would fork it. */
   get isBehindItself(): boolean {
     if (this.waitsForOwnParents) return true;
@@ -237,6 +252,8 @@ export class Replica {
         `a write of ${bytes.length} bytes is over the limit of ${OPS_BYTES_MAX}`,
       );
     }
+    const pause = this.whyWritesPause?.() ?? "";
+    if (pause !== "") throw new LatticeError("unavailable", pause);
     if (!mayWrite(this.roles.roleNow(this.self)))
       throw new LatticeError("permission-denied", whyNotWriter(this, this.#options.clock.now()));
     if (this.isBehindItself) {
@@ -268,6 +285,7 @@ export class Replica {
       return append(last, options.sign ? signIntention(this.#options.signer, last.hash) : undefined);
     });
     if (unoffered !== undefined) this.offered.refresh();
+    this.#lastWritten = intention.id;
     if (options.sign) this.#noteSigned();
     else this.#noteUnsigned(bytes.length);
     const report = this.#matchFloating(written);
@@ -353,6 +371,7 @@ export class Replica {
             projected: [...adopted.projected, ...settled.projected],
           };
     this.#noteOwnCame(outcome.report);
+    this.#noteClone(outcome.report);
     if (this.floating.countOf(this.self) !== floatingBefore)
       this.#ownFloatsMs = steadyNow(this.#options.clock);
     return outcome;

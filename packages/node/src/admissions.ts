@@ -1,15 +1,16 @@
-/** The members' side of joining: makes invites, and answers newcomers (weaver.md §7). Service. */
-import { equalBytes, toHex, type Clock, type PubKey, type Random } from "@lattice/model";
+/** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
+import { type Clock, equalBytes, LatticeError, type PubKey, type Random, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { scopeOf, SCOPES, type Channel, type Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { JOIN_PROTOCOL, serveJoin, type JoinGrant } from "@lattice/sync";
-import type { InviteHelper, Role } from "@lattice/systemstore";
+import { encodeStoreLink } from "@lattice/systemstore";
 import type { NodeEvents } from "./events.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { createInvite, grantJoin, mayAdmit, type MadeInvite, type NewInvite } from "./invites.ts";
 import type { Membership } from "./membership.ts";
 import { sourceOf } from "./reach/address-book.ts";
+import type { Named } from "./reach/dialler.ts";
 import { INVITE_ADDRESSES_MAX, INVITE_RELAYS_MAX } from "./reach/limits.ts";
 import type { Reach } from "./reach/reach.ts";
 import type { RootClocks } from "./root-clocks.ts";
@@ -46,15 +47,30 @@ export class Admissions {
     return createInvite(store, invite, {
       ...this.#options,
       contacts: async () => {
-        const helpers = this.#helpers(store, invite.role);
+        const helpers = this.#contacts(store)
+          .map((contact) => ({ ...contact, admits: mayAdmit(store, contact.peer, invite.role) }))
+          .filter(({ admits }, at) => admits || at < INVITE_RELAYS_MAX);
         await transport.traversal?.mapPort();
         return { addresses: reach.own.list(), helpers };
       },
     });
   }
 
-  /** The members that are easiest to reach, then the admins that were seen last. */
-  #helpers(store: Store, role: Role): InviteHelper[] {
+  /** Returns the link to a store's root. */
+  link(store: Store): string {
+    const { catalog, reach } = this.#options;
+    const root = catalog.rootOf(store)?.store;
+    if (root === undefined)
+      throw new LatticeError("failed-precondition", 'the root store is not open: see "store list"');
+    const { intention, signature } = root.log.at(1);
+    return encodeStoreLink({
+      genesis: { body: intention.body, signature: signature! },
+      members: [{ peer: root.author, addresses: reach.own.list() }, ...this.#contacts(root)],
+    });
+  }
+
+  /** The members that are easiest to reach, then those that were seen last. */
+  #contacts(store: Store): Named[] {
     const {
       membership,
       reach: { book },
@@ -69,12 +85,10 @@ export class Admissions {
         seenMs: seenMs(peer),
       }))
       .sort((a, b) => Number(b.isPublic) - Number(a.isPublic) || b.seenMs - a.seenMs)
-      .map(({ peer }) => ({ peer, admits: mayAdmit(store, peer, role) }))
-      .filter(({ admits }, at) => admits || at < INVITE_RELAYS_MAX)
-      .map(({ peer, admits }) => {
+      .map(({ peer }) => {
         const all = book.candidates(peer).sort((a, b) => nearness(a) - nearness(b));
         const proven = book.contact(peer).proven.slice(0, 1);
-        return { peer, admits, addresses: [...new Set([...proven, ...all])].slice(0, INVITE_ADDRESSES_MAX) };
+        return { peer, addresses: [...new Set([...proven, ...all])].slice(0, INVITE_ADDRESSES_MAX) };
       });
   }
 

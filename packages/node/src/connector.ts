@@ -48,6 +48,7 @@ export interface ConnectorOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
+  readonly version?: string | undefined;
   readonly stores: () => readonly Store[];
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
@@ -283,6 +284,7 @@ export class Connector {
       store: link.store,
       channel,
       clock,
+      version: this.#options.version,
       addressBook: () => addressBook(link.store),
       receipts: this.#options.receiptsOf?.(link.store),
       onAddresses: (peers) => onAddresses(link.store, peers, channel),

@@ -16,6 +16,7 @@ import {
 import type { Offered, Redating } from "@lattice/kernel";
 import { decodeBounded, sync } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
+import type { PeerSoftware } from "@lattice/sync";
 
 /** The tables of the inventory's storage. */
 export const INVENTORY_TABLES = ["stores", "peers", "settings"] as const;
@@ -27,12 +28,14 @@ export interface StoreRow {
   readonly type: string;
   /** Genesis hash of the parent; undefined for a root store. */
   readonly parentHash: Hash | undefined;
-  /** The peer that invited this node. It is trusted until this node's own membership arrives. */
+  /** The peer through which this node has joined. It is trusted until the members have arrived. */
   readonly inviter: PubKey | undefined;
   /** All known members of a root store except this node. They are asked if the store itself loses its list. */
   readonly members: readonly PubKey[];
   /** Set if a rebuild lost something. The store is read-only until a member confirms that everything is back. */
   readonly isRecovering: boolean;
+  /** Set while this node waits for the writes that it made before it lost its disk; see `Returns`. */
+  readonly isReturning?: boolean | undefined;
   /** The genesis of a store that waits until this node knows its type; undefined for all others. */
   readonly genesis?: Offered | undefined;
 }
@@ -43,6 +46,7 @@ export interface Software {
   readonly level: number;
   /** The highest supported schema by store type; 0 if the node does not tell it, like the first release. */
   readonly schemas: Readonly<Record<string, number>>;
+  readonly version?: string | undefined;
 }
 
 export class Inventory {
@@ -89,10 +93,10 @@ export class Inventory {
   }
 
   /** Returns before the write is durable, because peers tell this in every session. */
-  putSoftware(peer: PubKey, type: string, { level, schema }: { level: number; schema: number }): void {
+  putSoftware(peer: PubKey, type: string, { level, schema, version }: PeerSoftware): void {
     const known = this.software(peer);
-    if (known?.level === level && known.schemas[type] === schema) return;
-    const software: Software = { level, schemas: { ...known?.schemas, [type]: schema } };
+    if (known?.level === level && known.schemas[type] === schema && known.version === version) return;
+    const software: Software = { level, schemas: { ...known?.schemas, [type]: schema }, version };
     this.#put("settings", utf8(softwareKey(peer)), utf8(JSON.stringify(software)));
     this.#storage.flush().catch(() => undefined);
   }
@@ -166,9 +170,9 @@ function softwareKey(peer: PubKey): string {
 /** Returns undefined for a damaged value, because peers tell it again. */
 function decodeSoftware(text: string): Software | undefined {
   try {
-    const { level, schemas } = JSON.parse(text) as Partial<Software>;
+    const { level, schemas, version } = JSON.parse(text) as Partial<Software>;
     return typeof level === "number" && typeof schemas === "object" && schemas !== null
-      ? { level, schemas }
+      ? { level, schemas, ...(typeof version === "string" && { version }) }
       : undefined;
   } catch {
     return undefined;
@@ -182,6 +186,7 @@ interface StoredRow {
   inviter?: string | undefined;
   members?: string[];
   recovering?: boolean;
+  returning?: boolean | undefined;
   pending?: { body: string; signature?: string | undefined } | undefined;
 }
 
@@ -193,6 +198,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     inviter: row.inviter && toHex(row.inviter),
     members: row.members.map(toHex),
     recovering: row.isRecovering,
+    returning: row.isReturning,
     pending: row.genesis && {
       body: toHex(row.genesis.body),
       signature: row.genesis.signature && toHex(row.genesis.signature),
@@ -224,6 +230,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     inviter: inviter === undefined ? undefined : (fromHex(inviter) as PubKey),
     members: members.map((member) => fromHex(member) as PubKey),
     isRecovering: recovering,
+    ...(stored.returning === true && { isReturning: true }),
     genesis: pending && {
       body: fromHex(pending.body)!,
       signature: pending.signature === undefined ? undefined : fromHex(pending.signature),

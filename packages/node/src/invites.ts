@@ -167,6 +167,7 @@ export async function grantJoin(
   assertBegun(store, request.timeMs);
   const condition = conditionOf(invite, clock.now());
   const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
+  const wasMember = roleName(store.system.roleNow(peer)) !== "";
   if (!isRetry) {
     assertAllowed(condition);
     const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
@@ -180,7 +181,7 @@ export async function grantJoin(
     );
   }
   const { intention, signature } = store.log.at(1);
-  return { genesis: { body: intention.body, signature }, peers: ports.peers() };
+  return { genesis: { body: intention.body, signature }, peers: ports.peers(), wasMember };
 }
 
 /**

@@ -1,12 +1,26 @@
-/** Joins a store with an invite (weaver.md §7), on the side of the invited node. */
-import { durationText, equalBytes, LatticeError, toHex, type Clock, type PubKey } from "@lattice/model";
-import { decodeInviteToken, type InviteToken } from "@lattice/systemstore";
+/** Joins a store with an invite or a link (weaver.md §7), on the side of the joining node. */
+import { parseGenesis, type Store, verifyGenesis } from "@lattice/kernel";
+import {
+  type Clock,
+  durationText,
+  equalBytes,
+  type Hash,
+  LatticeError,
+  type PubKey,
+  toHex,
+} from "@lattice/model";
+import type { JoinGrant } from "@lattice/sync";
+import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
 import { askAdmins } from "./ask-admins.ts";
 import type { Connector } from "./connector.ts";
+import { followLink } from "./follow-link.ts";
 import { FIRST_SYNC_TOLD_MS } from "./limits.ts";
+import type { Membership } from "./membership.ts";
+import type { NodeName } from "./node-name.ts";
 import { syncWithPeer, type PeerSync } from "./peer-sync.ts";
 import { sourceOf } from "./reach/address-book.ts";
 import type { Reach } from "./reach/reach.ts";
+import type { Returns } from "./returns.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
@@ -16,48 +30,100 @@ export interface JoinStep {
   readonly stage: "connecting" | "admitted" | "syncing" | "done";
   readonly entry?: Entry;
   readonly intentionCount: number;
+  /** At the end of a return after a lost disk, one line each. */
+  readonly warnings?: readonly string[];
 }
 
 export interface JoinOptions {
   readonly self: PubKey;
-  readonly nodeName: string;
+  readonly name: NodeName;
   readonly clock: Clock;
   readonly reach: Reach;
   readonly stores: Stores;
   readonly catalog: StoreCatalog;
   readonly clocks: RootClocks;
   readonly connector: Connector;
+  readonly membership: Membership;
+  readonly returns: Returns;
   readonly signal: AbortSignal | undefined;
 }
 
+/** A member's consent to sync with this node. */
+interface Welcome extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs"> {
+  readonly contact: PubKey;
+}
+
 /** See `Node.join`. */
-export async function* joinStore(tokenText: string, options: JoinOptions): AsyncIterable<JoinStep> {
-  const { self, clock, reach, stores, catalog, clocks, connector, signal } = options;
-  const token = assertCanRedeem(tokenText, { self, nowMs: clock.now() });
+export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
+  const { self, clock, catalog, clocks, connector, signal } = options;
+  const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
   yield { stage: "connecting", intentionCount: 0 };
+  const welcome = await ("secret" in token ? byInvite(token, options) : byLink(token, options));
+  const { contact, inviterAheadMs } = welcome;
+  const store = await begin(welcome, options);
+  const entry = catalog.entryOf(store)!;
+  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
+  yield { stage: "admitted", entry, intentionCount: 1 };
+  connector.retryNow(store);
+  const work = syncWithPeer(store, contact, { clock, connector, signal });
+  const now = () => ({ entry: catalog.entryOf(store) ?? entry, intentionCount: store.log.head.wseq });
+  yield* firstSync(work, { clock, now });
+  const warnings = entry.row.isReturning === true ? await finishReturn(store, contact, options) : undefined;
+  yield { stage: "done", ...now(), ...(warnings && { warnings }) };
+}
+
+async function byInvite(token: InviteToken, options: JoinOptions): Promise<Welcome> {
+  const { dialler, own, book } = options.reach;
   const { channel, grant } = await askAdmins(token, {
     ...options,
-    dialler: reach.dialler,
-    addresses: reach.own.list(),
+    dialler,
+    nodeName: options.name.value,
+    addresses: own.list(),
   });
-  const admin = channel.peer;
-  for (const { peer, addresses } of grant.peers)
-    reach.book.learn(peer as PubKey, addresses, sourceOf(channel));
-  reach.book.trust(token.inviter, token.addresses);
-  const begun = await stores.begin(grant.genesis, { inviter: admin });
-  const { store, problem } = begun;
+  for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
+  book.trust(token.inviter, token.addresses);
+  const isCreator = equalBytes(verifyGenesis(grant.genesis, token.genesisHash).author, options.self);
+  return { ...grant, contact: channel.peer, wasMember: grant.wasMember ?? isCreator };
+}
+
+async function byLink(link: StoreLink & { genesisHash: Hash }, options: JoinOptions): Promise<Welcome> {
+  const { dialler, book } = options.reach;
+  const { genesis, genesisHash, members } = link;
+  if (parseGenesis(verifyGenesis(genesis, genesisHash)).parent.length > 0)
+    throw new LatticeError(
+      "invite-invalid",
+      'the link does not lead to a root store: ask any member to run "peer link"',
+    );
+  const contact = await followLink(link, { ...options, dialler });
+  for (const { peer, addresses } of members)
+    book.learn(peer, addresses, { teller: options.self, scope: "machine" });
+  return { genesis, contact: contact.peer, wasMember: true };
+}
+
+/** Creates the store if necessary. If an earlier attempt has left it without members, the new contact takes over. */
+async function begin(
+  { genesis, contact, wasMember }: Welcome,
+  { stores, membership, returns }: JoinOptions,
+): Promise<Store> {
+  const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
+  const { store, row, problem } = await stores.begin(genesis, origin);
   if (store === undefined)
     throw new LatticeError("failed-precondition", `joined, but the store is not open: ${problem}`);
-  const { inviterAheadMs } = grant;
-  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(admin, inviterAheadMs);
-  yield { stage: "admitted", entry: begun, intentionCount: 1 };
-  connector.retryNow(store);
-  const work = syncWithPeer(store, admin, { clock, connector, signal });
-  const now = () => ({
-    entry: catalog.entryOf(store) ?? begun,
-    intentionCount: store.log.head.wseq,
-  });
-  yield* firstSync(work, { clock, now });
+  if (wasMember === true && (store.log.head.wseq === 1 || membership.unprovenContact(store) !== undefined))
+    await stores.putRow(store, { ...row, ...origin }).finally(() => returns.guard(store));
+  return store;
+}
+
+/** Also fetches the child stores and this node's name. Returns warnings. */
+async function finishReturn(store: Store, contact: PubKey, options: JoinOptions): Promise<string[]> {
+  const { self, name, clock, connector, membership, returns, signal } = options;
+  await returns.fetchFrom(store, contact, signal);
+  // The name in the store may be empty.
+  if (name.value === "") await name.set(store.system.memberName(self)).catch(() => undefined);
+  const others = membership.peersOf(store).filter((peer) => !equalBytes(peer, contact));
+  await Promise.all(others.map((peer) => syncWithPeer(store, peer, { clock, connector, signal })));
+  await returns.fetchFrom(store, contact, signal);
+  return returns.doubts(store);
 }
 
 /** Checks a token before anyone is asked. Throws `invite-expired`, `invite-invalid` or `failed-precondition`. */
@@ -99,5 +165,4 @@ async function* firstSync(
       "unavailable",
       `joined, but the first sync with ${nameOf(peer)} failed: ${error}; it continues automatically`,
     );
-  yield { stage: "done", ...now() };
 }

@@ -27,6 +27,9 @@ export class Membership {
 
   /** Returns all members except this node. Adds peers that know the members if the store itself does not. */
   peersOf(store: Store): PubKey[] {
+    // An unproven contact gets nothing but what it has sent itself.
+    const contact = this.unprovenContact(store);
+    if (contact !== undefined) return [contact];
     const system = this.of(store);
     const root = this.#catalog.rootOf(store)?.row;
     const isNew = root?.inviter !== undefined && system.roleNow(this.#self) === Role.UNSPECIFIED;
@@ -37,6 +40,13 @@ export class Membership {
     const peers = this.#others(system);
     for (const peer of remembered) if (!peers.some((known) => equalBytes(known, peer))) peers.push(peer);
     return peers;
+  }
+
+  /** The peer through which this node returns, as long as the log does not show that it is a member. */
+  unprovenContact(store: Store): PubKey | undefined {
+    const root = this.#catalog.rootOf(store)?.row;
+    if (root?.isReturning !== true || root.inviter === undefined) return undefined;
+    return this.of(store).roleNow(root.inviter) === Role.UNSPECIFIED ? root.inviter : undefined;
   }
 
   /**

@@ -26,7 +26,7 @@ import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { type Receipt, SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
-import { decodeInviteToken, type SystemState } from "@lattice/systemstore";
+import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
 import { Admissions } from "./admissions.ts";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
@@ -47,6 +47,7 @@ import { Reach } from "./reach/reach.ts";
 import { Holdings } from "./receipts/holdings.ts";
 import { Receipts } from "./receipts/receipts.ts";
 import { limitHold } from "./recovery.ts";
+import { Returns } from "./returns.ts";
 import { SessionTotals } from "./session-totals.ts";
 import { NodeName } from "./node-name.ts";
 import { RootClocks } from "./root-clocks.ts";
@@ -69,6 +70,8 @@ export interface NodeOptions {
   readonly types: readonly StoreType[];
   readonly clock: Clock;
   readonly random: Random;
+  /** The version of this software, which other members see. */
+  readonly version?: string | undefined;
   /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
 }
@@ -101,6 +104,8 @@ export class Node implements AsyncDisposable {
   readonly holdings: Holdings;
   /** Explains why sync with a member fails. */
   readonly diagnosis: Diagnosis;
+  /** Pauses writes after a lost disk. */
+  readonly returns: Returns;
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
@@ -124,6 +129,7 @@ export class Node implements AsyncDisposable {
         return this.#connector.drop(store);
       },
       onSystemChanged: (store) => this.#onSystemChanged(store),
+      onOpened: (store) => this.returns.guard(store),
       onBegun: () => this.#reach.evaluate(),
       emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
     });
@@ -175,11 +181,13 @@ export class Node implements AsyncDisposable {
       peerStates: this.#peerStates,
       connector: this.#connector,
       reach: this.#reach,
+      receipts: this.#receipts,
       seenMs: (peer: PubKey) => this.seenMs(peer),
     };
-    this.holdings = new Holdings({ ...parts, receipts: this.#receipts });
+    this.holdings = new Holdings(parts);
+    this.returns = new Returns(parts);
     this.#clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.#connector.sessions(store) });
-    this.#warnings = new Warnings({ ...parts, clockRepair: this.#clockRepair });
+    this.#warnings = new Warnings({ ...parts, returns: this.returns, clockRepair: this.#clockRepair });
     this.diagnosis = new Diagnosis({ ...parts, warnings: this.#warnings });
     this.exporter = new Exporter({ ...parts, addressBook: (store) => this.#reach.addressList(store) });
     this.importer = new Importer(parts);
@@ -237,6 +245,13 @@ export class Node implements AsyncDisposable {
   /** The latest receipt of a member, which may be this node. */
   receiptOf(store: Store, member: PubKey): Receipt | undefined {
     return this.#receipts.of(store, member);
+  }
+
+  /** The version of a member's software, for people; empty if it is unknown. */
+  softwareOf(member: PubKey): string {
+    if (equalBytes(member, this.self)) return this.#options.version ?? "";
+    const software = this.#inventory.software(member);
+    return software?.level === 0 ? "first release" : (software?.version ?? "");
   }
 
   addressesOf(peer: PubKey): readonly string[] {
@@ -299,15 +314,22 @@ export class Node implements AsyncDisposable {
     return this.#admissions.invite(store, invite);
   }
 
+  /** Returns a text with which members can `join` again after a lost disk. It grants nothing. */
+  link(store: Store): string {
+    return this.#admissions.link(store);
+  }
+
   /**
-   * Asks an admin for admission, creates the store here and syncs it. Yields each stage when it begins.
+   * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
    * Can be repeated after an error.
    */
   join(tokenText: string, { signal }: { signal?: AbortSignal } = {}): AsyncIterable<JoinStep> {
     return joinStore(tokenText, {
       ...this.#options,
       self: this.self,
-      nodeName: this.name,
+      name: this.#name,
+      membership: this.#membership,
+      returns: this.returns,
       reach: this.#reach,
       stores: this.#stores,
       catalog: this.#catalog,
@@ -317,9 +339,9 @@ export class Node implements AsyncDisposable {
     });
   }
 
-  /** Returns the store of an invite if this node has it. Throws `invite-invalid` if the token is damaged. */
+  /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
   storeOfInvite(tokenText: string): Entry | undefined {
-    return this.#catalog.byGenesis(decodeInviteToken(tokenText).genesisHash);
+    return this.#catalog.byGenesis((decodeStoreLink(tokenText) ?? decodeInviteToken(tokenText)).genesisHash);
   }
 
   /** Compares a store with every member and exchanges what differs. */
@@ -328,6 +350,9 @@ export class Node implements AsyncDisposable {
     const peers = this.#membership.peersOf(store);
     const ports = { clock: this.#options.clock, connector: this.#connector, signal };
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
+    for (const { peer, error } of synced)
+      if (error === "" && this.returns.whyPaused(store) !== "")
+        await this.returns.fetchFrom(store, peer, signal);
     return Promise.all(synced.map((each) => this.#peerStates.check(store, each)));
   }
 
@@ -477,6 +502,7 @@ export class Node implements AsyncDisposable {
     const { peer, store } = session;
     this.#totals.note(session, change);
     if (change !== "same") this.#reach.noteSession(session, change);
+    if (change !== "ended") void this.returns.note(session);
     this.#lastSeen.note(peer, this.#options.clock.now());
     const name = this.#membership.labelOf(store, peer);
     const about = { storeId: store.id, peer };

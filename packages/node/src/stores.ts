@@ -56,10 +56,15 @@ export interface StoresOptions {
   /** Ends all sessions of a store before it is closed. */
   readonly letGo: (store: Store) => Promise<void>;
   readonly onSystemChanged: (store: Store) => Promise<void>;
+  /** Called before anybody can use the store. */
+  readonly onOpened: (store: Store) => void;
   /** Called after a store was added. */
   readonly onBegun: () => void;
   readonly emit: (kind: NodeEventKind, text: string, about: { storeId: StoreId; peer?: PubKey }) => void;
 }
+
+/** How a store has come to this node. */
+type Origin = Pick<StoreRow, "inviter" | "isReturning">;
 
 export class Stores {
   readonly #options: StoresOptions;
@@ -106,7 +111,7 @@ export class Stores {
    * Adds a store with this genesis, or returns the existing one. Can be called twice at once: by the
    * creator of a child, and because its parent lists it.
    */
-  async begin(genesis: Offered, { inviter }: { inviter: PubKey | undefined }): Promise<Entry> {
+  async begin(genesis: Offered, origin: Origin): Promise<Entry> {
     this.#assertOpen();
     const { ops, hash } = parseOffered(genesis);
     const key = bytesKey(hash);
@@ -114,7 +119,7 @@ export class Stores {
     if (known !== undefined) return known;
     let beginning = this.#beginning.get(key);
     if (beginning === undefined) {
-      beginning = this.#begin({ genesis, ops, hash, inviter }).finally(() => this.#beginning.delete(key));
+      beginning = this.#begin({ genesis, ops, hash, origin }).finally(() => this.#beginning.delete(key));
       this.#beginning.set(key, beginning);
     }
     return beginning;
@@ -126,7 +131,8 @@ export class Stores {
       if (this.#catalog.byGenesis(genesisHash) !== undefined) continue;
       const genesis = { body: genesisBody, signature: genesisSignature };
       if (!isChildOf(parent, genesis)) continue;
-      const entry = await this.begin(genesis, { inviter: undefined }).catch(() => undefined);
+      const isReturning = this.#catalog.entryOf(parent)?.row.isReturning;
+      const entry = await this.begin(genesis, { inviter: undefined, isReturning }).catch(() => undefined);
       if (entry?.store !== undefined) await this.adoptChildren(entry.store);
     }
   }
@@ -210,9 +216,9 @@ export class Stores {
     genesis: Offered;
     ops: weaver.Genesis;
     hash: Hash;
-    inviter: PubKey | undefined;
+    origin: Origin;
   }): Promise<Entry> {
-    const { genesis, ops, hash, inviter } = options;
+    const { genesis, ops, hash, origin } = options;
     const id = storeIdOf(hash);
     const key = bytesKey(id);
     const row: StoreRow = {
@@ -220,7 +226,7 @@ export class Stores {
       genesisHash: hash,
       type: ops.storeType,
       parentHash: ops.parent.length === 0 ? undefined : (ops.parent as Hash),
-      inviter,
+      ...origin,
       members: [],
       isRecovering: false,
       genesis: this.#typeByName.has(ops.storeType) ? undefined : genesis,
@@ -274,6 +280,7 @@ export class Stores {
       this.#catalog.put({ row, store, problem: "" });
       this.#toReopen.delete(key);
       if (row.isRecovering) holdWrites(store);
+      this.#options.onOpened(store);
       this.#listen(store);
       // If this fails, the next start repeats it.
       if (row.genesis !== undefined)

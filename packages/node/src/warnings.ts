@@ -7,8 +7,12 @@ import { secondUses } from "./invites.ts";
 import { WAIT_MS_MAX } from "./limits.ts";
 import type { Membership } from "./membership.ts";
 import type { PeerStates } from "./peer-states.ts";
+import type { Returns } from "./returns.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
+
+const CLONED =
+  "another running node has written with this identity: stop one of the two, and let it join with an empty data directory and an invite";
 
 export class Warnings {
   readonly #catalog: StoreCatalog;
@@ -16,6 +20,7 @@ export class Warnings {
   readonly #membership: Membership;
   readonly #peerStates: PeerStates;
   readonly #clockRepair: ClockRepair;
+  readonly #returns: Returns;
 
   constructor(options: {
     catalog: StoreCatalog;
@@ -23,12 +28,14 @@ export class Warnings {
     membership: Membership;
     peerStates: PeerStates;
     clockRepair: ClockRepair;
+    returns: Returns;
   }) {
     this.#catalog = options.catalog;
     this.#clocks = options.clocks;
     this.#membership = options.membership;
     this.#peerStates = options.peerStates;
     this.#clockRepair = options.clockRepair;
+    this.#returns = options.returns;
   }
 
   ofNode(): string[] {
@@ -37,7 +44,12 @@ export class Warnings {
       const ofOpen = ({ store }: Entry) =>
         store === undefined
           ? []
-          : [...this.#waitOf(store), ...this.#differencesOf(store), ...this.#secondUsesOf(store)];
+          : [
+              ...this.#waitOf(store),
+              ...this.#differencesOf(store),
+              ...this.#secondUsesOf(store),
+              ...this.#identityOf(store),
+            ];
       const problems = [...problemsOf(entry), ...ofOpen(entry)];
       return problems.map((problem) => `store ${name}: ${problem}`);
     });
@@ -90,6 +102,12 @@ export class Warnings {
       const difference = this.#peerStates.differenceOf(store, peer);
       return difference === "" ? [] : [`${this.#membership.labelOf(store, peer)}: ${difference}`];
     });
+  }
+
+  #identityOf(store: Store): string[] {
+    return [this.#returns.whyPaused(store), store.replica.isCloned ? CLONED : ""].filter(
+      (text) => text !== "",
+    );
   }
 
   #secondUsesOf(store: Store): string[] {

@@ -212,6 +212,7 @@ function startNode(
     types: options.types,
     clock: systemClock,
     random: systemRandom,
+    version: VERSION,
     relayQuotaBytes: options.relayQuotaBytes,
   });
 }

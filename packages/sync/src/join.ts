@@ -20,6 +20,8 @@ import { PeerClock } from "./peer-clock.ts";
 export interface JoinGrant {
   readonly genesis: Offered;
   readonly peers: readonly sync.PeerAddresses[];
+  /** The newcomer was a member already. The first release does not tell. */
+  readonly wasMember?: boolean | undefined;
   /**
    * How far the inviter's clock is ahead of the newcomer's; negative if it is behind. undefined if the
    * inviter sent no time.
@@ -66,7 +68,7 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
     const genesis = { body: reply.accepted.genesisBody, signature: reply.accepted.genesisSignature };
     verifyGenesis(genesis, genesisHash);
     const peers = reply.accepted.peers.slice(0, ADDRESSES_COUNT_MAX).filter(isAddressBook);
-    return { genesis, peers, inviterAheadMs };
+    return { genesis, peers, inviterAheadMs, wasMember: reply.accepted.wasMember };
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -128,11 +130,12 @@ async function answer(
   grant: (request: sync.JoinRequest) => Promise<JoinGrant>,
 ): Promise<sync.JoinReply["reply"]> {
   try {
-    const { genesis, peers } = await grant(request);
+    const { genesis, peers, wasMember } = await grant(request);
     const accepted = {
       genesisBody: genesis.body,
       genesisSignature: genesis.signature ?? new Uint8Array(0),
       peers: readableAddresses(peers, request.level),
+      ...(wasMember === true && { wasMember }),
     };
     return { oneofKind: "accepted", accepted };
   } catch (error) {

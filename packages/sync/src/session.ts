@@ -33,6 +33,8 @@ import type { ReceiptLink } from "./receipts/receipt-link.ts";
 import type { PushTree } from "./tree/push-tree.ts";
 import { TreeLink } from "./tree/tree-link.ts";
 
+const VERSION = /^\d[\w.+-]{0,31}$/;
+
 export interface SessionOptions {
   readonly store: Store;
   readonly channel: SyncChannel;
@@ -40,6 +42,8 @@ export interface SessionOptions {
   /** Addresses of all members, including this node, to send to the peer. */
   readonly addressBook: () => sync.PeerAddresses[];
   readonly onAddresses?: (peers: readonly sync.PeerAddresses[]) => void;
+  /** The version of this software, which the peer shows to people. */
+  readonly version?: string | undefined;
   readonly onHello?: (software: PeerSoftware) => void;
   /** Both sides hold the same set. */
   readonly onSame?: () => void;
@@ -66,6 +70,8 @@ export interface PeerSoftware {
   readonly level: number;
   /** The highest schema of the store's type that it can read. 0 if unknown, as for the first release. */
   readonly schema: number;
+  /** Such as "1.2.0". Absent if it does not tell. */
+  readonly version?: string;
 }
 
 export interface PeerDigest {
@@ -127,6 +133,7 @@ export class SyncSession {
         ...(options.receipts && { receipts: true }),
         ...(options.onReach && { reach: true }),
         ...(options.tree && { tree: true }),
+        ...(options.version !== undefined && { software: options.version }),
       },
       ownMs: () => this.#peerClock.ownMs,
       newCount: () => this.#intake.newCount,
@@ -227,6 +234,7 @@ export class SyncSession {
     });
   }
 
+  /** The answer comes after the peer has handled all earlier requests. */
   peerDigest(): Promise<PeerDigest> {
     return new Promise((resolve, reject) => {
       if (this.isClosed) return reject(goneError());
@@ -348,9 +356,9 @@ export class SyncSession {
     }
   }
 
-  #onHello({ level, schema, timeMs, ...features }: sync.Hello): void {
+  #onHello({ level, schema, timeMs, software: version = "", ...features }: sync.Hello): void {
     this.#hearTime(timeMs);
-    this.#options.onHello?.({ level, schema });
+    this.#options.onHello?.({ level, schema, ...(VERSION.test(version) && { version }) });
     const peers = readableAddresses(this.#options.addressBook(), level);
     this.#send({ oneofKind: "addresses", addresses: { peers } });
     if (this.isClosed) return;
@@ -400,7 +408,7 @@ export class SyncSession {
   #onDigest({ fingerprint, stateDigest, partial }: sync.Digest): void {
     const sameSet = equalBytes(fingerprint, this.#options.store.log.head.setSum.encode());
     const digest = { sameSet, stateDigest: stateDigest as Hash, isPartial: partial };
-    for (const waiter of this.#digestWaiters.splice(0)) waiter.resolve(digest);
+    this.#digestWaiters.shift()?.resolve(digest);
   }
 
   #onRefused({ code, message }: sync.Refused): void {

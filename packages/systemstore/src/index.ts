@@ -1,5 +1,6 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
 export { agreedAt, agreedNow, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
+export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";
 export { mayAdminister, mayWrite, Role, roleFromName, roleName, type RoleSource } from "./roles.ts";

@@ -334,6 +334,12 @@ export class SystemState implements RoleSource {
     return this.#row(concatBytes(MEMBER, member), weaver.MemberRow)?.grants[0]?.id as IntentionId | undefined;
   }
 
+  /** The intention that gave a member its present role, and the author of it. */
+  grantOf(member: PubKey): { id: IntentionId; by: PubKey } | undefined {
+    const grant = this.#member(member)?.grants.at(-1);
+    return grant && { id: grant.id as IntentionId, by: grant.by as PubKey };
+  }
+
   memberCount(): number {
     return this.memberKeys().length;
   }

@@ -110,12 +110,12 @@ function resumedSeq(node: Node, resume: Uint8Array): number | undefined {
 }
 
 async function* toProgress(node: Node, steps: ReturnType<Node["join"]>) {
-  for await (const { stage, entry, intentionCount } of steps) {
+  for await (const { stage, entry, intentionCount, warnings: doubts = [] } of steps) {
     const warnings = entry?.store === undefined ? [] : node.storeWarnings(entry.store);
     yield {
       stage: STAGES[stage],
       intentionCount: BigInt(intentionCount),
-      warnings,
+      warnings: [...warnings, ...doubts],
       ...storeOf(node, entry),
     };
   }

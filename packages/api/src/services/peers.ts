@@ -1,9 +1,9 @@
 /** Implements the methods about other members and the connections to them. */
-import { bytesKey, equalBytes, sizeText, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, hlcToMs, idTimestamp, type PubKey, sizeText, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import { roleName } from "@lattice/systemstore";
+import { roleName, type SystemState } from "@lattice/systemstore";
 import { findMember } from "./find-member.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { memberSummary } from "./receipts-reply.ts";
@@ -22,6 +22,8 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
       peer: key,
       name,
       role: roleName(role),
+      ...grantOf(node.membersOf(store), key),
+      software: node.softwareOf(key),
       self,
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
@@ -33,6 +35,14 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
     };
   });
   return { peers, next };
+}
+
+function grantOf(members: SystemState, member: PubKey): Pick<daemon.Peer, "sinceMs" | "by"> {
+  const { id, by } = members.grantOf(member)!;
+  return {
+    sinceMs: BigInt(hlcToMs(idTimestamp(id))),
+    by: equalBytes(by, member) ? "" : members.memberName(by) || toHex(by).slice(0, 8),
+  };
 }
 
 function connectionOf(

@@ -177,6 +177,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         local: made.isLocal,
       };
     },
+    link: async ({ store }) => ({ link: node.link(node.open(store)) }),
+    resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
     listInvites: async ({ store, ...wish }) => listInvites(node.open(store), wish),
     uninvite: async ({ store, invite }) => uninvite(node.open(store), invite),
   });
@@ -207,6 +209,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
     stateDigest: store.digest(),
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
+    writesPaused: node.returns.whyPaused(store),
     receipts: receiptsReply(node, store),
     level: system.levelNow(),
     rebuilding: store.isRebuilding,

@@ -75,19 +75,19 @@ export class Dialler {
     }
   }
 
-  /** For a newcomer, whose invite also lets it use the relays. */
+  /** For a node that does not have the store. Relays serve it if it has an invite or is a member. */
   openInvited(
     admin: Named,
     protocol: string,
-    invite: { relays: readonly Named[]; secretHash: Hash; signal: AbortSignal },
+    invite: { relays: readonly Named[]; secretHash?: Hash; signal: AbortSignal },
   ): Promise<Channel> {
-    const { relays, secretHash, signal } = invite;
+    const { relays, signal, ...proof } = invite;
     const waysTo = ({ peer, addresses, nameScope = "public" }: Named): OpenOptions => ({
       nameScope,
       addresses: [...new Set([...addresses, ...this.#options.book.contact(peer).proven])],
     });
     const tunnels = relays.map((relay) =>
-      this.#tunnel(relay.peer, waysTo(relay), { target: admin.peer, secretHash }),
+      this.#tunnel(relay.peer, waysTo(relay), { target: admin.peer, ...proof }),
     );
     return this.#open(admin.peer, protocol, {
       ...waysTo(admin),

@@ -116,6 +116,13 @@ export class ReceiptExchange {
     }
   }
 
+  /** Asks a peer now for the receipts of all members that this node has no session with. */
+  collect(peer: PubKey): void {
+    const link = this.#links.values().find((each) => equalBytes(each.peer, peer));
+    link?.update((this.#wanted = this.#unconnected()));
+    link?.ask();
+  }
+
   /** Sends now what waits for the timer. */
   #flush(): void {
     if (this.#cancelTimer === undefined) return;

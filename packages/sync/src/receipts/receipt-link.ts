@@ -54,9 +54,10 @@ export class ReceiptLink {
     return this.#wantedByPeer.has(bytesKey(member));
   }
 
-  /** The next `update` sends this node's whole receipt, even if the peer has had it. */
+  /** The next `update` sends this node's whole receipt, even if the peer has had it. Those of others go at once. */
   noteAsked(): void {
     this.#ownSent = undefined;
+    if (this.hasNews) this.#request();
   }
 
   /** Sends this node's receipt, unless the peer has it. */

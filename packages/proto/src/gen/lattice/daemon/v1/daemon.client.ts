@@ -10,6 +10,8 @@ import { StoreService } from "./daemon.ts";
 import type { UninviteReply } from "./daemon.ts";
 import type { UninviteRequest } from "./daemon.ts";
 import type { ListInvitesReply } from "./daemon.ts";
+import type { ResumeWritesReply } from "./daemon.ts";
+import type { LinkReply } from "./daemon.ts";
 import type { InviteReply } from "./daemon.ts";
 import type { InviteRequest } from "./daemon.ts";
 import type { WaitReply } from "./daemon.ts";
@@ -301,6 +303,14 @@ export interface IStoreServiceClient {
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply>;
     /**
+     * @generated from protobuf rpc: Link
+     */
+    link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply>;
+    /**
+     * @generated from protobuf rpc: ResumeWrites
+     */
+    resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply>;
+    /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply>;
@@ -522,17 +532,31 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: Link
+     */
+    link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: ResumeWrites
+     */
+    resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

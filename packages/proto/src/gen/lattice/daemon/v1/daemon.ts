@@ -215,6 +215,8 @@ export enum NodeEvent_Kind {
  */
 export interface JoinStoreRequest {
     /**
+     * An invite or a link.
+     *
      * @generated from protobuf field: string token = 1
      */
     token: string;
@@ -849,6 +851,12 @@ export interface StoreStatus {
      * @generated from protobuf field: repeated string warnings = 20
      */
     warnings: string[];
+    /**
+     * Why this node cannot write yet after a lost disk; empty if it does not wait.
+     *
+     * @generated from protobuf field: string writes_paused = 21
+     */
+    writesPaused: string;
     /**
      * The writes that each member holds. Absent if the node runs the first release.
      *
@@ -1589,6 +1597,22 @@ export interface Peer {
      * @generated from protobuf field: lattice.daemon.v1.WhyStep problem = 13
      */
     problem?: WhyStep;
+    /**
+     * When it got its role, and the name of the member that gave it. The name is empty for the creator.
+     *
+     * @generated from protobuf field: uint64 since_ms = 14
+     */
+    sinceMs: bigint;
+    /**
+     * @generated from protobuf field: string by = 15
+     */
+    by: string;
+    /**
+     * The version of its software in its last session with this node, or "first release"; empty if unknown.
+     *
+     * @generated from protobuf field: string software = 16
+     */
+    software: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ConnectPeerRequest
@@ -1890,6 +1914,28 @@ export interface InviteReply {
      * @generated from protobuf field: bool local = 4
      */
     local: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.LinkReply
+ */
+export interface LinkReply {
+    /**
+     * For `Join`. It leads to the root store, has no secret and does not expire.
+     *
+     * @generated from protobuf field: string link = 1
+     */
+    link: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ResumeWritesReply
+ */
+export interface ResumeWritesReply {
+    /**
+     * How many stores were waiting: this one, and those below it.
+     *
+     * @generated from protobuf field: uint32 store_count = 1
+     */
+    storeCount: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListInvitesReply
@@ -4214,6 +4260,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 18, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 19, name: "rebuilding", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 20, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 21, name: "writes_paused", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
@@ -4238,6 +4285,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
         message.level = 0;
         message.rebuilding = false;
         message.warnings = [];
+        message.writesPaused = "";
         if (value !== undefined)
             reflectionMergePartial<StoreStatus>(this, message, value);
         return message;
@@ -4306,6 +4354,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
                     break;
                 case /* repeated string warnings */ 20:
                     message.warnings.push(reader.string());
+                    break;
+                case /* string writes_paused */ 21:
+                    message.writesPaused = reader.string();
                     break;
                 case /* lattice.daemon.v1.ReceiptsReply receipts */ 30:
                     message.receipts = ReceiptsReply.internalBinaryRead(reader, reader.uint32(), options, message.receipts);
@@ -4398,6 +4449,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
         /* repeated string warnings = 20; */
         for (let i = 0; i < message.warnings.length; i++)
             writer.tag(20, WireType.LengthDelimited).string(message.warnings[i]);
+        /* string writes_paused = 21; */
+        if (message.writesPaused !== "")
+            writer.tag(21, WireType.LengthDelimited).string(message.writesPaused);
         /* lattice.daemon.v1.ReceiptsReply receipts = 30; */
         if (message.receipts)
             ReceiptsReply.internalBinaryWrite(message.receipts, writer.tag(30, WireType.LengthDelimited).fork(), options).join();
@@ -6347,7 +6401,10 @@ class Peer$Type extends MessageType<Peer> {
             { no: 8, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "same", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 12, name: "relayed", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 13, name: "problem", kind: "message", T: () => WhyStep }
+            { no: 13, name: "problem", kind: "message", T: () => WhyStep },
+            { no: 14, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 15, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<Peer>): Peer {
@@ -6364,6 +6421,9 @@ class Peer$Type extends MessageType<Peer> {
         message.addresses = [];
         message.same = false;
         message.relayed = "";
+        message.sinceMs = 0n;
+        message.by = "";
+        message.software = "";
         if (value !== undefined)
             reflectionMergePartial<Peer>(this, message, value);
         return message;
@@ -6411,6 +6471,15 @@ class Peer$Type extends MessageType<Peer> {
                     break;
                 case /* lattice.daemon.v1.WhyStep problem */ 13:
                     message.problem = WhyStep.internalBinaryRead(reader, reader.uint32(), options, message.problem);
+                    break;
+                case /* uint64 since_ms */ 14:
+                    message.sinceMs = reader.uint64().toBigInt();
+                    break;
+                case /* string by */ 15:
+                    message.by = reader.string();
+                    break;
+                case /* string software */ 16:
+                    message.software = reader.string();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -6463,6 +6532,15 @@ class Peer$Type extends MessageType<Peer> {
         /* lattice.daemon.v1.WhyStep problem = 13; */
         if (message.problem)
             WhyStep.internalBinaryWrite(message.problem, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
+        /* uint64 since_ms = 14; */
+        if (message.sinceMs !== 0n)
+            writer.tag(14, WireType.Varint).uint64(message.sinceMs);
+        /* string by = 15; */
+        if (message.by !== "")
+            writer.tag(15, WireType.LengthDelimited).string(message.by);
+        /* string software = 16; */
+        if (message.software !== "")
+            writer.tag(16, WireType.LengthDelimited).string(message.software);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -7332,6 +7410,100 @@ class InviteReply$Type extends MessageType<InviteReply> {
  */
 export const InviteReply = /* @__PURE__ */ new InviteReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class LinkReply$Type extends MessageType<LinkReply> {
+    constructor() {
+        super("lattice.daemon.v1.LinkReply", [
+            { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<LinkReply>): LinkReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.link = "";
+        if (value !== undefined)
+            reflectionMergePartial<LinkReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LinkReply): LinkReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string link */ 1:
+                    message.link = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: LinkReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string link = 1; */
+        if (message.link !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.link);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.LinkReply
+ */
+export const LinkReply = /* @__PURE__ */ new LinkReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ResumeWritesReply$Type extends MessageType<ResumeWritesReply> {
+    constructor() {
+        super("lattice.daemon.v1.ResumeWritesReply", [
+            { no: 1, name: "store_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ResumeWritesReply>): ResumeWritesReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.storeCount = 0;
+        if (value !== undefined)
+            reflectionMergePartial<ResumeWritesReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ResumeWritesReply): ResumeWritesReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 store_count */ 1:
+                    message.storeCount = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ResumeWritesReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 store_count = 1; */
+        if (message.storeCount !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.storeCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ResumeWritesReply
+ */
+export const ResumeWritesReply = /* @__PURE__ */ new ResumeWritesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class ListInvitesReply$Type extends MessageType<ListInvitesReply> {
     constructor() {
         super("lattice.daemon.v1.ListInvitesReply", [
@@ -8039,7 +8211,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "SetName", options: { "lattice.options.v1.summary": "Name this node in all its stores" }, I: SetNodeNameRequest, O: SetNodeNameReply },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
-    { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite" }, I: JoinStoreRequest, O: JoinProgress },
+    { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite, or return to it with a link" }, I: JoinStoreRequest, O: JoinProgress },
     { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the node at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
     { name: "WebLink", options: { "lattice.options.v1.summary": "Print a one-time link to the web page of this node" }, I: WebLinkRequest, O: WebLinkReply },
     { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply }
@@ -8077,6 +8249,8 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold" }, I: ReceiptsRequest, O: ReceiptsReply },
     { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have all earlier writes of this node on disk" }, I: WaitRequest, O: WaitReply },
     { name: "Invite", options: { "lattice.options.v1.summary": "Create an invite" }, I: InviteRequest, O: InviteReply },
+    { name: "Link", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Create a link with which members return after a lost disk" }, I: StoreRequest, O: LinkReply },
+    { name: "ResumeWrites", options: { "lattice.options.v1.summary": "Write again before this node's earlier writes are back, which can fork its log" }, I: StoreRequest, O: ResumeWritesReply },
     { name: "ListInvites", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List invites and their status" }, I: ListRequest, O: ListInvitesReply },
     { name: "Uninvite", options: { "lattice.options.v1.summary": "Withdraw an invite" }, I: UninviteRequest, O: UninviteReply }
 ]);

@@ -192,6 +192,12 @@ export interface Hello {
      * @generated from protobuf field: optional bool tree = 10
      */
     tree?: boolean;
+    /**
+     * The version of the sender's software, to show to people.
+     *
+     * @generated from protobuf field: optional string software = 11
+     */
+    software?: string;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -721,6 +727,12 @@ export interface JoinAccepted {
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses peers = 3
      */
     peers: PeerAddresses[];
+    /**
+     * The newcomer was a member before this request, so it may have written.
+     *
+     * @generated from protobuf field: optional bool was_member = 4
+     */
+    wasMember?: boolean;
 }
 /**
  * The content of an invite, `lattice1…`.
@@ -764,6 +776,27 @@ export interface InviteToken {
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses relays = 8
      */
     relays: PeerAddresses[];
+}
+/**
+ * The content of a link, `latticelink1…`.
+ *
+ * @generated from protobuf message lattice.sync.v1.StoreLink
+ */
+export interface StoreLink {
+    /**
+     * @generated from protobuf field: bytes genesis_body = 1
+     */
+    genesisBody: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes genesis_signature = 2
+     */
+    genesisSignature: Uint8Array;
+    /**
+     * The member that made the link comes first.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses members = 3
+     */
+    members: PeerAddresses[];
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class Frame$Type extends MessageType<Frame> {
@@ -998,7 +1031,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 6, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
             { no: 8, name: "receipts", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 9, name: "reach", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1048,6 +1082,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool tree */ 10:
                     message.tree = reader.bool();
                     break;
+                case /* optional string software */ 11:
+                    message.software = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1090,6 +1127,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool tree = 10; */
         if (message.tree !== undefined)
             writer.tag(10, WireType.Varint).bool(message.tree);
+        /* optional string software = 11; */
+        if (message.software !== undefined)
+            writer.tag(11, WireType.LengthDelimited).string(message.software);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2728,7 +2768,8 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
         super("lattice.sync.v1.JoinAccepted", [
             { no: 1, name: "genesis_body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses }
+            { no: 3, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
+            { no: 4, name: "was_member", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<JoinAccepted>): JoinAccepted {
@@ -2754,6 +2795,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
                 case /* repeated lattice.sync.v1.PeerAddresses peers */ 3:
                     message.peers.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bool was_member */ 4:
+                    message.wasMember = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2775,6 +2819,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
         /* repeated lattice.sync.v1.PeerAddresses peers = 3; */
         for (let i = 0; i < message.peers.length; i++)
             PeerAddresses.internalBinaryWrite(message.peers[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool was_member = 4; */
+        if (message.wasMember !== undefined)
+            writer.tag(4, WireType.Varint).bool(message.wasMember);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2888,3 +2935,66 @@ class InviteToken$Type extends MessageType<InviteToken> {
  * @generated MessageType for protobuf message lattice.sync.v1.InviteToken
  */
 export const InviteToken = /* @__PURE__ */ new InviteToken$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StoreLink$Type extends MessageType<StoreLink> {
+    constructor() {
+        super("lattice.sync.v1.StoreLink", [
+            { no: 1, name: "genesis_body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses }
+        ]);
+    }
+    create(value?: PartialMessage<StoreLink>): StoreLink {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.genesisBody = new Uint8Array(0);
+        message.genesisSignature = new Uint8Array(0);
+        message.members = [];
+        if (value !== undefined)
+            reflectionMergePartial<StoreLink>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreLink): StoreLink {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes genesis_body */ 1:
+                    message.genesisBody = reader.bytes();
+                    break;
+                case /* bytes genesis_signature */ 2:
+                    message.genesisSignature = reader.bytes();
+                    break;
+                case /* repeated lattice.sync.v1.PeerAddresses members */ 3:
+                    message.members.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: StoreLink, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes genesis_body = 1; */
+        if (message.genesisBody.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.genesisBody);
+        /* bytes genesis_signature = 2; */
+        if (message.genesisSignature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.genesisSignature);
+        /* repeated lattice.sync.v1.PeerAddresses members = 3; */
+        for (let i = 0; i < message.members.length; i++)
+            PeerAddresses.internalBinaryWrite(message.members[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.StoreLink
+ */
+export const StoreLink = /* @__PURE__ */ new StoreLink$Type();

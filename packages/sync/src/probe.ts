@@ -1,0 +1,37 @@
+/** Asks a peer whether it would sync a store with this node, before this node has a copy. Works with all releases. */
+import { HASH_BYTES, LatticeError, SET_SUM_BYTES, type Hash } from "@lattice/model";
+import { STORE_LEVEL } from "@lattice/kernel";
+import { sync } from "@lattice/proto";
+import type { SyncChannel } from "./channel.ts";
+import { decodeFrame, encodeFrame } from "./frames.ts";
+import { PROTOCOL_VERSION } from "./limits.ts";
+
+/** Begins a session and ends it after the first answer. */
+export async function probeMembership(
+  channel: SyncChannel,
+  genesisHash: Hash,
+  signal: AbortSignal,
+): Promise<"accepted" | "refused" | "closed"> {
+  const abort = (): void => channel.abort();
+  signal.addEventListener("abort", abort);
+  try {
+    signal.throwIfAborted();
+    const hello = sync.Hello.create({
+      version: PROTOCOL_VERSION,
+      genesisHash,
+      fingerprint: new Uint8Array(SET_SUM_BYTES),
+      frontierDigest: new Uint8Array(HASH_BYTES),
+      level: STORE_LEVEL,
+    });
+    await channel.send(encodeFrame({ oneofKind: "hello", hello }));
+    for await (const frame of channel.frames)
+      return decodeFrame(frame).oneofKind === "hello" ? "accepted" : "refused";
+    return "closed";
+  } catch (error) {
+    if (LatticeError.from(error).code === "closed") return "closed";
+    throw error;
+  } finally {
+    signal.removeEventListener("abort", abort);
+    abort();
+  }
+}

@@ -1,0 +1,57 @@
+/** A link leads a member back to its root store (weaver.md §7). Unlike an invite, it grants nothing. */
+import {
+  decodeIntention,
+  isGenesis,
+  isIdentityKey,
+  LatticeError,
+  verifyIntention,
+  type Hash,
+  type PubKey,
+} from "@lattice/model";
+import { sync } from "@lattice/proto";
+import { TOKEN_ADDRESSES_MAX, TOKEN_CHARS_MAX, TOKEN_HELPERS_MAX } from "./limits.ts";
+import { tokenBody, tokenMessage, tokenText } from "./token-text.ts";
+
+const HEAD = "latticelink1";
+const MEMBERS_MAX = 1 + TOKEN_HELPERS_MAX;
+
+/** The content of a link. */
+export interface StoreLink {
+  readonly genesis: { readonly body: Uint8Array; readonly signature: Uint8Array };
+  /** The member that made the link, then others, best first. */
+  readonly members: readonly { readonly peer: PubKey; readonly addresses: readonly string[] }[];
+}
+
+/** Includes as many members and addresses as fit. */
+export function encodeStoreLink({ genesis, members: all }: StoreLink): string {
+  const members = all
+    .slice(0, MEMBERS_MAX)
+    .map(({ peer, addresses }) => ({ peer, addresses: addresses.slice(0, TOKEN_ADDRESSES_MAX) }));
+  const message = { genesisBody: genesis.body, genesisSignature: genesis.signature, members };
+  for (;;) {
+    const text = tokenText(HEAD, sync.StoreLink.toBinary(message));
+    if (text.length <= TOKEN_CHARS_MAX || members.length === 0) return text;
+    if (members.at(-1)!.addresses.pop() === undefined) members.pop();
+  }
+}
+
+/** Returns undefined if the text does not start like a link. Throws `invite-invalid` if it is damaged or forged. */
+export function decodeStoreLink(text: string): (StoreLink & { genesisHash: Hash }) | undefined {
+  const rest = tokenBody(HEAD, text);
+  if (rest === undefined) return undefined;
+  const damaged = new LatticeError(
+    "invite-invalid",
+    'the link is incomplete or damaged: copy all of it, or ask any member to run "peer link"',
+  );
+  const link = tokenMessage(sync.StoreLink, rest);
+  if (link === undefined || link.members.length > MEMBERS_MAX) throw damaged;
+  const { genesisBody: body, genesisSignature: signature } = link;
+  const genesis = decodeIntention(body);
+  if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author)) throw damaged;
+  if (!verifyIntention(genesis.author, genesis.hash, signature)) throw damaged;
+  const members = link.members.map(({ peer, addresses }) => {
+    if (!isIdentityKey(peer) || addresses.length > TOKEN_ADDRESSES_MAX) throw damaged;
+    return { peer, addresses };
+  });
+  return { genesis: { body, signature }, genesisHash: genesis.hash, members };
+}
