@@ -199,3 +199,12 @@ export function printedSeed(): number {
   console.log(`SEED=${seed}`);
   return seed;
 }
+
+/** Starts a node that has nothing but the identity of another one. */
+export async function withIdentityOf(old: NodeProcess): Promise<NodeProcess> {
+  const [node, file] = [newNode(), join(temporaryDirectory(), "identity.txt")];
+  await old.answer("node", "identity", "export", file);
+  await node.answer("node", "identity", "import", file);
+  await node.start();
+  return node;
+}

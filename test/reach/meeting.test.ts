@@ -35,6 +35,21 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     await ann.shows("server", "gone");
   });
 
+  test("after one has lost its laptop, with a link from behind the other router", async ({ internet }) => {
+    const { homes, ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
+    await server.share(ann, ben);
+    await ann.answer("put", "k", "before", "--wait", "all");
+    await ann.unplug();
+    const back = internet.memberOn(await internet.machine(), "back");
+    await back.run(["node", "identity", "import", "-"], await ann.answer("node", "identity", "export", "-"));
+    await back.moveTo(homes[0]);
+    await back.start();
+    await back.answer("join", await ben.answer("peer", "link"));
+    await back.answer("put", "k", `${await back.answer("get", "k")} and after`);
+    await ben.shows("k", "before and after");
+    await back.reaches(ben, "through server");
+  });
+
   test("behind two routers without a third member, if one port is forwarded", async ({ internet }) => {
     const [home, other] = [await internet.home(), await internet.home()];
     const [ann, ben] = await Promise.all([

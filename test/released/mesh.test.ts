@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { makeContribution } from "../e2e/contributed-type.ts";
-import { digestOf, newNode, type NodeProcess } from "../e2e/daemon.ts";
+import { digestOf, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
 import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 let released = "";
@@ -54,6 +54,22 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
     for (const node of all) await expect.poll(() => node.answer("count"), { timeout: 120_000 }).toBe("7");
     expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
+  });
+
+  it.each(["link", "invite"])("bring the creator back after a lost disk, by %s", async (way) => {
+    const [ann, eve] = [newNode(), newNode(undefined, {}, released)];
+    await Promise.all([ann.start(), eve.start()]);
+    await ann.answer("store", "create", "--root");
+    await ann.answer("put", "a", "1");
+    await join2(ann, eve, "--role", "admin");
+    const token = await (way === "link" ? ann : eve).answer("peer", way);
+    await ann.kill();
+    const back = await withIdentityOf(ann);
+    await back.answer("join", token);
+    await back.answer("put", "a", `${await back.answer("get", "a")}2`);
+    await back.answer("store", "sync");
+    expect(await eve.answer("get", "a")).toBe("12");
+    expect(await back.answer("peer", "list")).toContain("first release");
   });
 
   it("show the same data until an upgrade, after which the older node waits for its update", async () => {

@@ -46,7 +46,9 @@ test("node doctor reports the node's warnings and every store with a problem", a
   expect(code).toBe(1);
   expect(of(found, "node")).toContain("warning: the disk is nearly full");
   expect(of(found, "store ill")).toBe("problem: its log is damaged");
-  expect(of(found, "store well")).toBe("warning: alice \\u001b[31m is not connected");
+  expect(of(found, "store well")).toBe(
+    "warning: this node is the only owner, and nobody can replace it if its identity is lost\nwarning: alice \\u001b[31m is not connected",
+  );
 });
 
 test("node doctor finds a readable key, a key of the wrong size and an open directory", async () => {

@@ -9,7 +9,8 @@ const EXPORT = ["node", "identity", "export"];
 const IMPORT = ["node", "identity", "import"];
 const NOTE = "note: keep this secret: anyone who reads it can act as this node\n";
 const WARNING =
-  "note: never start the old node again: two nodes with the same identity damage each other's log\n";
+  "note: never start the old node again: two nodes with the same identity damage each other's log\n" +
+  'note: to get a store back, ask any member to run "peer link", then run "join LINK" here\n';
 
 function world(): { data: string; key: string; file: string; other: string } {
   const data = temporaryDirectory();

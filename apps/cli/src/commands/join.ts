@@ -7,7 +7,7 @@ export const joinCommand: Command = {
   path: ["join"],
   json: "Store",
   group: "join",
-  summary: "Join a store with an invite, and select it (prompt and scripts only)",
+  summary: "Join a store with an invite or a link, and select it (prompt and scripts only)",
   positionals: [{ name: "token" }],
   secret: true,
   run: (context, args) => join(context, args.text("token")),

@@ -85,6 +85,21 @@ export const peerCommands: readonly Command[] = [
     },
   },
   {
+    path: ["peer", "link"],
+    json: "LinkReply",
+    group: "peer",
+    summary: "Print a link with which members return after a lost disk; it admits nobody",
+    async run(context) {
+      const request = { store: storeKey(await context.store()) };
+      const reply = await (
+        await context.client()
+      ).store
+        .link(request, { signal: context.signal })
+        .catch(explainOlderNode);
+      context.output.show("LinkReply", reply, () => [reply.link]);
+    },
+  },
+  {
     path: ["peer", "invites"],
     json: "ListInvitesReply",
     group: "peer",

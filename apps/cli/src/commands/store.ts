@@ -3,7 +3,7 @@ import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
 import { storeHex, storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
-import { WAIT_FLAGS, writeAndWait } from "../wait.ts";
+import { explainOlderNode, WAIT_FLAGS, writeAndWait } from "../wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
@@ -127,6 +127,27 @@ export const storeCommands: readonly Command[] = [
       const request = { store: storeKey(await context.store()), name: args.text("name") };
       const store = await (await context.client()).store.copy(request, { signal });
       output.show("Store", store, () => [storeKey(store)]);
+    },
+  },
+  {
+    path: ["store", "resume-writes"],
+    json: "ResumeWritesReply",
+    group: "store",
+    summary: "After a lost disk, write before your earlier writes are back; can fork your log",
+    async run(context) {
+      const { output, signal } = context;
+      const request = { store: storeKey(await context.store()) };
+      const reply = await (
+        await context.client()
+      ).store
+        .resumeWrites(request, { signal })
+        .catch(explainOlderNode);
+      output.show("ResumeWritesReply", reply, () => []);
+      output.note(
+        reply.storeCount === 0
+          ? "the store was not waiting"
+          : `${counted(reply.storeCount, "store accepts", "stores accept")} writes again`,
+      );
     },
   },
   upgradeCommand,

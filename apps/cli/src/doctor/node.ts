@@ -78,27 +78,24 @@ async function examineStore(
   ]);
   // The node's own warnings already cover a wrong clock.
   const clock = status.warnings.length > 0 ? [] : ofClock(name, page.intentions);
-  const faults = [...ofStatus(name, status), ...ofPeers(name, store, peers), ...clock];
+  const faults = [
+    ...ofStatus(name, status),
+    ...ofForks(name, peers),
+    ...ofOwners(name, store, peers),
+    ...ofPeers(name, store, peers),
+    ...clock,
+  ];
   return faults.length > 0
     ? faults
     : [ok(name, `${counted(status.intentionCount, "intention")}, ${counted(status.memberCount, "member")}`)];
 }
 
 function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {
-  const { projectionPaused, floatingCount, forkCount, poisonCount } = status;
+  const { projectionPaused, floatingCount, poisonCount } = status;
   return [
     ...(projectionPaused === ""
       ? []
       : [problem(name, oneLine(projectionPaused), "update this node's software")]),
-    ...(forkCount === 0
-      ? []
-      : [
-          warning(
-            name,
-            `${counted(forkCount, "fork")}: an author used a sequence number twice`,
-            "debug forks lists them; the usual cause is a restored backup or a copied disk",
-          ),
-        ]),
     ...(floatingCount === 0
       ? []
       : [
@@ -117,6 +114,32 @@ function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {
             "debug log shows the reasons",
           ),
         ]),
+  ];
+}
+
+function ofForks(name: string, peers: readonly daemon.Peer[]): Finding[] {
+  return peers
+    .filter(({ forkCount }) => forkCount > 0)
+    .map((peer) =>
+      warning(
+        name,
+        `${counted(peer.forkCount, "fork")} in the log of ${peer.self ? "this node" : labelOf(peer)}: its identity was restored or copied`,
+        "no write is lost; if two nodes still use this identity, stop one and invite it as a new member",
+      ),
+    );
+}
+
+/** A store that nobody shares has no use for a second owner. */
+function ofOwners(name: string, { parentId }: daemon.Store, peers: readonly daemon.Peer[]): Finding[] {
+  const [owner, second] = peers.filter(({ role }) => role === "owner");
+  if (parentId.length > 0 || peers.length < 2 || owner === undefined || second !== undefined) return [];
+  const who = owner.self ? "this node" : labelOf(owner);
+  return [
+    warning(
+      name,
+      `${who} is the only owner, and nobody can replace it if its identity is lost`,
+      `on ${who}, run "peer invite --role owner"; a member that joins with that invite becomes an owner`,
+    ),
   ];
 }
 

@@ -35,6 +35,7 @@ export async function importIdentity(context: Context, args: CommandArguments): 
   if (output.json) output.document({ public_key: key, data: dataDirectory });
   else output.line(key);
   output.note("never start the old node again: two nodes with the same identity damage each other's log");
+  output.note('to get a store back, ask any member to run "peer link", then run "join LINK" here');
 }
 
 /** Adds the file's name to errors. */
