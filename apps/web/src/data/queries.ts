@@ -21,6 +21,7 @@ export const keys = {
   status: (store: string) => ["store", store, "status"],
   peers: (store: string) => ["store", store, "peers"],
   invites: (store: string) => ["store", store, "invites"],
+  link: (store: string) => ["link", store],
   methods: (store: string) => ["methods", store],
 } as const;
 

@@ -16,7 +16,7 @@ import { countOf } from "../text/numbers.ts";
 const { JoinProgress_Stage: Stage } = daemon;
 
 const STEPS: readonly { readonly stage: daemon.JoinProgress_Stage; readonly label: string }[] = [
-  { stage: Stage.CONNECTING, label: "Connecting to the inviter" },
+  { stage: Stage.CONNECTING, label: "Connecting to a member" },
   { stage: Stage.ADMITTED, label: "Admitted as a member" },
   { stage: Stage.SYNCING, label: "Fetching data" },
   { stage: Stage.DONE, label: "Joined" },
@@ -29,6 +29,11 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
   const [isJoining, setIsJoining] = useState(false);
   const calling = useRef<AbortController>(undefined);
   useEffect(() => () => calling.current?.abort(), []);
+  const open = ({ store }: daemon.JoinProgress): void => {
+    onClose();
+    if (store !== undefined) navigate(storePath(toHex(store.id)));
+  };
+  const isDone = progress?.stage === Stage.DONE;
   const join = async (): Promise<void> => {
     calling.current = new AbortController();
     const { signal } = calling.current;
@@ -36,15 +41,14 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
     setProgress(undefined);
     setIsJoining(true);
     try {
-      let store: daemon.Store | undefined;
+      let last: daemon.JoinProgress | undefined;
       for await (const step of lattice.node.join({ token: token.trim() }, { signal })) {
         setProgress(step);
-        store = step.store ?? store;
+        last = step;
       }
       forget();
       await queryClient.invalidateQueries({ queryKey: keys.stores });
-      onClose();
-      if (store !== undefined) navigate(storePath(toHex(store.id)));
+      if (last?.warnings.length === 0) open(last);
     } catch (failure) {
       if (!isCancelled(failure)) setError(failure);
     } finally {
@@ -53,13 +57,14 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
   };
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
-    void join();
+    if (isDone) open(progress);
+    else void join();
   };
   return (
     <Dialog title="Join a store" onClose={onClose}>
       <form onSubmit={onSubmit}>
         <div className="field">
-          <label htmlFor="join-token">Invite</label>
+          <label htmlFor="join-token">Invite or link</label>
           <textarea
             id="join-token"
             className="mono"
@@ -69,16 +74,25 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
             value={token}
             onChange={(event) => setToken(event.target.value)}
           />
-          <p className="field-help">The inviter creates it under Members of the store.</p>
+          <p className="field-help">A member creates it under Members of the store.</p>
         </div>
         {progress === undefined ? null : <JoinSteps progress={progress} />}
+        {progress?.warnings.map((text) => (
+          <Notice key={text} kind="warning">
+            {text}
+          </Notice>
+        ))}
         <Problem what="Could not join the store" error={error} />
         <div className="form-end">
           <button type="button" className="button" onClick={onClose}>
             Cancel
           </button>
-          <button type="submit" className="button button-primary" disabled={isJoining || token.trim() === ""}>
-            {isJoining ? "Joining…" : "Join"}
+          <button
+            type="submit"
+            className="button button-primary"
+            disabled={isJoining || (!isDone && token.trim() === "")}
+          >
+            {isJoining ? "Joining…" : isDone ? "Open the store" : "Join"}
           </button>
         </div>
       </form>

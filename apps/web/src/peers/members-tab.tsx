@@ -13,18 +13,25 @@ import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toHex } from "../text/hex.ts";
 import { InviteDialog } from "./invite-dialog.tsx";
+import { LinkDialog } from "./link-dialog.tsx";
 import { WhyDialog } from "./why-dialog.tsx";
 
 export function MembersTab({ id, title }: { readonly id: string; readonly title: string }): ReactNode {
   const [isInviting, setIsInviting] = useState(false);
+  const [isLinking, setIsLinking] = useState(false);
   const [checked, setChecked] = useState<daemon.Peer>();
   return (
     <div className="stack">
       <div className="section-head">
         <h2>Members</h2>
-        <button type="button" className="button button-primary" onClick={() => setIsInviting(true)}>
-          <Icon name="plus" /> Invite
-        </button>
+        <div className="page-actions">
+          <button type="button" className="button" onClick={() => setIsLinking(true)}>
+            Link for members
+          </button>
+          <button type="button" className="button button-primary" onClick={() => setIsInviting(true)}>
+            <Icon name="plus" /> Invite
+          </button>
+        </div>
       </div>
       <Members id={id} onCheck={setChecked} />
       <div className="section-head">
@@ -34,6 +41,7 @@ export function MembersTab({ id, title }: { readonly id: string; readonly title:
       {checked === undefined ? null : (
         <WhyDialog id={id} peer={checked} onClose={() => setChecked(undefined)} />
       )}
+      {isLinking ? <LinkDialog id={id} onClose={() => setIsLinking(false)} /> : null}
       {isInviting ? <InviteDialog id={id} title={title} onClose={() => setIsInviting(false)} /> : null}
     </div>
   );
@@ -64,7 +72,8 @@ function Members({
             <th scope="col">Connection</th>
             <th scope="col">Copy</th>
             <th scope="col">Seen</th>
-            <th scope="col">Addresses</th>
+            <th scope="col">Since</th>
+            <th scope="col">Software</th>
             <th scope="col">
               <span className="hidden-text">Actions</span>
             </th>
@@ -83,14 +92,22 @@ function Members({
                 {peer.self ? "this node" : peer.route}
                 {peer.problem === undefined ? null : <p className="field-help">{peer.problem.text}</p>}
                 {peer.relayed === "" ? null : <p className="field-help">relayed today: {peer.relayed}</p>}
+                {peer.addresses.length === 0 ? null : (
+                  <details className="addresses">
+                    <summary>Addresses</summary>
+                    {peer.addresses.map((address) => (
+                      <code key={address}>{address}</code>
+                    ))}
+                  </details>
+                )}
               </td>
               <td>{peer.copy}</td>
               <td>{peer.self ? "" : <Ago ms={Number(peer.seenMs)} />}</td>
-              <td className="addresses">
-                {peer.addresses.map((address) => (
-                  <code key={address}>{address}</code>
-                ))}
+              <td>
+                <Ago ms={Number(peer.sinceMs)} />
+                <p className="field-help">{peer.by === "" ? "creator" : `by ${peer.by}`}</p>
               </td>
+              <td>{peer.software}</td>
               <td className="row-actions">
                 {peer.self ? null : (
                   <button type="button" className="button" onClick={() => onCheck(peer)}>

@@ -13,6 +13,7 @@ import { MembersTab } from "../peers/members-tab.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath, type Route, type StoreTab } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
+import { PausedWrites } from "./paused-writes.tsx";
 import { StateTab } from "./state-tab.tsx";
 import { StoreHead } from "./store-head.tsx";
 import { storeTitle } from "./store-tree.ts";
@@ -77,6 +78,7 @@ function OpenStore({
       {status.data === undefined || status.data.projectionPaused === "" ? null : (
         <Notice kind="warning">The data shown may be outdated: {status.data.projectionPaused}</Notice>
       )}
+      <PausedWrites id={route.store} reason={status.data?.writesPaused ?? ""} />
       <TabLinks store={route.store} tabs={tabs} current={tab} />
       <div className="tab-body">
         {tab === undefined ? null : <OpenTab store={store} route={{ ...route, tab }} methods={methods} />}
