@@ -37,7 +37,7 @@ export async function finale(world: World): Promise<number> {
     // Writes by clocks that were ahead are accepted only when their time has come.
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
     if (aheadMs > 0) patienceMs = Math.max(patienceMs, world.nowMs - from + aheadMs + ROUNDS_MAX * ROUND_MS);
-    cause = whatDiffers(world) || whichReceiptDiffers(world) || whoIsApart(world);
+    cause = whatDiffers(world) || whichReceiptDiffers(world) || whoIsApart(world) || whoStillWaits(world);
     // Nodes with older software must continue from their state after the update.
     if (cause === "" && !(await settle(world, updateAll(world)))) break;
   }
@@ -219,6 +219,19 @@ function whoIsApart(world: World): string {
       const apart = copies.find((other) => !reached.has(bytesKey(other.machine.key)));
       if (apart !== undefined)
         return `${machine.name} does not reach ${apart.machine.name} in store ${number}`;
+    }
+  }
+  return "";
+}
+
+/** After a wiped disk, a member may wait only for one that is gone. */
+function whoStillWaits(world: World): string {
+  for (const [number, known] of world.stores) {
+    const copies = copiesOf(world, known);
+    for (const { machine, store } of copies) {
+      const reason = machine.node!.returns.whyPaused(store);
+      if (reason !== "" && machine.node!.membersOf(store).memberCount() === copies.length)
+        return `${machine.name} says in store ${number}: ${reason}`;
     }
   }
   return "";

@@ -85,7 +85,7 @@ async function create(
   world.addMirror(machine, number);
 }
 
-/** Lets `host`, or any admin, invite the machine, which then joins. */
+/** Lets `host`, or any admin, invite the machine, which then joins. Every second life of a member uses a link instead. */
 export async function join(
   world: World,
   machine: Machine,
@@ -102,7 +102,9 @@ export async function join(
   const own = store.system.roleNow(host.key);
   let token: string;
   try {
-    ({ token } = await host.node.invite(store, { role: Math.min(role, own), expiresInMs: 0 }));
+    if (store.system.roleNow(machine.key) !== Role.UNSPECIFIED && machine.lives % 2 === 0)
+      token = host.node.link(store);
+    else ({ token } = await host.node.invite(store, { role: Math.min(role, own), expiresInMs: 0 }));
   } catch (error) {
     world.judge(host, error);
     return;

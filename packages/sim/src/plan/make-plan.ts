@@ -239,6 +239,13 @@ function atWorstMoment(
   if (kind === "clock-wrong")
     return [fault, ...writesOf(draw, { machine, fromMs: atMs, forMs: fault.forMs * 2, count: 8 })];
   if (random.chance(0.5)) return [fault];
+  if (kind === "wipe") {
+    const early = writesOf(
+      { ...draw, random: random.fork("return") },
+      { machine, fromMs: atMs + 1_000, forMs: 2_000, count: 8 },
+    );
+    return [fault, { atMs: atMs + 1_000, kind: "join", machine, store: 0, role: WRITER }, ...early];
+  }
   if (kind === "clock-jump") {
     return [{ atMs: atMs - 1, kind: "kill", machine, forMs: random.between(10, 5_000) }, fault];
   }
@@ -255,7 +262,7 @@ function atWorstMoment(
   ];
 }
 
-/** Adds writes by a machine that is copied or restored, so that its chain forks. */
+/** Adds writes by a machine that is copied, restored or wiped, so that its chain may fork. */
 function writesOf(
   { random, storeCount }: Draw,
   of: { machine: number; fromMs: number; forMs: number; count: number },
