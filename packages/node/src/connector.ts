@@ -52,6 +52,8 @@ export interface ConnectorOptions {
   readonly stores: () => readonly Store[];
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
+  /** See `SessionOptions.mayRead`. */
+  readonly mayRead?: (store: Store, peer: PubKey) => boolean;
   /** Opens a channel for a session. */
   readonly dial: (peer: PubKey, options: { signal: AbortSignal; isDirect: boolean }) => Promise<Channel>;
   readonly addressBook: (store: Store) => sync.PeerAddresses[];
@@ -285,6 +287,7 @@ export class Connector {
       channel,
       clock,
       version: this.#options.version,
+      mayRead: () => this.#options.mayRead?.(link.store, link.peer) ?? true,
       addressBook: () => addressBook(link.store),
       receipts: this.#options.receiptsOf?.(link.store),
       onAddresses: (peers) => onAddresses(link.store, peers, channel),

@@ -36,6 +36,8 @@ export interface StoreRow {
   readonly isRecovering: boolean;
   /** Set while this node waits for the writes that it made before it lost its disk; see `Returns`. */
   readonly isReturning?: boolean | undefined;
+  /** When that wait ended. Older children that arrive later must wait too. */
+  readonly returnedMs?: number | undefined;
   /** The genesis of a store that waits until this node knows its type; undefined for all others. */
   readonly genesis?: Offered | undefined;
 }
@@ -187,6 +189,7 @@ interface StoredRow {
   members?: string[];
   recovering?: boolean;
   returning?: boolean | undefined;
+  returnedMs?: number | undefined;
   pending?: { body: string; signature?: string | undefined } | undefined;
 }
 
@@ -199,6 +202,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     members: row.members.map(toHex),
     recovering: row.isRecovering,
     returning: row.isReturning,
+    returnedMs: row.returnedMs,
     pending: row.genesis && {
       body: toHex(row.genesis.body),
       signature: row.genesis.signature && toHex(row.genesis.signature),
@@ -231,6 +235,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     members: members.map((member) => fromHex(member) as PubKey),
     isRecovering: recovering,
     ...(stored.returning === true && { isReturning: true }),
+    ...(typeof stored.returnedMs === "number" && { returnedMs: stored.returnedMs }),
     genesis: pending && {
       body: fromHex(pending.body)!,
       signature: pending.signature === undefined ? undefined : fromHex(pending.signature),

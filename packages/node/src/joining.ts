@@ -16,7 +16,6 @@ import type { Connector } from "./connector.ts";
 import { followLink } from "./follow-link.ts";
 import { FIRST_SYNC_TOLD_MS } from "./limits.ts";
 import type { Membership } from "./membership.ts";
-import type { NodeName } from "./node-name.ts";
 import { syncWithPeer, type PeerSync } from "./peer-sync.ts";
 import { sourceOf } from "./reach/address-book.ts";
 import type { Reach } from "./reach/reach.ts";
@@ -36,7 +35,7 @@ export interface JoinStep {
 
 export interface JoinOptions {
   readonly self: PubKey;
-  readonly name: NodeName;
+  readonly nodeName: string;
   readonly clock: Clock;
   readonly reach: Reach;
   readonly stores: Stores;
@@ -63,7 +62,7 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   const store = await begin(welcome, options);
   const entry = catalog.entryOf(store)!;
   if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
-  yield { stage: "admitted", entry, intentionCount: 1 };
+  if ("secret" in token) yield { stage: "admitted", entry, intentionCount: 1 };
   connector.retryNow(store);
   const work = syncWithPeer(store, contact, { clock, connector, signal });
   const now = () => ({ entry: catalog.entryOf(store) ?? entry, intentionCount: store.log.head.wseq });
@@ -77,7 +76,6 @@ async function byInvite(token: InviteToken, options: JoinOptions): Promise<Welco
   const { channel, grant } = await askAdmins(token, {
     ...options,
     dialler,
-    nodeName: options.name.value,
     addresses: own.list(),
   });
   for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
@@ -109,20 +107,22 @@ async function begin(
   const { store, row, problem } = await stores.begin(genesis, origin);
   if (store === undefined)
     throw new LatticeError("failed-precondition", `joined, but the store is not open: ${problem}`);
-  if (wasMember === true && (store.log.head.wseq === 1 || membership.unprovenContact(store) !== undefined))
+  const isLoneCreator = store.log.head.wseq === 1 && store.system.grantOf(store.author) !== undefined;
+  if (wasMember === true && (isLoneCreator || membership.unprovenContact(store) !== undefined))
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.guard(store));
   return store;
 }
 
-/** Also fetches the child stores and this node's name. Returns warnings. */
+/** Also fetches the child stores, and asks all other members that are reachable. Returns warnings. */
 async function finishReturn(store: Store, contact: PubKey, options: JoinOptions): Promise<string[]> {
-  const { self, name, clock, connector, membership, returns, signal } = options;
+  const { catalog, membership, returns, signal } = options;
   await returns.fetchFrom(store, contact, signal);
-  // The name in the store may be empty.
-  if (name.value === "") await name.set(store.system.memberName(self)).catch(() => undefined);
-  const others = membership.peersOf(store).filter((peer) => !equalBytes(peer, contact));
-  await Promise.all(others.map((peer) => syncWithPeer(store, peer, { clock, connector, signal })));
-  await returns.fetchFrom(store, contact, signal);
+  const ask = async (peer: PubKey): Promise<void> => {
+    if ((await syncWithPeer(store, peer, options)).error !== "") return;
+    await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, options)));
+    await returns.fetchFrom(store, peer, signal);
+  };
+  await Promise.all(membership.peersOf(store).map(ask));
   return returns.doubts(store);
 }
 

@@ -27,12 +27,11 @@ export class Membership {
 
   /** Returns all members except this node. Adds peers that know the members if the store itself does not. */
   peersOf(store: Store): PubKey[] {
-    // An unproven contact gets nothing but what it has sent itself.
-    const contact = this.unprovenContact(store);
-    if (contact !== undefined) return [contact];
     const system = this.of(store);
     const root = this.#catalog.rootOf(store)?.row;
-    const isNew = root?.inviter !== undefined && system.roleNow(this.#self) === Role.UNSPECIFIED;
+    const isNew =
+      root?.inviter !== undefined &&
+      (root.isReturning === true || system.roleNow(this.#self) === Role.UNSPECIFIED);
     const remembered = [
       ...(isNew ? [root.inviter] : []),
       ...(root?.isRecovering === true ? root.members : []),
@@ -40,6 +39,13 @@ export class Membership {
     const peers = this.#others(system);
     for (const peer of remembered) if (!peers.some((known) => equalBytes(known, peer))) peers.push(peer);
     return peers;
+  }
+
+  /** Anybody can make a link, so being named in one is not enough. */
+  mayRead(store: Store, peer: PubKey): boolean {
+    if (this.of(store).roleNow(peer) !== Role.UNSPECIFIED) return true;
+    const root = this.#catalog.rootOf(store)?.row;
+    return root?.isRecovering === true && root.members.some((member) => equalBytes(member, peer));
   }
 
   /** The peer through which this node returns, as long as the log does not show that it is a member. */

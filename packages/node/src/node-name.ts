@@ -35,8 +35,15 @@ export class NodeName {
     await this.#inventory.putSetting("name", name);
   }
 
+  /** After a return, takes the name from the store, unless the user has set a new one. Writes nothing that could fork the log. */
+  async restore(store: Store): Promise<void> {
+    const known = store.system.memberName(this.#self);
+    if (this.value === "" && known !== "") await this.#inventory.putSetting("name", known);
+  }
+
   /** Writes the name to a store, if this node is a writer of it and the store does not have the name yet. */
   async publish(store: Store): Promise<void> {
+    if (store.replica.whyWritesPause !== undefined) return;
     const name = this.value;
     const isMember = store.parent === undefined && store.system.roleNow(this.#self) >= Role.WRITER;
     if (name === "" || !isMember || store.system.memberName(this.#self) === name) return;

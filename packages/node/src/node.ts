@@ -154,6 +154,7 @@ export class Node implements AsyncDisposable {
       receiptsOf: (store) => this.#receipts.exchangeOf(store),
       stores: () => this.#catalog.open(),
       peersOf: (store) => this.#peersToDial(store),
+      mayRead: (store, peer) => this.#membership.mayRead(store, peer),
       dial: (peer, how) => this.#reach.dialler.open(peer, SYNC_PROTOCOL, how),
       addressBook: (store) => this.#reach.addressList(store),
       onAddresses: (store, peers, from) => this.#reach.learn(store, peers, sourceOf(from)),
@@ -185,7 +186,7 @@ export class Node implements AsyncDisposable {
       seenMs: (peer: PubKey) => this.seenMs(peer),
     };
     this.holdings = new Holdings(parts);
-    this.returns = new Returns(parts);
+    this.returns = new Returns({ ...parts, name: this.#name });
     this.#clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.#connector.sessions(store) });
     this.#warnings = new Warnings({ ...parts, returns: this.returns, clockRepair: this.#clockRepair });
     this.diagnosis = new Diagnosis({ ...parts, warnings: this.#warnings });
@@ -327,7 +328,7 @@ export class Node implements AsyncDisposable {
     return joinStore(tokenText, {
       ...this.#options,
       self: this.self,
-      name: this.#name,
+      nodeName: this.name,
       membership: this.#membership,
       returns: this.returns,
       reach: this.#reach,

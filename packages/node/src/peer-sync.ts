@@ -1,7 +1,7 @@
 /** Syncs or compares one store with one peer, for a caller that waits for the result. */
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { SyncSession } from "@lattice/sync";
+import type { PeerDigest, SyncSession } from "@lattice/sync";
 import type { Connector } from "./connector.ts";
 import { SYNC_ATTEMPTS_MAX, SYNC_WAIT_MS } from "./limits.ts";
 
@@ -56,10 +56,7 @@ export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports):
   const session = ports.connector.session(store, peer);
   if (session === undefined) return { peer, verdict: "unreachable" };
   try {
-    const { sameSet, stateDigest, isPartial } = await whileMoving(session, session.peerDigest(), {
-      ...ports,
-      signal: undefined,
-    });
+    const { sameSet, stateDigest, isPartial } = await askDigest(session, ports.clock);
     if (!sameSet) return { peer, verdict: "other-set" };
     if (isPartial || store.isRebuilding || store.replica.projection.paused !== "")
       return { peer, verdict: "partial" };
@@ -67,6 +64,11 @@ export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports):
   } catch {
     return { peer, verdict: "unreachable" };
   }
+}
+
+/** Throws if the peer does not answer. */
+export function askDigest(session: SyncSession, clock: Clock): Promise<PeerDigest> {
+  return whileMoving(session, session.peerDigest(), { clock, signal: undefined });
 }
 
 /** Waits for a session with a peer. Returns undefined if the next attempt fails. */

@@ -3,7 +3,7 @@
  * reuse a sequence number and fork its log. Service.
  *
  * Each store waits on its own, also across restarts, until
- *  1. one member has sent what it has, and its receipts of the others, and
+ *  1. one member that does not wait itself has sent what it has, and its receipts of the others, and
  *  2. no receipt names a write of this node that is missing here.
  *
  * The wait has no time limit. Only the user can end it early.
@@ -13,7 +13,8 @@ import type { Store, Tip } from "@lattice/kernel";
 import type { SyncSession } from "@lattice/sync";
 import type { Connector } from "./connector.ts";
 import type { Membership } from "./membership.ts";
-import { compareWithPeer, syncWithPeer } from "./peer-sync.ts";
+import type { NodeName } from "./node-name.ts";
+import { askDigest, syncWithPeer } from "./peer-sync.ts";
 import type { Receipts } from "./receipts/receipts.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
@@ -25,6 +26,7 @@ export interface ReturnsOptions {
   readonly membership: Membership;
   readonly connector: Connector;
   readonly receipts: Receipts;
+  readonly name: NodeName;
 }
 
 const NAMES_MAX = 3;
@@ -47,14 +49,14 @@ export class Returns {
   /** Why this node cannot write yet, and what to do; empty if the store does not wait. */
   whyPaused(store: Store): string {
     if (!this.#isWaiting(store)) return "";
-    const { connector, membership } = this.#options;
+    const { connector } = this.#options;
     const pause = "this node cannot write until its earlier writes are back";
     const fork = 'or run "store resume-writes" to continue with a fork of its log';
     const away = this.#holders(store).filter((peer) => connector.session(store, peer) === undefined);
     if (away.length > 0) return `${pause}: connect to ${this.#names(store, away)}, ${fork}`;
-    if (connector.sessions(store).length > 0)
+    if (connector.sessions(store).some(({ isLive }) => !isLive))
       return `${pause}: wait for the sync, or check it with "store why"`;
-    return `${pause}: connect to a member, ${membership.unprovenContact(store) === undefined ? fork : "or join again with a link"}`;
+    return `${pause}: sync with a member that has the whole store, ${this.#knowsMembers(store) ? fork : "or join again with a link"}`;
   }
 
   /** Call this when a session starts or finds equal sets. Never rejects. */
@@ -70,12 +72,14 @@ export class Returns {
 
   /** Fetches a store and those below it from one member, and ends the wait wherever that is enough. */
   async fetchFrom(store: Store, peer: PubKey, signal: AbortSignal | undefined): Promise<void> {
-    const { catalog } = this.#options;
+    const { catalog, stores, connector } = this.#options;
     const root = catalog.rootOf(store)?.store;
     // The root says whose receipts matter.
     if (root === undefined || (root !== store && !this.#isHeard(root))) return;
     if (!this.#isHeard(store)) await this.#hear(store, peer, signal);
     if (!this.#isHeard(store)) return;
+    await stores.adoptChildren(store);
+    connector.evaluate();
     if (this.#isWaiting(store) && this.#isWhole(store)) await this.#end(store);
     const children = catalog
       .entries()
@@ -87,9 +91,9 @@ export class Returns {
 
   /** Ends the wait of a store and those below it. Returns how many were waiting. */
   async resume(store: Store): Promise<number> {
-    const { catalog, membership } = this.#options;
+    const { catalog } = this.#options;
     // The node would forget its only contact.
-    if (membership.unprovenContact(store) !== undefined)
+    if (this.#isWaiting(store) && !this.#knowsMembers(store))
       throw new LatticeError(
         "failed-precondition",
         "this node has not received the members yet: let it sync, or join again with a link",
@@ -114,34 +118,44 @@ export class Returns {
     if (paused.length > 0 || away.length === 0 || stores.every(({ replica }) => replica.ownTip().seq === 0))
       return paused;
     return [
-      `not connected: ${this.#names(root, away)}; if your last writes went only there, sync before you write, or your log forks`,
+      `not connected: ${this.#names(root, away)}; if your last writes went only there, wait until they are online before you write, or your log forks`,
     ];
   }
 
   async #hear(store: Store, peer: PubKey, signal: AbortSignal | undefined): Promise<void> {
-    const { receipts, membership, connector } = this.#options;
-    const { error } = await syncWithPeer(store, peer, { ...this.#options, signal });
-    if (error !== "") return;
+    const { receipts, membership, connector, clock } = this.#options;
+    // Otherwise two returning nodes would answer each comparison with another one.
+    const wasSame = connector.session(store, peer)?.isSame === true;
+    if (!wasSame && (await syncWithPeer(store, peer, { clock, connector, signal })).error !== "") return;
     await store.rebuilt();
     await store.reconsider();
-    if (membership.unprovenContact(store) !== undefined || connector.session(store, peer)?.isLive !== true)
-      return;
+    const session = connector.session(store, peer);
+    if (session?.isLive !== true || !membership.mayRead(store, peer) || !this.#knowsMembers(store)) return;
+    // The contact may be a new member that this one has not heard of.
+    const contact = membership.unprovenContact(store);
+    if (contact !== undefined && connector.session(store, contact)?.isLive === false) return;
     const exchange = receipts.exchangeOf(store);
-    // The answer to a comparison follows a frame of receipts, but they may need several frames.
+    // The digest follows a frame of receipts, but they may need several frames.
     for (let count = -1; count < exchange.book.others.size;) {
       count = exchange.book.others.size;
       exchange.collect(peer);
-      if ((await compareWithPeer(store, peer, this.#options)).verdict === "unreachable") return;
+      const digest = await askDigest(session, clock).catch(() => undefined);
+      if (digest === undefined || digest.isReturning === true || (wasSame && !digest.sameSet)) return;
     }
     this.#heard.add(store);
   }
 
   async #end(store: Store): Promise<void> {
-    const { catalog, stores } = this.#options;
-    // Children wait only if they are created while their parent does.
-    await stores.adoptChildren(store);
-    await stores.putRow(store, { ...catalog.entryOf(store)!.row, isReturning: undefined });
-    this.guard(store);
+    const { catalog, stores, clock, connector, name } = this.#options;
+    const row = { ...catalog.entryOf(store)!.row, isReturning: undefined, returnedMs: clock.now() };
+    await stores.putRow(store, row).finally(() => this.guard(store));
+    connector.evaluate();
+    await name.restore(store).catch(() => undefined);
+  }
+
+  #knowsMembers(store: Store): boolean {
+    const members = this.#options.membership.of(store);
+    return members.memberCount() > 1 && members.grantOf(store.author) !== undefined;
   }
 
   #isWaiting(store: Store): boolean {

@@ -9,18 +9,19 @@
  */
 import {
   bytesKey,
+  type Clock,
   decodeIntention,
   equalBytes,
   formatStoreId,
-  LatticeError,
-  storeIdOf,
-  toHex,
-  type Clock,
   type Hash,
+  hlcToMs,
+  LatticeError,
   type PubKey,
   type Random,
   type Signer,
   type StoreId,
+  storeIdOf,
+  toHex,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
@@ -131,7 +132,8 @@ export class Stores {
       if (this.#catalog.byGenesis(genesisHash) !== undefined) continue;
       const genesis = { body: genesisBody, signature: genesisSignature };
       if (!isChildOf(parent, genesis)) continue;
-      const isReturning = this.#catalog.entryOf(parent)?.row.isReturning;
+      const { isReturning: isParentReturning, returnedMs = 0 } = this.#catalog.entryOf(parent)?.row ?? {};
+      const isReturning = parseOffered(genesis).createdMs < returnedMs || isParentReturning;
       const entry = await this.begin(genesis, { inviter: undefined, isReturning }).catch(() => undefined);
       if (entry?.store !== undefined) await this.adoptChildren(entry.store);
     }
@@ -404,7 +406,7 @@ function parseOffered(genesis: Offered) {
   const intention = decodeIntention(genesis.body);
   if (typeof intention === "string")
     throw new LatticeError("invalid-argument", "a store begins with a genesis");
-  return { hash: intention.hash, ops: parseGenesis(intention) };
+  return { hash: intention.hash, ops: parseGenesis(intention), createdMs: hlcToMs(intention.timestamp) };
 }
 
 /** Otherwise an admin of one store could add children to another one, or hand out roots. */

@@ -48,7 +48,7 @@ export class Warnings {
               ...this.#waitOf(store),
               ...this.#differencesOf(store),
               ...this.#secondUsesOf(store),
-              ...this.#identityOf(store),
+              ...this.ofIdentity(store),
             ];
       const problems = [...problemsOf(entry), ...ofOpen(entry)];
       return problems.map((problem) => `store ${name}: ${problem}`);
@@ -104,7 +104,8 @@ export class Warnings {
     });
   }
 
-  #identityOf(store: Store): string[] {
+  /** Problems of a restored or cloned identity. */
+  ofIdentity(store: Store): string[] {
     return [this.#returns.whyPaused(store), store.replica.isCloned ? CLONED : ""].filter(
       (text) => text !== "",
     );

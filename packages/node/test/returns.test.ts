@@ -1,6 +1,7 @@
-import { cpSync, renameSync, rmSync } from "node:fs";
+import { cpSync, globSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "@lattice/model";
+import { daemon } from "@lattice/proto";
 import { acceptSession, SYNC_PROTOCOL } from "@lattice/sync";
 import { decodeStoreLink, encodeStoreLink, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
@@ -154,6 +155,62 @@ it("a return whose contact disappears continues with another one", async () => {
   mesh.network.heal(back.self, cat.self);
   expect(await get(await redeem(back, linkOf(ben)), "ann")).toBe("before");
   expect(back.warnings()).toEqual([]);
+});
+
+it("a stranger that a link names gets no writes, even if the log is still here", async () => {
+  await using mesh = new Mesh();
+  const nodes = await team(mesh);
+  const { genesis } = decodeStoreLink(linkOf(nodes.ben))!;
+  for (const name of NAMES) await nodes[name].close();
+  for (const file of globSync(join(mesh.directoryOf("ann"), "meta.db*"))) rmSync(file);
+  const [ann, stranger] = [await mesh.node("ann"), await mesh.node("stranger")];
+  const stores = [
+    daemon.ExportedStore.create({ genesis: genesis.body, genesisSignature: genesis.signature }),
+  ];
+  const { entry } = await stranger.importer.finish(daemon.ExportHeader.create({ stores }));
+  const store = await redeem(
+    ann,
+    encodeStoreLink({ genesis, members: [{ peer: stranger.self, addresses: stranger.addresses() }] }),
+  );
+  expect(await stranger.sync(entry.store!)).toMatchObject([{ error: "", same: false }]);
+  expect([await get(store, "ann"), entry.store!.log.head.wseq]).toEqual(["before", 1]);
+  await expect(put(store, "k", "v")).rejects.toThrow("sync with a member");
+  await redeem(ann, linkOf(await mesh.node("ben")));
+  await put(store, "k", "v");
+  await eventually(() => ann.livePeers().length === 1);
+  expect(entry.store!.log.head.wseq).toBe(1);
+});
+
+it("a member that is returning itself does not end the wait", async () => {
+  await using mesh = new Mesh();
+  const { ann, ben, cat } = await team(mesh);
+  await cat.close();
+  ben.open("child").replica.whyWritesPause = () => "returning";
+  const back = await loseDisk(mesh, ann);
+  expect(await joinWarnings(back, linkOf(ben))).toContainEqual(
+    expect.stringMatching(/^store child: .*has the whole store/),
+  );
+  ben.open("child").replica.whyWritesPause = undefined;
+  await syncAll(back);
+  expect(back.warnings()).toEqual([]);
+});
+
+it("an old child that arrives after the return waits too, but a new one does not", async () => {
+  await using mesh = new Mesh();
+  const { ann, ben, cat } = await team(mesh);
+  await cat.close();
+  await ann.createStore({ name: "late", type: "", parent: ann.open("notes") });
+  await ann.sync(ann.open("notes"));
+  await ben.close();
+  const back = await loseDisk(mesh, ann);
+  await redeem(back, linkOf(await mesh.node("cat")));
+  const { store } = await back.createStore({ name: "new", type: "", parent: back.open("child") });
+  await put(store!, "k", "v");
+  const events = back.events.subscribe(new AbortController().signal);
+  void mesh.node("ben");
+  for await (const { kind } of events) if (kind === "store-opened") break;
+  await expect(put(back.open("late"), "k", "v")).rejects.toThrow("until its earlier writes are back");
+  await eventually(() => back.warnings().length === 0);
 });
 
 describe.each(["notes", "grandchild"])("if only a member that is away has the last write to %s", (name) => {

@@ -82,7 +82,8 @@ async function invitedMap({ node, dataDirectory }: Runtime, invite: string): Pro
     );
   // If an earlier attempt was interrupted, this device may not be a member yet. It can ask again.
   const isJoined = entry?.store?.system.members().some(({ key }) => equalBytes(key, node.self));
-  if (entry === undefined || isJoined === false)
+  const isStranded = entry?.row.isReturning === true && entry.store?.system.memberCount() === 1;
+  if (entry === undefined || isJoined === false || isStranded)
     for await (const step of node.join(invite)) entry = step.entry ?? entry;
   return entry!;
 }

@@ -49,6 +49,8 @@ export interface SessionOptions {
   readonly onSame?: () => void;
   /** How far the peer's clock is ahead of this node's; negative if it is behind. */
   readonly onClock?: (aheadMs: number) => void;
+  /** While this returns false, the peer gets no intentions. A later comparison finds what it has missed. */
+  readonly mayRead?: (() => boolean) | undefined;
   readonly compareEveryMs?: number;
   /** Shared by all sessions of the store. Without it, this node neither sends nor gets receipts. */
   readonly receipts?: ReceiptExchange | undefined;
@@ -79,6 +81,8 @@ export interface PeerDigest {
   readonly stateDigest: Hash;
   /** The peer's state does not reflect its whole set yet. */
   readonly isPartial: boolean;
+  /** The peer has lost its disk, and still waits for its log. */
+  readonly isReturning?: boolean | undefined;
 }
 
 /** Why a session ended. */
@@ -282,6 +286,7 @@ export class SyncSession {
   async #write(): Promise<void> {
     try {
       for (let frame = await this.#outbox.next(); frame !== undefined; frame = await this.#outbox.next()) {
+        if (frame.oneofKind === "batch" && this.#options.mayRead?.() === false) continue;
         if (frame.oneofKind === "reconciled") this.#comparison.noteReconciled("own");
         if (frame.oneofKind === "fingerprint") this.#stamp(frame.fingerprint);
         if (frame.oneofKind === "receipts") frame.receipts = this.#receiptLink!.take();
@@ -401,13 +406,14 @@ export class SyncSession {
       fingerprint: store.log.head.setSum.encode(),
       stateDigest: store.digest(),
       partial: store.isRebuilding || store.replica.projection.paused !== "",
+      ...(store.replica.whyWritesPause && { returning: true }),
     };
     this.#send({ oneofKind: "digest", digest });
   }
 
-  #onDigest({ fingerprint, stateDigest, partial }: sync.Digest): void {
+  #onDigest({ fingerprint, stateDigest, partial, returning }: sync.Digest): void {
     const sameSet = equalBytes(fingerprint, this.#options.store.log.head.setSum.encode());
-    const digest = { sameSet, stateDigest: stateDigest as Hash, isPartial: partial };
+    const digest = { sameSet, stateDigest: stateDigest as Hash, isPartial: partial, isReturning: returning };
     this.#digestWaiters.shift()?.resolve(digest);
   }
 

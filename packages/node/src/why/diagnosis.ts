@@ -43,10 +43,11 @@ export class Diagnosis {
   /** Checks this node's own copy. */
   ofStore(store: Store): Step[] {
     const { membership, warnings } = this.#options;
-    return ownSteps(store, {
+    const steps = ownSteps(store, {
       role: membership.of(store).roleNow(store.author),
       clockWarnings: warnings.ofStore(store),
     });
+    return [...warnings.ofIdentity(store).map((text) => problem("identity", text)), ...steps];
   }
 
   /** The steps up to a session, according to the last attempt. */

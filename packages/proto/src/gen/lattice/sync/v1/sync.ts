@@ -552,6 +552,12 @@ export interface Digest {
      * @generated from protobuf field: bool partial = 3
      */
     partial: boolean;
+    /**
+     * The sender has lost its disk, and still waits for its log.
+     *
+     * @generated from protobuf field: optional bool returning = 4
+     */
+    returning?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Receipts
@@ -2278,7 +2284,8 @@ class Digest$Type extends MessageType<Digest> {
         super("lattice.sync.v1.Digest", [
             { no: 1, name: "fingerprint", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "state_digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "partial", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "partial", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "returning", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Digest>): Digest {
@@ -2304,6 +2311,9 @@ class Digest$Type extends MessageType<Digest> {
                 case /* bool partial */ 3:
                     message.partial = reader.bool();
                     break;
+                case /* optional bool returning */ 4:
+                    message.returning = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2325,6 +2335,9 @@ class Digest$Type extends MessageType<Digest> {
         /* bool partial = 3; */
         if (message.partial !== false)
             writer.tag(3, WireType.Varint).bool(message.partial);
+        /* optional bool returning = 4; */
+        if (message.returning !== undefined)
+            writer.tag(4, WireType.Varint).bool(message.returning);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
