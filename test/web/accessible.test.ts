@@ -55,7 +55,7 @@ describeInBrowser("the web page", () => {
         ["the list of keyboard shortcuts", "?", "go to any page by name"],
         ["the page search", "Control+k", "No match."],
         ["the dialog to create a store", "c", "Optional. It helps people"],
-        ["the dialog to join a store", "j", "The inviter creates it"],
+        ["the dialog to join a store", "j", "A member creates it"],
       ])("opens %s without accessibility violations", async (_, key, sign) => {
         await seen.goTo("/stores");
         await expectShown(seen.page.getByRole("heading", { name: "Stores", level: 1 }));
