@@ -81,7 +81,8 @@ it.each<[string, Break]>([
     })),
   ],
 ])("finds an implementation that breaks: %s", async (name, change) => {
-  const under = broken(change);
+  // A search ends at its first failure. With few runs, it would sometimes miss the bug.
+  const under = broken(change, { runs: 5_000 });
   await expect(storageChecks(under)[name]!(under)).rejects.toThrow();
   const sound = broken(() => ({}));
   await expect(storageChecks(sound)[name]!(sound)).resolves.toBeUndefined();
