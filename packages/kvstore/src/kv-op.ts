@@ -1,10 +1,11 @@
 /** The ops of core:kvstore. Core; no I/O. */
-import { applyWrite, refusalOfWrite, type RegisterChange } from "./registers/registers.ts";
+import { applyCutWrite, applyWrite, refusalOfWrite } from "./registers/registers.ts";
+import { takeBackWrite, type AppliedWrite } from "./registers/take-back.ts";
 import { compareHeads } from "./registers/head.ts";
 import { isConflicted, type Register } from "./registers/read-registers.ts";
 import { openRegisters } from "./registers/register-tables.ts";
-import { bytesKey } from "@lattice/model";
-import { Refusal, type Op, type StateTx } from "@lattice/store";
+import { bytesKey, type IntentionId } from "@lattice/model";
+import { Refusal, type AppliedOp, type Op, type StateTx } from "@lattice/store";
 import type { KvOp, KvWrite } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./limits.ts";
 
@@ -34,15 +35,53 @@ export function refusalOfOp(op: Pick<Op<KvOp>, "id" | "payload">): string | unde
 }
 
 export function applyOp(tx: StateTx, op: Op<KvOp>): readonly KvEvent[] {
+  return applyWrites(tx, op, applyWrite);
+}
+
+export function applyCutOp(tx: StateTx, op: Op<KvOp>): readonly KvEvent[] {
+  return applyWrites(tx, op, applyCutWrite);
+}
+
+function applyWrites(tx: StateTx, op: Op<KvOp>, apply: typeof applyWrite): readonly KvEvent[] {
   const refusal = refusalOfOp(op);
   if (refusal !== undefined) throw new Refusal(refusal);
   const registers = openRegisters(tx, KEYS);
   const events: KvEvent[] = [];
   for (const { key, value, supersedes } of latestWrites(op.payload.writes)) {
-    const change = applyWrite(registers, key, { id: op.id, author: op.author, value, supersedes });
-    if (isVisible(change)) events.push({ key, register: change.after });
+    const change = apply(registers, key, { id: op.id, author: op.author, value, supersedes });
+    if (change.after !== undefined && isVisible(change.before, change.after))
+      events.push({ key, register: change.after });
   }
   return events;
+}
+
+export function undoOp(
+  tx: StateTx,
+  op: AppliedOp<KvOp>,
+  applied: (id: IntentionId) => AppliedOp<KvOp> | undefined,
+): void {
+  const registers = openRegisters(tx, KEYS);
+  // A batch often supersedes another one, which is then decoded once.
+  const earlier = new Map<string, ReadonlyMap<string, AppliedWrite>>();
+  const writesAt = (id: IntentionId): ReadonlyMap<string, AppliedWrite> => {
+    if (!earlier.has(bytesKey(id))) earlier.set(bytesKey(id), writesByKey(applied(id)));
+    return earlier.get(bytesKey(id))!;
+  };
+  for (const [name, write] of writesByKey(op))
+    takeBackWrite(registers, write.key, { write, find: (id) => writesAt(id).get(name) });
+}
+
+function writesByKey(
+  op: AppliedOp<KvOp> | undefined,
+): Map<string, AppliedWrite & { readonly key: Uint8Array }> {
+  if (op === undefined) return new Map();
+  const { id, author, isCut, payload } = op;
+  return new Map(
+    payload.writes.map(({ key, value, supersedes }) => [
+      bytesKey(key),
+      { id, author, isCut, key, value, supersedes },
+    ]),
+  );
 }
 
 /** Without this, redated writes of one author to one key would conflict with each other. */
@@ -58,7 +97,7 @@ export function latestWrites<Write extends Pick<KvWrite, "key">>(writes: readonl
   return latest.size === writes.length ? writes : [...latest.values()];
 }
 
-function isVisible({ before, after }: RegisterChange): boolean {
+function isVisible(before: Register | undefined, after: Register): boolean {
   if (isConflicted(before) !== isConflicted(after)) return true;
   if (before?.shown.value === undefined && after.shown.value === undefined) return false;
   return before === undefined || compareHeads(before.shown, after.shown) !== 0;

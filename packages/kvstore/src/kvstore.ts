@@ -6,7 +6,7 @@ import { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
 import { KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
-import { applyOp, KEYS, replaceIds } from "./kv-op.ts";
+import { applyCutOp, applyOp, KEYS, replaceIds, undoOp } from "./kv-op.ts";
 import { conflicts, count, get, inspect, list } from "./queries.ts";
 import { watch } from "./watch.ts";
 
@@ -19,6 +19,8 @@ export const kvstore = defineStore({
   indexes: registerIndexes(KEYS),
   replaceIds,
   apply: applyOp,
+  applyCut: applyCutOp,
+  undo: undoOp,
   commands: { put, delete: remove, batch, resolve },
   queries: { get, list, count, conflicts, inspect, history },
   streams: { watch },

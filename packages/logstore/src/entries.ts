@@ -55,6 +55,21 @@ export function applyAppend(tx: StateTx, op: Op<LogOp>): readonly Entry[] {
   return [insert(tx.table(ENTRIES), entry)];
 }
 
+export function undoAppend(tx: StateTx, op: Op<LogOp>): void {
+  const table = tx.table(ENTRIES);
+  const key = orderKey(op);
+  if (table.delete(concatBytes(key, op.hash))) return;
+  table.delete(key);
+  const [next] = table.range({
+    gt: key,
+    lte: concatBytes(key, new Uint8Array(HASH_BYTES).fill(0xff)),
+    limit: 1,
+  });
+  if (next === undefined) return;
+  table.delete(next[0]);
+  table.put(key, next[1]);
+}
+
 function orderKey(op: Pick<Op<LogOp>, "timestamp" | "author" | "seq">): Uint8Array {
   return concatBytes(u64be(op.timestamp), op.author, u64be(op.seq));
 }

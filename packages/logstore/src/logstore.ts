@@ -1,5 +1,5 @@
 import { defineStore } from "@lattice/store";
-import { applyAppend, ENTRIES } from "./entries.ts";
+import { applyAppend, ENTRIES, undoAppend } from "./entries.ts";
 import { follow } from "./follow.ts";
 import { LogStoreClient } from "./gen/lattice/logstore/v1/logstore.client.ts";
 import { LogOp } from "./gen/lattice/logstore/v1/logstore.ts";
@@ -12,6 +12,7 @@ export const logstore = defineStore({
   payload: LogOp,
   tables: [ENTRIES],
   apply: applyAppend,
+  undo: undoAppend,
   commands: { append },
   queries: { read, count },
   streams: { follow },

@@ -1,5 +1,5 @@
 import type { Hash, IntentionId, PubKey } from "@lattice/model";
-import type { Op, StateReader } from "./state.ts";
+import type { AuthorRole, Op, StateReader } from "./state.ts";
 
 // Properties, not methods, so that handlers can destructure a context: `{ read, changes }`.
 
@@ -23,6 +23,8 @@ export interface Submitted {
 export interface CommandContext<Payload> extends QueryContext<Payload> {
   /** This node's key, which signs the operation. */
   readonly author: PubKey;
+  /** This node's role now. It only allows an early error: other nodes run `apply`, not the command. */
+  readonly role: AuthorRole | "reader";
   /** Resolves when the operation is on disk. In a pipeline, it resolves at once and the reply waits for the disk. */
   readonly submit: (payload: Payload) => Promise<Submitted>;
 }

@@ -4,7 +4,7 @@
  */
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, type IntentionId } from "@lattice/model";
 import type { Contest } from "./contest.ts";
 import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import {
@@ -18,7 +18,7 @@ import {
   type UnaryRequest,
 } from "./methods.ts";
 import type { StoreIndexes } from "./indexes.ts";
-import type { Op, StateTx } from "./state.ts";
+import type { AppliedOp, AuthorRole, Op, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
 type Reply<T> = T extends object ? PartialReply<T> : never;
@@ -69,7 +69,17 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
    * the same state. Throw `Refusal` to reject one.
    */
-  apply(tx: StateTx, op: Op<Payload>): readonly Event[];
+  apply(tx: StateTx, op: Op<Payload> & { readonly role: AuthorRole }): readonly Event[];
+  /**
+   * Called instead of `apply` for an operation beyond the cut of a revoked member. It must show nowhere, but later
+   * operations may refer to it. The rules of `apply` hold. Default: the operation is ignored.
+   */
+  readonly applyCut?: (tx: StateTx, op: Op<Payload>) => readonly Event[];
+  /**
+   * Leaves the state as if `op` had never been applied, although later operations were. `applied` returns any other
+   * operation that is part of the state. Without `undo`, a revocation that cuts applied operations rebuilds the state.
+   */
+  readonly undo?: Undo<Payload>;
   /** Methods that read and submit. Each unary method of the service is either here or in `queries`. */
   readonly commands: {
     readonly [Name in UnaryName<Client>]?: (
@@ -102,6 +112,12 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
   readonly explain?: (context: QueryContext<Payload>, subject: Uint8Array) => Contest;
 }
 
+type Undo<Payload> = (
+  tx: StateTx,
+  op: AppliedOp<Payload>,
+  applied: (id: IntentionId) => AppliedOp<Payload> | undefined,
+) => void;
+
 export type StoreMethod =
   | {
       readonly kind: "command";
@@ -132,7 +148,10 @@ export interface StoreType<Client = unknown> {
   readonly tables: readonly string[];
   readonly indexes?: StoreIndexes | undefined;
   readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
+  /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
+  readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
+  readonly undo?: Undo<any> | undefined;
   /** Methods by camelCase name, such as `put`. */
   readonly methods: ReadonlyMap<string, StoreMethod>;
   readonly explain?: ((context: QueryContext<any>, subject: Uint8Array) => Contest) | undefined;
@@ -183,11 +202,17 @@ export function defineStore<Client, Payload extends object, Event>(
     payload,
     tables,
     indexes: definition.indexes,
-    apply: (tx, op) => definition.apply(tx, op),
+    apply: (tx, op) => definition.apply(tx, hasRole(op) ? op : { ...op, role: "writer" }),
+    applyCut: definition.applyCut,
+    undo: definition.undo,
     methods,
     explain: definition.explain,
   };
   return Object.assign(defined, { [BRAND]: CONTRACT });
+}
+
+function hasRole(op: Op<any>): op is Op<any> & { readonly role: AuthorRole } {
+  return op.role !== undefined;
 }
 
 /** A definition that no compiler has checked may leave out a kind of method. */

@@ -28,6 +28,8 @@ export {
 } from "./methods.ts";
 export {
   Refusal,
+  type AppliedOp,
+  type AuthorRole,
   type Op,
   type StateRange,
   type StateReader,

@@ -41,7 +41,18 @@ export interface Op<Payload> {
   readonly author: PubKey;
   readonly seq: number;
   readonly timestamp: Hlc;
+  /** Its author's role at this place in the log, equal on all nodes. Only `apply` gets it. */
+  readonly role?: AuthorRole | undefined;
   readonly payload: Payload;
+}
+
+/** The roles that may write, in ascending order. */
+export type AuthorRole = "writer" | "admin" | "owner";
+
+/** An operation that is part of the state. */
+export interface AppliedOp<Payload> extends Op<Payload> {
+  /** Whether it went to `applyCut` instead of `apply`. */
+  readonly isCut: boolean;
 }
 
 /** Recognizes refusals from any copy of this package in the process. */

@@ -116,6 +116,7 @@ export class Commander {
       read: { table: (name) => this.#overlay.table(name) },
       op: (id) => state.op(id),
       author,
+      role: "owner",
       submit: (payload) => this.#submit(run, payload as object),
     };
   }

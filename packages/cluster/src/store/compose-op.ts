@@ -29,6 +29,8 @@ export function readOp(
       id,
       hash,
       author,
+      // All clients of a cluster write as one author.
+      role: "owner",
       seq,
       timestamp,
       payload: type.payload.fromBinary(new Uint8Array(payload)) as object,

@@ -5,7 +5,7 @@ import { decodeRow, rowLoserCount } from "./head.ts";
 import { addRival, losersOf } from "./losers.ts";
 import { toRegister } from "./read-registers.ts";
 import { openRegisters, type Registers } from "./register-tables.ts";
-import { noteConflict } from "./registers.ts";
+import { noteConflict } from "./open-register.ts";
 
 /** Keys per step. */
 const STEP_COUNT = 500;

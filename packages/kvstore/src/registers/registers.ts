@@ -5,6 +5,7 @@
  *   rows     key → winner, number of losers
  *   losers   SHA-256(key) ‖ id → author, value; every head except the winner
  *   graves   SHA-256(key) ‖ id → count; ids that were named while they were not live
+ *            SHA-256(key) ‖ id ‖ 01 → ids; a dormant write and what it supersedes
  *   removed  key → nothing; keys whose winner is a removal, so that counting keys is free
  * and three indexes, which are not part of the digest:
  *   conflicts  key → nothing; keys with more than one head
@@ -40,35 +41,23 @@
  *     affects only the values that its author had seen. Unlike the winner, the shown value can become an older
  *     one.
  *
+ * A write beyond the cut of a revoked member is never a head, and names nothing by itself: it is *dormant*, and a row
+ * beside the graves keeps its ids. When it is named, it wakes and names them. So what it replaced comes back, unless
+ * somebody has built on it. The invariants hold with "dormant" in place of "a head".
+ *
  * Cost: among honest authors, a grave remains only when two concurrent writes supersede the same head. It takes
  * one row of 73 bytes, while the two intentions take 300 bytes or more. A hostile author pays 40 bytes for each
  * grave. Such graves are never deleted, because the write could still arrive.
  */
-import {
-  assert,
-  bytesKey,
-  concatBytes,
-  equalBytes,
-  ID_BYTES,
-  sha256,
-  type Hash,
-  type IntentionId,
-} from "@lattice/model";
-import { damagedState, type StateTable } from "@lattice/store";
-import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
+import { ID_BYTES, type IntentionId } from "@lattice/model";
+import { compareTime, type Head } from "./head.ts";
 import { HEAD_COUNT_MAX } from "../limits.ts";
-import { addLoser, removeLoser } from "./losers.ts";
-import { isConflicted, toRegister, type Register } from "./read-registers.ts";
+import { distinct, OpenRegister, type RegisterChange } from "./open-register.ts";
 import type { Registers } from "./register-tables.ts";
 
 export interface RegisterWrite extends Head {
   /** Ids of the heads that it replaces. */
   readonly supersedes: readonly Uint8Array[];
-}
-
-export interface RegisterChange {
-  readonly before: Register | undefined;
-  readonly after: Register;
 }
 
 /** Why a write is rejected; undefined if it is valid. Takes untrusted input; depends only on the write. */
@@ -87,100 +76,26 @@ export function refusalOfWrite(write: Pick<RegisterWrite, "id" | "supersedes">):
 
 /** `refusalOfWrite` must have accepted the write, and an op must write each key only once. */
 export function applyWrite(registers: Registers, key: Uint8Array, write: RegisterWrite): RegisterChange {
-  // An ordinary write does not need the hash.
-  let hash: Hash | undefined;
-  const keyHash = (): Hash => (hash ??= sha256(key));
-  const stored = registers.rows.get(key);
-  const before = stored === undefined ? undefined : toRegister(registers, key, decodeRow(stored));
-  let winner: Head | undefined = before?.winner;
-  let loserCount = before?.loserCount ?? 0;
+  const register = new OpenRegister(registers, key);
+  if (write.supersedes.length > 0) name(register, write.supersedes);
+  if (!register.takeFromGrave(write.id)) register.addHead(write);
+  return register.save();
+}
 
-  for (const id of distinct(write.supersedes)) {
-    if (winner !== undefined && equalBytes(winner.id, id)) winner = undefined;
-    else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) loserCount -= 1;
-    else addToGrave(registers.graves, concatBytes(keyHash(), id), 1);
+/** Like `applyWrite`, for a write that is cut. */
+export function applyCutWrite(registers: Registers, key: Uint8Array, write: RegisterWrite): RegisterChange {
+  const register = new OpenRegister(registers, key);
+  if (register.takeFromGrave(write.id)) name(register, write.supersedes);
+  else register.putDormant(write.id, write.supersedes);
+  return register.save();
+}
+
+function name(register: OpenRegister, ids: readonly Uint8Array[]): void {
+  const named = [...distinct(ids)];
+  for (let id = named.pop(); id !== undefined; id = named.pop()) {
+    if (register.removeHead(id)) continue;
+    const handedOn = register.takeDormant(id);
+    if (handedOn === undefined) register.addToGrave(id);
+    else named.push(...handedOn);
   }
-  if (registers.graves.count() === 0 || !takeFromGrave(registers.graves, concatBytes(keyHash(), write.id))) {
-    const loser = winner !== undefined && compareHeads(winner, write) > 0 ? write : winner;
-    if (loser !== write) winner = write;
-    if (loser !== undefined) {
-      addLoser(registers, keyHash(), loser);
-      loserCount += 1;
-    }
-  }
-  assert(winner !== undefined, "4: what names the winner becomes the winner");
-
-  const row = { winner, loserCount };
-  registers.rows.put(key, encodeRow(row));
-  const change = { before, after: toRegister(registers, key, row) };
-  if (isPlain(before) && isPlain(row)) return change;
-  noteKey(registers, "removed", key, change);
-  noteConflict(registers, key, change);
-  return change;
-}
-
-function distinct(ids: readonly Uint8Array[]): Iterable<IntentionId> {
-  if (ids.length < 2) return ids as readonly IntentionId[];
-  return new Map(ids.map((id) => [bytesKey(id), id as IntentionId])).values();
-}
-
-/** A grave with the count 0 is deleted. */
-function addToGrave(graves: StateTable, at: Uint8Array, step: 1 | -1): void {
-  const stored = graves.get(at);
-  const count = (stored === undefined ? 0 : decodeCount(stored)) + step;
-  if (count === 0) graves.delete(at);
-  else graves.put(at, encodeCount(count));
-}
-
-function takeFromGrave(graves: StateTable, at: Uint8Array): boolean {
-  if (!graves.has(at)) return false;
-  addToGrave(graves, at, -1);
-  return true;
-}
-
-const COUNT_BYTES = 4;
-
-function encodeCount(count: number): Uint8Array {
-  const out = new Uint8Array(COUNT_BYTES);
-  new DataView(out.buffer).setUint32(0, count);
-  return out;
-}
-
-function decodeCount(bytes: Uint8Array): number {
-  if (bytes.length !== COUNT_BYTES) throw damagedState(`a grave's row of ${bytes.length} bytes is invalid`);
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
-}
-
-export function noteConflict(registers: Registers, key: Uint8Array, change: RegisterChange): void {
-  noteKey(registers, "conflicts", key, change);
-  noteKey(registers, "revived", key, change);
-}
-
-/** Whether the key is in none of the tables of keys. */
-function isPlain(row: Row | undefined): boolean {
-  return row === undefined || (row.loserCount === 0 && row.winner.value !== undefined);
-}
-
-function isRemoved(register: Register): boolean {
-  return register.winner.value === undefined;
-}
-
-function isRevived(register: Register): boolean {
-  return isRemoved(register) && register.shown.value !== undefined;
-}
-
-/** Tables of keys, and which keys belong in them. */
-const KEY_TABLES = { removed: isRemoved, conflicts: isConflicted, revived: isRevived };
-
-function noteKey(
-  registers: Registers,
-  table: keyof typeof KEY_TABLES,
-  key: Uint8Array,
-  { before, after }: RegisterChange,
-): void {
-  const holds = KEY_TABLES[table];
-  const was = before !== undefined && holds(before);
-  const is = holds(after);
-  if (is && !was) registers[table].put(key, new Uint8Array());
-  if (was && !is) registers[table].delete(key);
 }

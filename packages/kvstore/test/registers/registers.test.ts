@@ -52,7 +52,7 @@ describe("a register", () => {
     applyWrite(registers, KEY, write(1));
     const { before, after } = applyWrite(registers, KEY, write(2, { supersedes: [idOf(1)] }));
     expect(toHex(before!.winner.id)).toBe(toHex(idOf(1)));
-    expect(toHex(after.winner.id)).toBe(toHex(idOf(2)));
+    expect(toHex(after!.winner.id)).toBe(toHex(idOf(2)));
     expect(readHeads(registers, KEY, 10)).toHaveLength(1);
     expect(registers.graves.count()).toBe(0);
   });

@@ -179,6 +179,7 @@ export class MemoryReplica<Client = unknown> {
     return {
       ...this.queryContext(),
       author: this.author,
+      role: "writer",
       submit: (payload) => this.#submitted(payload),
     };
   }
