@@ -1,6 +1,6 @@
-/** Makes the author of another copy a member of a store, without an invite. */
-import { idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
-import { describeVoid, roleFromName } from "@lattice/systemstore";
+/** Makes the author of another copy a member of a store, without an invite. It may have been removed before. */
+import { concatBytes, idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
+import { describeVoid, roleFromName, type Role } from "@lattice/systemstore";
 import type { Store } from "./store.ts";
 
 export type RoleName = "reader" | "writer" | "admin" | "owner";
@@ -16,20 +16,32 @@ export async function admit(
   { role = "writer" }: { readonly role?: RoleName } = {},
 ): Promise<void> {
   const member = idBytes("the author", author, PUBKEY_BYTES) as PubKey;
-  const wanted = roleFromName(role);
-  if (wanted === undefined)
-    throw new LatticeError(
-      "invalid-argument",
-      `there is no role "${role}": use reader, writer, admin or owner`,
-    );
+  const wanted = parseRole(role);
   if (store.parent !== undefined)
     throw new LatticeError(
       "failed-precondition",
       "a child store has the same members as its root: admit the author there",
     );
   if (store.system.roleNow(member) >= wanted) return;
-  const granted = { member, role: wanted, secretHash: new Uint8Array(0), name: "" };
+  const after = concatBytes(...(store.system.standingOf(member)?.revocations ?? []));
+  const granted = {
+    member,
+    role: wanted,
+    secretHash: new Uint8Array(0),
+    name: "",
+    ...(after.length > 0 && { after }),
+  };
   const { id } = await store.submitSystem({ oneofKind: "admit", admit: granted });
   if (store.system.roleNow(member) < wanted)
     throw new LatticeError("permission-denied", describeVoid(store.system.voidReason(id) ?? ""));
+}
+
+/** Throws `invalid-argument` if no role has this name. */
+export function parseRole(name: string): Role {
+  const role = roleFromName(name);
+  if (role !== undefined) return role;
+  throw new LatticeError(
+    "invalid-argument",
+    `there is no role "${name}": use reader, writer, admin or owner`,
+  );
 }

@@ -86,12 +86,16 @@ export class CatchUp {
 
   /** See `TypeMethodsOptions`. */
   whenReadable(call: CallOptions): Promise<void> | undefined {
-    this.#refuseOutdated(call);
+    this.#assertUsable(call);
     return this.#isRebuilding ? this.#whenRebuilt(call) : undefined;
   }
 
-  #refuseOutdated({ stale }: CallOptions): void {
-    const { paused } = this.#options.replica.projection;
+  #assertUsable({ stale }: CallOptions): void {
+    const {
+      whyArchived,
+      projection: { paused },
+    } = this.#options.replica;
+    if (whyArchived !== "") throw new LatticeError("failed-precondition", whyArchived);
     if (paused !== "" && stale !== true) throw new LatticeError("unsupported-schema", paused);
   }
 
@@ -134,7 +138,7 @@ export class CatchUp {
       cancel();
     }
     // The rebuild may have come to a write that needs newer software.
-    this.#options.guard(() => this.#refuseOutdated(call));
+    this.#options.guard(() => this.#assertUsable(call));
   }
 
   get #isRebuilding(): boolean {

@@ -3,7 +3,7 @@
  *
  *   wseq u64 ‖ system wseq u64 ‖ chain hash [32] ‖ latest op [40] ‖ schema u64 ‖ (system layout u32 ‖ type layout u32)?
  *
- * The row omits the layouts if both are 1 and the state is complete, as in the first release. That release
+ * The row omits the layouts if both are 1 and the state is complete and not guarded, as in the first release. That release
  * treats a longer row as damaged and rebuilds the state, which is right, because it cannot continue from rows
  * with other layouts.
  */
@@ -18,6 +18,8 @@ export interface Cursor {
   /** The greatest id of all projected ops of the store type. */
   readonly latestOp: IntentionId;
   readonly code: Code;
+  /** Set if the first release must not continue from this state, because it does not know revocations. */
+  readonly isGuarded?: boolean;
 }
 
 /** Identifies the code that wrote the rows. Other code may write different rows for the same ops. */
@@ -31,7 +33,8 @@ export interface Code {
 const SHORT_BYTES = 8 + 8 + 32 + ID_BYTES + 8;
 const LONG_BYTES = SHORT_BYTES + 8;
 
-export function encodeCursor({ wseq, systemWseq, chainHash, latestOp, code }: Cursor): Uint8Array {
+export function encodeCursor(cursor: Cursor): Uint8Array {
+  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false } = cursor;
   const short = newBytes(SHORT_BYTES);
   writeU64be(short, wseq, 0);
   writeU64be(short, systemWseq, 8);
@@ -39,7 +42,7 @@ export function encodeCursor({ wseq, systemWseq, chainHash, latestOp, code }: Cu
   short.set(latestOp, 48);
   writeU64be(short, code.schema, 48 + ID_BYTES);
   const isWhole = wseq > 0 || systemWseq === 0;
-  if (code.systemLayout === 1 && code.typeLayout === 1 && isWhole) return short;
+  if (code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded) return short;
   const long = new Uint8Array(LONG_BYTES);
   long.set(short);
   const view = new DataView(long.buffer);
@@ -63,5 +66,6 @@ export function decodeCursor(row: Uint8Array): Cursor | undefined {
       systemLayout: layoutAt(SHORT_BYTES),
       typeLayout: layoutAt(SHORT_BYTES + 4),
     },
+    ...(row.length === LONG_BYTES && { isGuarded: true }),
   };
 }

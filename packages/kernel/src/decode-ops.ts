@@ -1,7 +1,7 @@
 /** Decodes the ops of an intention. Returns undefined if they are invalid. */
 import type { Intention } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import type { Op, StoreType } from "@lattice/store";
+import type { AuthorRole, Op, StoreType } from "@lattice/store";
 import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protobuf-ts/runtime";
 
 /** The defaults of protobuf-ts, which would create a decoder for each message. That takes longer than the rest. */
@@ -15,10 +15,15 @@ export function decodeOps(intention: Intention): weaver.Ops | undefined {
   return decodeMessage(weaver.Ops, intention.ops);
 }
 
-export function decodePayload(type: StoreType, intention: Intention, bytes: Uint8Array): Op<any> | undefined {
+export function decodePayload(
+  type: StoreType,
+  intention: Intention,
+  bytes: Uint8Array,
+  role?: AuthorRole,
+): Op<any> | undefined {
   const { id, hash, author, seq, timestamp } = intention;
   const payload = decodeMessage<object>(type.payload, bytes);
-  return payload && { id, hash, author, seq, timestamp, payload };
+  return payload && { id, hash, author, seq, timestamp, role, payload };
 }
 
 function decodeMessage<T extends object>(type: IMessageType<T>, bytes: Uint8Array): T | undefined {

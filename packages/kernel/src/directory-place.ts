@@ -72,6 +72,10 @@ export function directoryPlace(
     },
     bytes: () => directoryBytes(directory),
     openDraftState: (tables) => openDraftState(paths.state, tables),
+    remove: () => {
+      for (const path of [paths.state, paths.log]) remove(path);
+      rmSync(directory, { recursive: true, force: true });
+    },
     removeLeftovers: () => {
       remove(fresh);
       const folder = dirname(paths.state);

@@ -10,12 +10,12 @@ import {
   type Intention,
   type IntentionId,
 } from "@lattice/model";
-import { mayWrite, Role } from "@lattice/systemstore";
+import { mayBeWitnessed, Role } from "@lattice/systemstore";
 import type { Replica } from "./replica.ts";
 
 /** Returns why an intention is in the floating buffer. */
 export function holdReason({ roles, self, log }: Replica, intention: Intention, nowMs: number): string {
-  if (!mayWrite(roles.roleNow(intention.author))) return "its author may not write to this store";
+  if (!mayBeWitnessed(roles, intention.author)) return "its author may not write to this store";
   const aheadMs = hlcToMs(intention.timestamp) - nowMs;
   if (aheadMs > FUTURE_MS_MAX && !equalBytes(intention.author, self)) {
     const wait = durationText(aheadMs - FUTURE_MS_MAX);
@@ -31,7 +31,9 @@ export function holdReason({ roles, self, log }: Replica, intention: Intention, 
  */
 export function whyNotWriter({ roles, self, withheld, floating }: Replica, nowMs: number): string {
   if (roles.roleNow(self) !== Role.UNSPECIFIED)
-    return "this node is not a writer of the store: ask an admin for an invite";
+    return "this node is not a writer of the store: ask an admin for that role";
+  if (roles.standingOf?.(self) !== undefined)
+    return "this node is no longer a member of the store: ask an admin to readmit it";
   const { behindMs } = withheld;
   if (behindMs > FUTURE_MS_MAX) {
     const text = durationText(behindMs);

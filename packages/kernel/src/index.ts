@@ -1,4 +1,4 @@
-export { admit, type RoleName } from "./admit.ts";
+export { admit, parseRole, type RoleName } from "./admit.ts";
 export { inPastOf, parentsOf } from "./causal-past.ts";
 export { createGenesis, parseGenesis, verifyGenesis, type NewGenesis } from "./genesis.ts";
 export {
@@ -26,6 +26,15 @@ export type { Pipelined, PipelinedCall } from "./pipeline.ts";
 export { decodeOps } from "./decode-ops.ts";
 export type { Projected, TableSum } from "./projection.ts";
 export { rebuildStore, type RebuildOptions, type RebuiltLog } from "./rebuild.ts";
+export {
+  assertEffect,
+  assertOutranks,
+  cutTips,
+  revoke,
+  writeCut,
+  writeRevocation,
+  writeStepDown,
+} from "./revoke.ts";
 export { describePoison, PoisonReason } from "./poison-reasons.ts";
 export { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
 export type { StoreListener } from "./announcer.ts";

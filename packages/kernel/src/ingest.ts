@@ -29,7 +29,7 @@ import {
   type RejectReason,
   type StoreId,
 } from "@lattice/model";
-import { mayWrite, type RoleSource } from "@lattice/systemstore";
+import { mayBeWitnessed, type RoleSource } from "@lattice/systemstore";
 import { authorKey } from "./author-key.ts";
 import type { Floating, FloatingBuffer, Hold } from "./floating.ts";
 import { authenticate, type Candidate } from "./authenticate.ts";
@@ -325,7 +325,7 @@ function isWriter(
 ): boolean {
   let known = writers.get(key);
   if (known === undefined) {
-    known = mayWrite(roles.roleNow(author));
+    known = mayBeWitnessed(roles, author);
     writers.set(key, known);
   }
   return known;

@@ -199,6 +199,20 @@ export class WitnessLog {
     }
   }
 
+  /** Like `chain`, but from the last row that comes `before` a position down to `firstSeq`. */
+  *chainBackwards(
+    author: PubKey,
+    { firstSeq, before }: { firstSeq: number; before: { seq: number; wseq: number } },
+  ): Iterable<{ seq: number; wseq: number }> {
+    const lt = concatBytes(author, u64be(before.seq), u64be(before.wseq));
+    for (const [key] of this.#table("chain").range({
+      gte: concatBytes(author, u64be(firstSeq)),
+      lt,
+      reverse: true,
+    }))
+      yield { seq: readSeqBe(key, 32), wseq: readSeqBe(key, 40) };
+  }
+
   /**
    * Returns the intentions that vouch for an unsigned one: the following ones in its author's chain, up to
    * the first that is signed. Returns none if the intention itself is signed. Throws `corrupt` if nothing
@@ -243,6 +257,14 @@ export class WitnessLog {
       const branches = [...this.#children({ author, storePrev, seq, fromWseq: parent.wseq })];
       return { author, storePrev, branches: branches.map(({ intention }) => intention.id) };
     });
+  }
+
+  /** The intentions that the author has continued more than once. */
+  forkedParents(author: PubKey): IntentionId[] {
+    return Array.from(
+      this.#table("forks").range(prefixRange(author)),
+      ([key]) => key.slice(32) as IntentionId,
+    );
   }
 
   forkCount(): number {

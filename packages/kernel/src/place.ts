@@ -27,6 +27,8 @@ export interface StorePlace {
   bytes(): number;
   /** Creates an empty state beside the real one. A place without this method verifies in memory. */
   openDraftState?(tables: readonly string[]): DraftState;
+  /** Removes all files. The store must be closed. */
+  remove?(): void;
   /** Removes the new log and the drafts that a dead process left. Requires that the log is open. */
   removeLeftovers?(): void;
 }

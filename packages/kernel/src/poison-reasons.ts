@@ -7,6 +7,7 @@ export const PoisonReason = {
   secondGenesis: "a second genesis",
   schemaAboveAgreed: "schema above the agreed one",
   refused: "refused",
+  cut: "cut",
 } as const;
 
 /** Includes the message of the store type's `Refusal`. */
@@ -16,6 +17,7 @@ export function refusedBecause(words: string): string {
 
 const DESCRIPTIONS = new Map<string, string>([
   [PoisonReason.undecodable, "it cannot be decoded"],
+  [PoisonReason.cut, "its author's role was revoked"],
   [PoisonReason.secondGenesis, "a store has only one genesis"],
   [PoisonReason.schemaAboveAgreed, "it needs a newer schema than the store had agreed on"],
 ]);

@@ -2,62 +2,59 @@
  * Projects intentions within one transaction: folds each into the tables of the system or the store type, or
  * marks it as poison. See `Projection` for the invariants.
  */
-import {
-  compareBytes,
-  isGenesis,
-  LatticeError,
-  utf8,
-  type Intention,
-  type IntentionId,
-} from "@lattice/model";
+import { compareBytes, isGenesis, type Intention, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
-import { Refusal, type Op, type StateTx, type StoreType } from "@lattice/store";
+import type { StateTx, StoreType } from "@lattice/store";
 import {
   agreedAt,
   foldGenesis,
   foldLateSystemOps,
   foldSystemOp,
-  isLateSystemOp,
   isLevel,
   LEVEL_BASE,
+  needsRefold,
   STORE_LEVEL,
+  type FoldContext,
   type GenesisAt,
-  type RoleSource,
   type SystemOpAt,
   type SystemState,
 } from "@lattice/systemstore";
-import { AppTx } from "./app-tx.ts";
+import type { AppliedStandings } from "./applied-standings.ts";
 import type { Cursor } from "./cursor.ts";
-import { decodeOps, decodePayload } from "./decode-ops.ts";
-import { DigestTable } from "./digest-table.ts";
+import { decodeOps } from "./decode-ops.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
 import type { WitnessLog } from "./log.ts";
 import type { Witnessed } from "./records.ts";
 import type { PendingSums } from "./pending-sums.ts";
-import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
+import { PoisonReason } from "./poison-reasons.ts";
+import { StepBudget } from "./step-budget.ts";
 import { systemTx } from "./system-tx.ts";
-import { POISON_TABLE } from "./tables.ts";
+import { META_TABLE, POISON_TABLE } from "./tables.ts";
+import { WriteApplier } from "./write-applier.ts";
 
 export class ProjectionStep {
   readonly #table: (name: string) => Table;
-  readonly #sums: PendingSums;
   readonly #type: StoreType;
-  readonly #roles: RoleSource | undefined;
+  readonly #context: FoldContext;
+  readonly #standings: AppliedStandings;
+  readonly #writes: WriteApplier;
   readonly #system: StateTx;
   readonly #state: SystemState;
   readonly #log: WitnessLog;
+  /** Everything is projected up to here. */
+  wseq: number;
   /** System ops are folded at least up to here. */
   systemWseq: number;
   /** The last position that this step may reach. */
   until = 0;
   #raises: readonly weaver.SchemaRaise[] | undefined;
-  #writes: AppTx | undefined;
-  readonly events: unknown[] = [];
   latestOp: IntentionId;
   systemChanged = false;
   /** Set if the verdict on a projected op changed, so that the store type's part must be rebuilt. */
   restart = false;
+  /** Set if projected writes were applied again with another role. */
+  hasRejudged = false;
   paused = "";
 
   constructor(options: {
@@ -65,28 +62,56 @@ export class ProjectionStep {
     sums: PendingSums;
     type: StoreType;
     log: WitnessLog;
-    roles: RoleSource | undefined;
+    context: FoldContext;
+    standings: AppliedStandings;
     /** Must see the writes of this transaction. */
     system: SystemState;
     cursor: Cursor;
   }) {
     this.#log = options.log;
+    this.wseq = options.cursor.wseq;
     this.systemWseq = options.cursor.systemWseq;
     this.latestOp = options.cursor.latestOp;
     this.#table = options.table;
-    this.#sums = options.sums;
     this.#type = options.type;
-    this.#roles = options.roles;
+    this.#context = options.context;
+    this.#standings = options.standings;
+    this.#writes = new WriteApplier(options);
     this.#system = systemTx(options.table, options.sums);
     this.#state = options.system;
   }
 
   get goesOn(): boolean {
-    return !this.restart && this.paused === "";
+    return !this.restart && this.paused === "" && !this.#standings.isRejudging;
   }
 
-  /** Returns false if the projection must stop before this intention. */
-  project({ intention, wseq }: Witnessed): boolean {
+  get events(): readonly unknown[] {
+    return this.#writes.events;
+  }
+
+  /** Projects the next intention, unless the projection must pause before it. */
+  project(record: Witnessed): void {
+    if (this.#project(record)) this.wseq = record.wseq;
+    this.rejudge();
+  }
+
+  /** Applies some of the writes again whose role has changed. If the store type cannot undo them, asks for a rebuild. */
+  rejudge(): void {
+    if (!this.#standings.isRejudging || this.restart) return;
+    for (const record of this.#standings.rejudge(this.#meta, this.wseq, new StepBudget())) {
+      const outcome = this.#writes.applyAgain(record, this.#standings.roleOf(this.#meta, record), this.wseq);
+      this.hasRejudged ||= outcome !== "same";
+      this.restart ||= outcome === "impossible";
+      if (this.restart) return;
+    }
+  }
+
+  get #meta(): Table {
+    return this.#table(META_TABLE);
+  }
+
+  #project(record: Witnessed): boolean {
+    const { intention, wseq } = record;
     if (intention.ops.length === 0) return true;
     const ops = decodeOps(intention);
     const isFolded = wseq <= this.systemWseq;
@@ -97,7 +122,7 @@ export class ProjectionStep {
       case "system":
         return isFolded || this.#systemOp(intention, { op: ops.op.system, wseq });
       case "app":
-        return this.#appOp(intention, ops.op.app);
+        return this.#appOp(record, ops.op.app);
       default:
         return this.#poison(intention, PoisonReason.undecodable);
     }
@@ -118,15 +143,17 @@ export class ProjectionStep {
 
   #systemOp({ id, author }: Intention, { op, wseq }: { op: weaver.SystemOp; wseq: number }): boolean {
     this.systemChanged = true;
-    if (isLateSystemOp(this.#system, id)) return this.#foldAhead(wseq);
+    if (needsRefold(this.#system, { id, op })) return this.#foldAhead(wseq);
     const before = this.#state.raises();
-    foldSystemOp(this.#system, { id, author, op }, this.#roles);
+    foldSystemOp(this.#system, { id, author, op }, this.#context);
+    if (op.op.oneofKind === "admit" && this.#state.standingOf(op.op.admit.member as PubKey) !== undefined)
+      this.#standings.review(this.#meta, op.op.admit.member as PubKey, this.wseq);
     this.#noteRaises(before);
     return true;
   }
 
   /**
-   * Handles a system op that sorts before others that are already folded. All later ones must then be folded
+   * Handles a system op that can change the result of others that are already folded. They must then be folded
    * again, so this folds all system ops of the step at once. A peer that sends many late ops causes one such
    * fold per step, not one per op. The early fold does not change the result, because only the order of ids
    * matters.
@@ -140,7 +167,8 @@ export class ProjectionStep {
       if (op?.oneofKind === "system")
         late.push({ id: intention.id, author: intention.author, op: op.system });
     }
-    foldLateSystemOps(this.#system, late, this.#roles);
+    foldLateSystemOps(this.#system, late, this.#context);
+    this.#standings.reviewAll(this.#meta, this.wseq);
     this.systemWseq = this.until;
     this.#noteRaises(before);
     return true;
@@ -153,7 +181,8 @@ export class ProjectionStep {
     this.restart ||= isJudgedOtherwise(before, this.#raises, projected);
   }
 
-  #appOp(intention: Intention, { schema, payload }: weaver.AppOp): boolean {
+  #appOp(record: Witnessed, { schema, payload }: weaver.AppOp): boolean {
+    const { intention } = record;
     this.#raises ??= this.#state.raises();
     const isAgreed = schema <= agreedAt(this.#raises, schema, intention.id);
     this.paused = isAgreed ? this.#missingSoftware(schema) : "";
@@ -163,8 +192,8 @@ export class ProjectionStep {
     // A fence has no effect except that older software waits.
     if (isAgreed && isLevel(schema)) return true;
     if (!isAgreed) return this.#poison(intention, PoisonReason.schemaAboveAgreed);
-    const op = decodePayload(this.#type, intention, payload);
-    return op === undefined ? this.#poison(intention, PoisonReason.undecodable) : this.#apply(intention, op);
+    this.#writes.apply(intention, payload, this.#standings.roleOf(this.#meta, record));
+    return true;
   }
 
   /** Returns why this program is too old to continue, in one line; empty if it is not. */
@@ -181,34 +210,12 @@ export class ProjectionStep {
       : `the store needs a newer ${type} (schema ${schema}, this node has ${known}): update this node`;
   }
 
-  #apply(intention: Intention, op: Op<unknown>): boolean {
-    this.#writes ??= new AppTx(this.#table, this.#sums, this.#type);
-    this.#writes.begin();
-    try {
-      // Not a spread: the maximum number of arguments differs between machines.
-      for (const event of this.#type.apply(this.#writes, op)) this.events.push(event);
-      return true;
-    } catch (error) {
-      this.#writes.undo();
-      if (isDamage(error)) throw error;
-      return this.#poison(
-        intention,
-        error instanceof Refusal ? refusedBecause(error.message) : PoisonReason.refused,
-      );
-    }
-  }
-
   #poison({ id }: Intention, reason: string): boolean {
-    new DigestTable(this.#table(POISON_TABLE), this.#sums.of(POISON_TABLE)).put(id, utf8(reason));
+    this.#writes.poison(id, reason);
     return true;
   }
 }
 
 export function genesisAt({ id, author }: Intention, { schema, parent }: weaver.Genesis): GenesisAt {
   return { id, author, schema, root: parent.length === 0 };
-}
-
-/** Whether the disk failed. Such errors must not count as a fault of the op, unlike a row that is too large. */
-function isDamage(error: unknown): boolean {
-  return error instanceof LatticeError && error.code !== "invalid-argument" && error.code !== "too-large";
 }

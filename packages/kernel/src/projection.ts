@@ -10,9 +10,12 @@
  *     that changes for a projected op, the store type's part is rebuilt.
  *  5. During a rebuild, system ops are still folded up to the end of the log. Old rows are removed before
  *     anything is projected.
+ *  6. Each write counts with its author's role at that place. If that changes, the write is undone and applied
+ *     again, or the store type's part is rebuilt.
  */
 import {
   equalBytes,
+  LatticeError,
   SetSum,
   sha256Parts,
   utf8,
@@ -27,12 +30,16 @@ import { allTables, type StateReader, type StateTx, type StoreType } from "@latt
 import {
   foldAgain,
   foldLateSystemOps,
+  hasSkippedOps,
   refold,
   SYSTEM_LAYOUT,
   SystemState,
+  withCuts,
+  type FoldContext,
   type RoleSource,
   type SystemOpAt,
 } from "@lattice/systemstore";
+import { AppliedStandings } from "./applied-standings.ts";
 import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
 import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts";
 import { decodeOps } from "./decode-ops.ts";
@@ -40,6 +47,7 @@ import { parseGenesis } from "./genesis.ts";
 import { IndexKeeper } from "./index-keeper.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "./limits.ts";
+import { Lineage } from "./lineage.ts";
 import type { WitnessLog } from "./log.ts";
 import { PendingSums, sumKey } from "./pending-sums.ts";
 import { genesisAt, ProjectionStep } from "./projection-step.ts";
@@ -68,9 +76,11 @@ export interface Projected {
   readonly wseq: number;
   /** The chain hash of the log at `wseq`. */
   readonly chainHash: Hash;
+  /** See `Projection.cuts`. */
+  readonly cuts?: Uint8Array | undefined;
   /** Whether members, names, children or other system data may have changed. */
   readonly systemChanged: boolean;
-  /** Whether the store type's part was emptied and is projected from the start. */
+  /** Whether the store type's part has changed in ways that the events do not show, as when it is rebuilt. */
   readonly restarted: boolean;
 }
 
@@ -96,8 +106,10 @@ export class Projection {
   readonly #oldRows: RowRemover;
   readonly #log: WitnessLog;
   readonly #type: StoreType;
-  readonly #roles: RoleSource | undefined;
+  readonly #context: FoldContext;
+  readonly #standings: AppliedStandings;
   readonly system: SystemState;
+  readonly lineage: Lineage;
   #sums: Map<string, SetSum>;
   #cursor: Cursor;
   #indexes: IndexKeeper;
@@ -117,8 +129,18 @@ export class Projection {
     this.#oldRows = new RowRemover([POISON_TABLE, ...allTables(options.type).map(appTable)]);
     this.#log = options.log;
     this.#type = options.type;
-    this.#roles = options.roles;
+    this.lineage = new Lineage(options.log);
+    this.#context = { roles: options.roles, ancestry: this.lineage };
     this.system = new SystemState(this.#storage, () => this.#storage.table("system").version);
+    this.#standings = new AppliedStandings({
+      log: options.log,
+      lineage: this.lineage,
+      meta: { range: (range) => this.#storage.table(META_TABLE).range(range) },
+      current: (author) => {
+        const standing = (options.roles ?? this.system).standingOf?.(author);
+        return standing && options.roles ? withCuts(standing, (name) => this.system.cutOf(name)) : standing;
+      },
+    });
     this.#cursor = this.#readCursor();
     this.#indexes = this.#readIndexes();
     this.#sums = this.#readSums();
@@ -152,7 +174,7 @@ export class Projection {
 
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
-    if (this.#indexes.isBehind) return true;
+    if (this.#indexes.isBehind || this.#standings.isRejudging || !this.#standings.isReviewed) return true;
     return this.#paused === "" ? this.#cursor.wseq < this.#endWseq : this.isSystemBehind;
   }
 
@@ -160,9 +182,9 @@ export class Projection {
     return this.#cursor.systemWseq < this.#endWseq;
   }
 
-  /** Whether the store type's part is behind the system's part, or lacks indexes. It should not be read then. */
+  /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
   get isRebuilding(): boolean {
-    if (this.#indexes.isBehind) return true;
+    if (this.#indexes.isBehind || this.#standings.isRejudging) return true;
     return this.#paused === "" && this.#cursor.wseq < this.#cursor.systemWseq;
   }
 
@@ -171,7 +193,7 @@ export class Projection {
    * type's rows, starts to rebuild them; the system's part remains usable.
    */
   adopt(): void {
-    if (!this.belongsToLog()) return this.clear();
+    if (!this.belongsToLog() || !this.#foldSkippedOps()) return this.clear();
     const { schema, typeLayout, systemLayout } = this.#cursor.code;
     const code = codeOf(this.#type);
     if (schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout)
@@ -186,9 +208,22 @@ export class Projection {
     this.#keep(cursor, sums);
   }
 
+  /** Folds the ops that the first release has skipped. Returns false if it has kept one that this code cannot decode. */
+  #foldSkippedOps(): boolean {
+    try {
+      if (!this.system.hasLevelOps() && hasSkippedOps(this.#storage))
+        this.#refold((tx) => this.#foldSystemAgain(tx));
+      return true;
+    } catch (error) {
+      if (LatticeError.from(error).code === "corrupt") return false;
+      throw error;
+    }
+  }
+
   #foldSystemAgain(tx: StateTx): void {
     const { intention } = this.#log.at(1);
-    foldAgain(tx, genesisAt(intention, parseGenesis(intention)), this.#roles);
+    foldAgain(tx, genesisAt(intention, parseGenesis(intention)), this.#context);
+    this.#standings.isReviewed = false;
   }
 
   /**
@@ -237,26 +272,24 @@ export class Projection {
     if (limit > 0 && (this.#removeOldRows() || this.#fillIndexes())) return this.#outcome(NOTHING);
     const head = this.#endWseq;
     const sums = new PendingSums(this.#sums);
-    const done = this.#storage.transaction((table) => {
+    const done = this.#transaction((table) => {
       const step = new ProjectionStep({
         table,
         sums,
         log: this.#log,
         type: this.#type,
-        roles: this.#roles,
+        context: this.#context,
+        standings: this.#standings,
         system: this.system,
         cursor: this.#cursor,
       });
       step.paused = this.#paused;
-      let { wseq } = this.#cursor;
-      step.until = Math.min(head, wseq + limit);
-      while (
-        wseq < step.until &&
-        step.goesOn &&
-        !budget.isSpent &&
-        step.project(this.#read(wseq + 1, budget))
-      )
-        wseq += 1;
+      if (!this.#standings.isReviewed) this.#standings.reviewAll(table(META_TABLE), step.wseq);
+      if (limit > 0) step.rejudge();
+      step.until = Math.min(head, step.wseq + limit);
+      while (step.wseq < step.until && step.goesOn && !budget.isSpent)
+        step.project(this.#read(step.wseq + 1, budget));
+      const { wseq } = step;
       const isApart = limit === 0 || step.paused !== "" || wseq < step.systemWseq;
       step.systemWseq = Math.max(wseq, step.systemWseq);
       step.until = isApart ? Math.min(head, step.systemWseq + PROJECT_COUNT_MAX) : step.systemWseq;
@@ -268,9 +301,18 @@ export class Projection {
       return { step, cursor: this.#write(table, sums, cursor) };
     });
     this.#keep(done.cursor, sums);
-    const { events, systemChanged, restart, paused } = done.step;
+    const { events, systemChanged, restart, hasRejudged, paused } = done.step;
     this.#paused = restart ? "" : paused;
-    return this.#outcome({ events, systemChanged, restarted: restart });
+    return this.#outcome({ events, systemChanged, restarted: restart || hasRejudged });
+  }
+
+  #transaction<T>(body: (table: (name: string) => Table) => T): T {
+    try {
+      return this.#storage.transaction(body);
+    } catch (error) {
+      this.#standings.reload();
+      throw error;
+    }
   }
 
   #read(wseq: number, budget: StepBudget): Witnessed {
@@ -298,6 +340,8 @@ export class Projection {
   reload(): void {
     this.#storage.restartAudits();
     this.#oldRows.reset();
+    this.lineage.reload();
+    this.#standings.reload();
     this.#cursor = this.#readCursor();
     this.#indexes = this.#readIndexes();
     this.#sums = this.#readSums();
@@ -306,6 +350,8 @@ export class Projection {
 
   /** To be called after intentions were replaced. Corrects the system's part and rebuilds the type's part. */
   replace(replaced: readonly Replaced[]): Projected {
+    this.lineage.reload();
+    this.#standings.isReviewed = false;
     const sums = new PendingSums(this.#sums);
     const done = this.#storage.transaction((table) => {
       const tx = systemTx(table, sums);
@@ -313,7 +359,7 @@ export class Projection {
       // Those that are not folded yet are folded later, as usual.
       const folded = replaced.filter(({ before }) => ops.delete(before.id));
       const renamed = folded.flatMap(({ after }) => systemOpOf(after) ?? []);
-      if (renamed.length > 0) foldLateSystemOps(tx, renamed, this.#roles);
+      if (renamed.length > 0) foldLateSystemOps(tx, renamed, this.#context);
       forgetApp(sums, this.#type);
       const cursor = this.#write(table, sums, { ...this.#cursor, wseq: 0 });
       return { cursor, systemChanged: renamed.length > 0 };
@@ -328,11 +374,16 @@ export class Projection {
   refoldSystem(): Projected {
     this.#refoldCount += 1;
     if (this.#cursor.systemWseq === 0) return this.#outcome(NOTHING);
+    return this.#refold((tx) => refold(tx, this.#context));
+  }
+
+  #refold(fold: (tx: StateTx) => void): Projected {
+    this.#standings.isReviewed = false;
     const sums = new PendingSums(this.#sums);
     const done = this.#storage.transaction((table) => {
       const tx = systemTx(table, sums);
       const before = this.system.raises();
-      refold(tx, this.#roles);
+      fold(tx);
       const projected = {
         log: this.#log,
         poison: table(POISON_TABLE),
@@ -381,6 +432,15 @@ export class Projection {
     return row === undefined ? undefined : new TextDecoder().decode(row);
   }
 
+  /** Changes whenever the set of cut writes does. Undefined in a store without revocations. */
+  cuts(): Uint8Array | undefined {
+    return this.#hasLevelOps ? this.#sums.get(POISON_TABLE)!.sum() : undefined;
+  }
+
+  get #hasLevelOps(): boolean {
+    return this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
+  }
+
   poisonCount(): number {
     return this.#sums.get(POISON_TABLE)?.count ?? 0;
   }
@@ -409,7 +469,14 @@ export class Projection {
     restarted,
   }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
     const { wseq } = this.#cursor;
-    return { events, systemChanged, restarted, wseq, chainHash: this.#log.chainHashAt(wseq) };
+    return {
+      events,
+      systemChanged,
+      restarted,
+      wseq,
+      chainHash: this.#log.chainHashAt(wseq),
+      cuts: this.cuts(),
+    };
   }
 
   #write(
@@ -433,7 +500,7 @@ export class Projection {
 
   #cursorAt(wseq: number, systemWseq: number, latestOp: IntentionId): Cursor {
     const chainHash = this.#log.chainHashAt(systemWseq);
-    return { wseq, systemWseq, chainHash, latestOp, code: codeOf(this.#type) };
+    return { wseq, systemWseq, chainHash, latestOp, code: codeOf(this.#type), isGuarded: this.#hasLevelOps };
   }
 
   #readIndexes(): IndexKeeper {

@@ -7,6 +7,7 @@
  */
 import {
   bytesKey,
+  compareBytes,
   CONDITION_COUNT_MAX,
   encodeIntention,
   equalBytes,
@@ -30,7 +31,7 @@ import {
 import { weaver } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { mayWrite, type RoleSource, type SystemState } from "@lattice/systemstore";
+import { mayBeWitnessed, mayWrite, type RoleSource, type SystemState } from "@lattice/systemstore";
 import { checkTail } from "./check-tail.ts";
 import { encodeMessage } from "./encode-message.ts";
 import { FloatingBuffer } from "./floating.ts";
@@ -103,6 +104,8 @@ export class Replica {
   #isCloned = false;
   /** While this returns a reason, `submit` throws it. */
   whyWritesPause: (() => string) | undefined;
+  /** While this is not empty, the methods of the store type throw it. Replication continues. */
+  whyArchived = "";
 
   /** Requires a log with at least a genesis. */
   constructor(options: ReplicaOptions) {
@@ -243,8 +246,12 @@ export class Replica {
   /**
    * Writes an op of this node. Without `sign`, the intention stays unsigned until `seal` signs the last one
    * before a flush. Throws `permission-denied`, `too-large` or `unavailable`, and then changes nothing.
+   * `cites` become parents even if they are not heads.
    */
-  submit(ops: weaver.Ops, options: { sign: boolean }): { intention: Intention; outcome: Outcome } {
+  submit(
+    ops: weaver.Ops,
+    options: { sign: boolean; cites?: readonly IntentionId[] | undefined },
+  ): { intention: Intention; outcome: Outcome } {
     const bytes = encodeMessage(weaver.Ops, ops);
     if (bytes.length > OPS_BYTES_MAX) {
       throw new LatticeError(
@@ -265,9 +272,11 @@ export class Replica {
     const written: Intention[] = [];
     let prev = this.ownTip();
     let others = this.log.heads().filter((head) => !equalBytes(head, prev.id));
+    const cited = options.cites?.filter((id) => !equalBytes(id, prev.id)) ?? [];
+    if (cited.length > 0) others = others.filter((head) => !cited.some((id) => equalBytes(id, head)));
     const unoffered = this.withheld.beginningAt(prev.seq + 1);
     // Conditions keep an intention from vouching for the previous one. An unoffered one cannot vouch either.
-    if (others.length > 0 || unoffered !== undefined) this.seal();
+    if (others.length + cited.length > 0 || unoffered !== undefined) this.seal();
     const intention = this.log.write((writer) => {
       if (unoffered !== undefined) putUnoffered(writer.table("meta"), unoffered);
       const append = (fields: Intention, signature?: Uint8Array) => {
@@ -275,13 +284,17 @@ export class Replica {
         written.push(fields);
         return fields;
       };
-      while (others.length > CONDITION_COUNT_MAX) {
+      while (others.length + cited.length > CONDITION_COUNT_MAX) {
         const fields = this.#build(prev, others.slice(0, CONDITION_COUNT_MAX), new Uint8Array(0));
         const merge = append(fields, signIntention(this.#options.signer, fields.hash));
         others = others.slice(CONDITION_COUNT_MAX);
         prev = { author: this.self, seq: merge.seq, id: merge.id };
       }
-      const last = this.#build(prev, others, bytes);
+      const last = this.#build(
+        prev,
+        cited.length === 0 ? others : [...others, ...cited].sort(compareBytes),
+        bytes,
+      );
       return append(last, options.sign ? signIntention(this.#options.signer, last.hash) : undefined);
     });
     if (unoffered !== undefined) this.offered.refresh();
@@ -463,7 +476,7 @@ export class Replica {
     if (this.floating.count === 0) return [];
     const table = (name: string) => this.#options.log.table(name);
     const due = this.floating.due(table, latestAccepted(this.#options.clock.now()));
-    const welcome = this.floating.strangers(table).filter((author) => mayWrite(this.roles.roleNow(author)));
+    const welcome = this.floating.strangers(table).filter((author) => mayBeWitnessed(this.roles, author));
     return [...due, ...welcome.flatMap((author) => this.floating.waitingForMember(table, author))];
   }
 

@@ -8,6 +8,7 @@ import {
   hlcFromMs,
   LatticeError,
   type Hash,
+  type IntentionId,
   type PubKey,
   type RejectReason,
   type StoreId,
@@ -44,6 +45,12 @@ export interface StoreOptions<Client> extends ReplicaOptions {
   readonly place?: StorePlace;
   /** Called after the state is closed and synced, and before the log is closed. */
   readonly onStateClosed?: () => void;
+}
+
+interface SubmitOptions {
+  readonly onWritten?: ((written: Submitted) => void) | undefined;
+  /** See `Replica.submit`. */
+  readonly cites?: readonly IntentionId[] | undefined;
 }
 
 /** An open store. Use `openStore` to get one. */
@@ -256,7 +263,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       raising = this.raise({ schema });
     }
     const app = { schema, payload: encodeMessage(type.payload, payload) };
-    const submitting = this.#submit({ op: { oneofKind: "app", app } }, onWritten);
+    const submitting = this.#submit({ op: { oneofKind: "app", app } }, { onWritten });
     if (raising === undefined) return await submitting;
     // One flush writes both, so they are durable together or not at all.
     const [submitted] = await Promise.all([submitting, raising]);
@@ -274,9 +281,12 @@ export class Store<Client = unknown> implements AsyncDisposable {
   }
 
   /** Writes one op of the system, such as an invite. If it was not allowed, `system.voidReason` returns why. */
-  async submitSystem(op: weaver.SystemOp["op"]): Promise<Submitted> {
+  async submitSystem(
+    op: weaver.SystemOp["op"],
+    { cites }: Pick<SubmitOptions, "cites"> = {},
+  ): Promise<Submitted> {
     const system = { schema: 1, op };
-    return this.#submit({ op: { oneofKind: "system", system } });
+    return this.#submit({ op: { oneofKind: "system", system } }, { cites });
   }
 
   /** Takes intentions from a peer. Resolves when the accepted ones are on disk. */
@@ -449,9 +459,9 @@ export class Store<Client = unknown> implements AsyncDisposable {
     }
   }
 
-  async #submit(ops: weaver.Ops, onWritten?: (written: Submitted) => void): Promise<Submitted> {
+  async #submit(ops: weaver.Ops, { onWritten, cites }: SubmitOptions = {}): Promise<Submitted> {
     const { intention, outcome } = this.#guard(() =>
-      this.#replica.submit(ops, { sign: this.#commits.waitingCount === 0 }),
+      this.#replica.submit(ops, { sign: this.#commits.waitingCount === 0, cites }),
     );
     this.#commits.note(outcome);
     const submitted = { id: intention.id, hash: intention.hash };

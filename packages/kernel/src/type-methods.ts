@@ -12,7 +12,9 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { checkingRequests } from "@lattice/store";
+import { roleName } from "@lattice/systemstore";
 import type {
+  AuthorRole,
   CallOptions,
   Change,
   CommandContext,
@@ -67,9 +69,13 @@ export class TypeMethods<Client> {
     this.#options = options;
     this.#replica = options.replica;
     this.#queryContext = { read: this.#replica.projection.app, op: (id) => this.#op(id) };
+    const { roles, self } = this.#replica;
     this.#commandContext = {
       ...this.#queryContext,
-      author: this.#replica.self,
+      author: self,
+      get role() {
+        return (roleName(roles.roleNow(self)) || "reader") as AuthorRole | "reader";
+      },
       submit: (payload) => options.submit(payload as object),
     };
     this.bound = this.#bind();
@@ -114,12 +120,14 @@ export class TypeMethods<Client> {
 
   /**
    * Returns a stream position: it identifies this copy of the log, its content and its length. After a crash
-   * or in a restored backup, other intentions may have the same log position.
+   * or in a restored backup, other intentions may have the same log position. A revocation can change the past too.
    */
-  position(at: Pick<Projected, "wseq" | "chainHash"> = this.#present()): Uint8Array {
+  position(
+    at: Pick<Projected, "wseq" | "chainHash" | "cuts"> = this.#at(this.#replica.projection.cursor.wseq),
+  ): Uint8Array {
     const content = at.chainHash
       .slice(0, INSTANCE_BYTES)
-      .map((byte, index) => byte ^ this.#options.instance[index]!);
+      .map((byte, index) => byte ^ this.#options.instance[index]! ^ (at.cuts?.[index] ?? 0));
     return concatBytes(content, u64be(at.wseq));
   }
 
@@ -127,9 +135,9 @@ export class TypeMethods<Client> {
     return submit === undefined ? this.#commandContext : { ...this.#commandContext, submit };
   }
 
-  #present(): Pick<Projected, "wseq" | "chainHash"> {
-    const { wseq } = this.#replica.projection.cursor;
-    return { wseq, chainHash: this.#replica.log.chainHashAt(wseq) };
+  #at(wseq: number): Pick<Projected, "wseq" | "chainHash" | "cuts"> {
+    const { log, projection } = this.#replica;
+    return { wseq, chainHash: log.chainHashAt(wseq), cuts: projection.cuts() };
   }
 
   #method(name: string): StoreMethod {
@@ -188,7 +196,7 @@ export class TypeMethods<Client> {
     const { log } = this.#replica;
     const wseq = readSeqBe(position, INSTANCE_BYTES);
     if (wseq > log.head.wseq) return undefined;
-    const isOurs = equalBytes(position, this.position({ wseq, chainHash: log.chainHashAt(wseq) }));
+    const isOurs = equalBytes(position, this.position(this.#at(wseq)));
     return isOurs ? this.#opsFrom(wseq + 1) : undefined;
   }
 

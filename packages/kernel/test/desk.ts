@@ -64,7 +64,13 @@ export class Desk {
       written.push(replica.submit({ op: { oneofKind: "app", app } }, { sign: false }).intention);
       return Promise.resolve({ id: written[0]!.id, hash: written[0]!.hash });
     };
-    const context = { read: replica.projection.app, op: () => undefined, author: replica.self, submit };
+    const context = {
+      read: replica.projection.app,
+      op: () => undefined,
+      author: replica.self,
+      role: "writer" as const,
+      submit,
+    };
     const command = kvstore.methods.get("put") as StoreMethod & { kind: "command" };
     void command.run(context, command.info.I.create({ key: utf8(key), value: utf8(value) }));
     return written[0]!;

@@ -18,7 +18,7 @@ export const LEVEL_BASE = 2 ** 30;
  * misread.
  *
  *   0  the first release
- *   1  ops name the schema they need; schema and level are two numbers
+ *   1  ops name the schema they need; schema and level are two numbers; roles can be revoked
  */
 export const STORE_LEVEL = 1;
 

@@ -1,23 +1,40 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
 export { agreedAt, agreedNow, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
-export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
-export * from "./limits.ts";
-export { describeVoid, VoidReason } from "./void-reasons.ts";
-export { mayAdminister, mayWrite, Role, roleFromName, roleName, type RoleSource } from "./roles.ts";
+export type { Ancestry } from "./ancestry.ts";
+export type { SystemOpAt } from "./apply-op.ts";
 export {
   foldAgain,
   foldGenesis,
   foldLateSystemOps,
   foldSystemOp,
-  isLateSystemOp,
+  hasSkippedOps,
+  needsRefold,
   refold,
-  SYSTEM_LAYOUT,
-  SYSTEM_TABLES,
-  SystemState,
-  type Child,
+  type FoldContext,
   type Folded,
   type GenesisAt,
-  type InviteState,
-  type Member,
-  type SystemOpAt,
-} from "./system-state.ts";
+} from "./fold.ts";
+export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
+export * from "./limits.ts";
+export { describeVoid, VoidReason } from "./void-reasons.ts";
+export { revocationName, signNotice, verifyNotice } from "./revocation.ts";
+export {
+  mayAdminister,
+  mayBeWitnessed,
+  mayWrite,
+  Role,
+  roleFromName,
+  roleName,
+  type RoleSource,
+} from "./roles.ts";
+export { SYSTEM_LAYOUT, SYSTEM_TABLES } from "./rows.ts";
+export {
+  compareRanks,
+  rankOf,
+  RevocationKind,
+  roleOfWrite,
+  withCuts,
+  type Place,
+  type Standing,
+} from "./standing.ts";
+export { SystemState, type Child, type InviteState, type Member, type RoleChange } from "./system-state.ts";

@@ -10,3 +10,7 @@ export const TOKEN_ADDRESSES_MAX = 16;
 /** Members that a token names beside its inviter. They are left out if it would no longer fit a QR code. */
 export const TOKEN_HELPERS_MAX = 7;
 export const TOKEN_HELPERS_CHARS_MAX = 2048;
+/** The nonce and the name of a revocation. */
+export const NONCE_BYTES = 16;
+/** The branches of a forked member that one cut can keep. Each takes one of an intention's 64 conditions. */
+export const CUT_TIPS_MAX = 32;

@@ -4,17 +4,25 @@ import type { IntentionId, PubKey } from "@lattice/model";
 export const Role = weaver.Role;
 export type Role = weaver.Role;
 
-/** The roles in a store. A child store uses those of its root. */
+/** The roles in a store. A child store uses those of its root. A source without the optional methods has no revocations. */
 export interface RoleSource {
-  /** The current role, which decides whether intentions of `author` are witnessed. */
+  /** The current role, which decides what this node offers to `author`. */
   roleNow(author: PubKey): Role;
-  /**
-   * The role at one point in the order of ids, which decides whether a system op is valid. Nodes with the
-   * same set get the same result.
-   */
+  /** The highest role that was granted before `at` in the order of ids. Nodes with the same set get the same result. */
   roleAt(author: PubKey, at: IntentionId): Role;
-  /** Absent if the number is unknown. */
+  /** The highest role that was ever granted, which decides whether intentions of `author` are witnessed. */
+  highestRole?(author: PubKey): Role;
+  /** Decides what effect the ops of `author` have. Undefined if it was never admitted, or the root is closed. */
+  standingOf?(author: PubKey): weaver.Standing | undefined;
+  /** Includes former members. */
   memberCount?(): number;
+  /** Whether there are ops that the first release does not know, such as revocations. */
+  hasLevelOps?(): boolean;
+}
+
+/** Revocations do not matter here. Otherwise nodes would hold back what others have built on a removed member's writes. */
+export function mayBeWitnessed(roles: RoleSource, author: PubKey): boolean {
+  return mayWrite(roles.highestRole?.(author) ?? roles.roleNow(author));
 }
 
 const ROLE_NAMES = ["", "reader", "writer", "admin", "owner"] as const;

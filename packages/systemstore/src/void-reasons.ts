@@ -24,6 +24,14 @@ export const VoidReason = {
   nameByNonMember: "not a member",
   schemaByNonAdmin: "only an admin may raise the schema",
   schemaNotHigher: "the schema is not higher",
+  cut: "cut",
+  misplaced: "malformed or in the wrong store",
+  revokeByNonAdmin: "only an admin may revoke",
+  outranked: "outranked",
+  lastOwner: "the last owner may not step down",
+  statusByNonAdmin: "only an admin may archive",
+  destroyByNonOwner: "only an owner may destroy",
+  destroyed: "the store is destroyed",
 } as const;
 
 export type VoidReason = (typeof VoidReason)[keyof typeof VoidReason];
@@ -38,6 +46,8 @@ const DESCRIPTIONS = new Map<string, string>([
   [VoidReason.admitBadKey, "the member's key is not an identity"],
   [VoidReason.childMalformed, "the child store's genesis is malformed"],
   [VoidReason.childExists, "the child store already exists"],
+  [VoidReason.cut, "its author's role was revoked"],
+  [VoidReason.outranked, "its author does not outrank the member"],
   [VoidReason.schemaNotHigher, "the store has agreed on this schema, or a higher one, already"],
 ]);
 

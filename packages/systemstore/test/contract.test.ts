@@ -9,6 +9,7 @@ import { defineStore } from "@lattice/store";
 import { AUTHORS, authorNamed, describeStore } from "@lattice/testkit";
 import fc from "fast-check";
 import { foldGenesis, foldSystemOp, Role, SYSTEM_TABLES } from "../src/index.ts";
+import { NO_LOG } from "./no-log.ts";
 
 const [owner] = AUTHORS;
 const genesis = {
@@ -32,7 +33,7 @@ const systemLayer = defineStore({
   tables: SYSTEM_TABLES,
   apply(tx, { id, author, payload }) {
     if (tx.table("system").count() === 0) foldGenesis(tx, genesis);
-    return [foldSystemOp(tx, { id, author, op: payload })];
+    return [foldSystemOp(tx, { id, author, op: payload }, NO_LOG)];
   },
   commands: {},
   queries: {},

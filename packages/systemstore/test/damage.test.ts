@@ -3,6 +3,7 @@ import { concatBytes, makeId, sha256, signerFromSeed, utf8 } from "@lattice/mode
 import { weaver } from "@lattice/proto";
 import type { StateTable } from "@lattice/store";
 import { foldSystemOp, refold, Role, SystemState } from "../src/index.ts";
+import { NO_LOG } from "./no-log.ts";
 
 const owner = signerFromSeed(sha256(utf8("owner"))).publicKey;
 const id = makeId(1n, sha256(utf8("1")));
@@ -21,7 +22,13 @@ function tableOf(rows: readonly (readonly [Uint8Array, Uint8Array])[]): StateTab
   return {
     get,
     has: (key) => get(key) !== undefined,
-    range: ({ gt } = {}) => rows.filter(([key]) => gt === undefined || Buffer.compare(key, gt) > 0),
+    range: ({ gt, gte, lt } = {}) =>
+      rows.filter(
+        ([key]) =>
+          (!gt || Buffer.compare(key, gt) > 0) &&
+          (!gte || Buffer.compare(key, gte) >= 0) &&
+          (!lt || Buffer.compare(key, lt) < 0),
+      ),
     count: () => rows.length,
     put: () => {},
     delete: () => false,
@@ -32,6 +39,10 @@ describe("a damaged system row is reported as corrupt", () => {
   const noise = Uint8Array.of(0xff, 0xff);
   const grant = { id, role: Role.OWNER, by: owner };
   const member = weaver.MemberRow.toBinary({ grants: [grant], name: "" });
+  const schema: [Uint8Array, Uint8Array] = [
+    schemaKey,
+    weaver.SchemaRow.toBinary({ raises: [{ id, schema: 1 }] }),
+  ];
 
   it("if it is a member", () => {
     expect(() => new SystemState(stateOf({ system: [[memberKey, noise]] })).roleNow(owner)).toThrow(corrupt);
@@ -40,20 +51,22 @@ describe("a damaged system row is reported as corrupt", () => {
 
   it("if it is a member without a role", () => {
     const empty = weaver.MemberRow.toBinary({ grants: [], name: "x" });
-    expect(() => refold(stateOf({ system: [[memberKey, empty]] }))).toThrow(corrupt);
+    expect(() => refold(stateOf({ system: [[memberKey, empty]] }), NO_LOG)).toThrow(corrupt);
   });
 
   it("if it is the schema, or if the schema is missing", () => {
     expect(() => new SystemState(stateOf({ system: [[schemaKey, noise]] })).schemaNow()).toThrow(corrupt);
     const op = { schema: 1, op: { oneofKind: "setSchema" as const, setSchema: { schema: 2 } } };
     const state = stateOf({ system: [[memberKey, member]] });
-    expect(() => foldSystemOp(state, { id: makeId(2n, sha256(utf8("2"))), author: owner, op })).toThrow(
-      corrupt,
-    );
+    expect(() =>
+      foldSystemOp(state, { id: makeId(2n, sha256(utf8("2"))), author: owner, op }, NO_LOG),
+    ).toThrow(corrupt);
   });
 
   it("if it is an operation, or empty", () => {
-    expect(() => refold(stateOf({ ops: [[id, noise]] }))).toThrow(corrupt);
-    expect(() => refold(stateOf({ ops: [[id, new Uint8Array(0)]] }))).toThrow(corrupt);
+    expect(() => refold(stateOf({ system: [schema], ops: [[id, noise]] }), NO_LOG)).toThrow(corrupt);
+    expect(() => refold(stateOf({ system: [schema], ops: [[id, new Uint8Array(0)]] }), NO_LOG)).toThrow(
+      corrupt,
+    );
   });
 });

@@ -30,6 +30,7 @@ import {
   type RoleSource,
   type SystemOpAt,
 } from "../src/index.ts";
+import { NO_LOG } from "./no-log.ts";
 
 type Op = weaver.SystemOp["op"];
 
@@ -46,7 +47,7 @@ function idAt(time: number, tail = ""): IntentionId {
 function fold(ops: readonly SystemOpAt[], roles?: RoleSource): { state: SystemState; memory: MemoryState } {
   const memory = new MemoryState(SYSTEM_TABLES);
   foldGenesis(memory, genesis);
-  for (const op of ops) foldSystemOp(memory, op, roles);
+  for (const op of ops) foldSystemOp(memory, op, { ...NO_LOG, roles });
   return { state: new SystemState(memory), memory };
 }
 
@@ -262,8 +263,8 @@ describe("the system table", () => {
       roleNow: () => Role.ADMIN,
       roleAt: (author) => (bytesKey(author) === bytesKey(owner) ? Role.ADMIN : 0),
     };
-    expect(foldSystemOp(memory, by(owner, 2, setName("n")), roles).void).toBe("");
-    expect(foldSystemOp(memory, by(key("a"), 3, setName("n")), roles).void).not.toBe("");
+    expect(foldSystemOp(memory, by(owner, 2, setName("n")), { ...NO_LOG, roles }).void).toBe("");
+    expect(foldSystemOp(memory, by(key("a"), 3, setName("n")), { ...NO_LOG, roles }).void).not.toBe("");
     expect(new SystemState(memory).members()).toEqual([]);
   });
 });

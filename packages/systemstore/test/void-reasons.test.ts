@@ -23,6 +23,15 @@ it("reasons keep the texts of the first release, since digests of states include
     "not a member",
     "only an admin may raise the schema",
     "the schema is not higher",
+    // Level 1 has added these.
+    "cut",
+    "malformed or in the wrong store",
+    "only an admin may revoke",
+    "outranked",
+    "the last owner may not step down",
+    "only an admin may archive",
+    "only an owner may destroy",
+    "the store is destroyed",
   ]);
 });
 

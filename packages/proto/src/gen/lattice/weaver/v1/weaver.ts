@@ -134,6 +134,32 @@ export interface SystemOp {
          */
         setSchema: SetSchema;
     } | {
+        oneofKind: "revoke";
+        /**
+         * The first release does not know the following ones.
+         *
+         * @generated from protobuf field: lattice.weaver.v1.Revoke revoke = 9
+         */
+        revoke: Revoke;
+    } | {
+        oneofKind: "stepDown";
+        /**
+         * @generated from protobuf field: lattice.weaver.v1.StepDown step_down = 10
+         */
+        stepDown: StepDown;
+    } | {
+        oneofKind: "cut";
+        /**
+         * @generated from protobuf field: lattice.weaver.v1.Cut cut = 11
+         */
+        cut: Cut;
+    } | {
+        oneofKind: "setStatus";
+        /**
+         * @generated from protobuf field: lattice.weaver.v1.SetStatus set_status = 12
+         */
+        setStatus: SetStatus;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -187,6 +213,118 @@ export interface Admit {
      * @generated from protobuf field: string name = 4
      */
     name: string;
+    /**
+     * The names of the member's revocations that the author has seen, 16 bytes each. They do not apply to this grant.
+     *
+     * @generated from protobuf field: optional bytes after = 5
+     */
+    after?: Uint8Array;
+}
+/**
+ * Removes another member, or lowers its role. Only in a root store.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Revoke
+ */
+export interface Revoke {
+    /**
+     * @generated from protobuf field: bytes member = 1
+     */
+    member: Uint8Array;
+    /**
+     * The role that remains; none for a removal.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.Role role = 2
+     */
+    role: Role;
+    /**
+     * 16 bytes. With the author, it gives the revocation its name, which stays when its id changes.
+     *
+     * @generated from protobuf field: bytes nonce = 3
+     */
+    nonce: Uint8Array;
+    /**
+     * The member's old role counts for these intentions and their predecessors. Each must be a parent of this one.
+     *
+     * @generated from protobuf field: repeated bytes tips = 4
+     */
+    tips: Uint8Array[];
+    /**
+     * As in Admit. The member's rank is what these have left of it.
+     *
+     * @generated from protobuf field: bytes after = 5
+     */
+    after: Uint8Array;
+    /**
+     * Ids of the child stores whose cuts the author writes itself.
+     *
+     * @generated from protobuf field: repeated bytes children = 6
+     */
+    children: Uint8Array[];
+    /**
+     * Cuts in child stores end before this time; 0 for no limit.
+     *
+     * @generated from protobuf field: uint64 since_ms = 7
+     */
+    sinceMs: bigint;
+}
+/**
+ * A member leaves, or lowers its own role. Only in a root store.
+ *
+ * @generated from protobuf message lattice.weaver.v1.StepDown
+ */
+export interface StepDown {
+    /**
+     * @generated from protobuf field: bytes member = 1
+     */
+    member: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Role role = 2
+     */
+    role: Role;
+    /**
+     * @generated from protobuf field: bytes nonce = 3
+     */
+    nonce: Uint8Array;
+    /**
+     * Set if another member writes this for a reader. Signs "lattice/leave/1" followed by SHA-256 over the genesis hash and the nonce.
+     *
+     * @generated from protobuf field: bytes signature = 4
+     */
+    signature: Uint8Array;
+}
+/**
+ * The cut of a revocation in a child store.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Cut
+ */
+export interface Cut {
+    /**
+     * The name of the revocation.
+     *
+     * @generated from protobuf field: bytes revocation = 1
+     */
+    revocation: Uint8Array;
+    /**
+     * As in Revoke.
+     *
+     * @generated from protobuf field: repeated bytes tips = 2
+     */
+    tips: Uint8Array[];
+}
+/**
+ * Archives, restores or destroys the root store or a store below it. Only in a root store.
+ *
+ * @generated from protobuf message lattice.weaver.v1.SetStatus
+ */
+export interface SetStatus {
+    /**
+     * @generated from protobuf field: bytes genesis_hash = 1
+     */
+    genesisHash: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Status status = 2
+     */
+    status: Status;
 }
 /**
  * Contains the genesis, so that members can open the child store at once.
@@ -269,6 +407,146 @@ export interface Grant {
      * @generated from protobuf field: lattice.weaver.v1.Role role = 2
      */
     role: Role;
+    /**
+     * @generated from protobuf field: bytes by = 3
+     */
+    by: Uint8Array;
+}
+/**
+ * What counts of a member's grants. Without this row, all of MemberRow counts.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Standing
+ */
+export interface Standing {
+    /**
+     * @generated from protobuf field: repeated lattice.weaver.v1.Term terms = 1
+     */
+    terms: Term[];
+    /**
+     * The names of all revocations of the member that count.
+     *
+     * @generated from protobuf field: repeated bytes revocations = 2
+     */
+    revocations: Uint8Array[];
+}
+/**
+ * A grant that counts, and the revocations that end it.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Term
+ */
+export interface Term {
+    /**
+     * Id of the operation that granted it.
+     *
+     * @generated from protobuf field: bytes id = 1
+     */
+    id: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Role role = 2
+     */
+    role: Role;
+    /**
+     * @generated from protobuf field: bytes by = 3
+     */
+    by: Uint8Array;
+    /**
+     * It follows a revocation, so it covers only writes with a greater id.
+     *
+     * @generated from protobuf field: bool is_return = 4
+     */
+    isReturn: boolean;
+    /**
+     * @generated from protobuf field: repeated lattice.weaver.v1.Revocation revocations = 5
+     */
+    revocations: Revocation[];
+}
+/**
+ * Ends the roles of a term above `role`, up to `top`.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Revocation
+ */
+export interface Revocation {
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Revocation.Kind kind = 1
+     */
+    kind: Revocation_Kind;
+    /**
+     * @generated from protobuf field: bytes name = 2
+     */
+    name: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes id = 3
+     */
+    id: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes by = 4
+     */
+    by: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Role role = 5
+     */
+    role: Role;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Role top = 6
+     */
+    top: Role;
+    /**
+     * Absent in a child store until an admin has written it there.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.CutRow cut = 7
+     */
+    cut?: CutRow;
+}
+/**
+ * @generated from protobuf enum lattice.weaver.v1.Revocation.Kind
+ */
+export enum Revocation_Kind {
+    /**
+     * By another member. It applies beyond its cut.
+     *
+     * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
+     */
+    UNSPECIFIED = 0,
+    /**
+     * By the member itself. It applies to operations with a greater id.
+     *
+     * @generated from protobuf enum value: KIND_STEP_DOWN = 1;
+     */
+    STEP_DOWN = 1,
+    /**
+     * By a reader, through another member. It applies to no operation.
+     *
+     * @generated from protobuf enum value: KIND_NOTICE = 2;
+     */
+    NOTICE = 2
+}
+/**
+ * @generated from protobuf message lattice.weaver.v1.CutRow
+ */
+export interface CutRow {
+    /**
+     * @generated from protobuf field: repeated bytes tips = 1
+     */
+    tips: Uint8Array[];
+    /**
+     * In a child store, the admins that have written it.
+     *
+     * @generated from protobuf field: repeated bytes by = 2
+     */
+    by: Uint8Array[];
+}
+/**
+ * @generated from protobuf message lattice.weaver.v1.StatusRow
+ */
+export interface StatusRow {
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.Status status = 1
+     */
+    status: Status;
+    /**
+     * @generated from protobuf field: bytes id = 2
+     */
+    id: Uint8Array;
     /**
      * @generated from protobuf field: bytes by = 3
      */
@@ -387,6 +665,25 @@ export enum Role {
      * @generated from protobuf enum value: ROLE_OWNER = 4;
      */
     OWNER = 4
+}
+/**
+ * @generated from protobuf enum lattice.weaver.v1.Status
+ */
+export enum Status {
+    /**
+     * In use.
+     *
+     * @generated from protobuf enum value: STATUS_UNSPECIFIED = 0;
+     */
+    UNSPECIFIED = 0,
+    /**
+     * @generated from protobuf enum value: STATUS_ARCHIVED = 1;
+     */
+    ARCHIVED = 1,
+    /**
+     * @generated from protobuf enum value: STATUS_DESTROYED = 2;
+     */
+    DESTROYED = 2
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class Ops$Type extends MessageType<Ops> {
@@ -595,7 +892,11 @@ class SystemOp$Type extends MessageType<SystemOp> {
             { no: 5, name: "child_add", kind: "message", oneof: "op", T: () => ChildAdd },
             { no: 6, name: "set_name", kind: "message", oneof: "op", T: () => SetName },
             { no: 7, name: "set_member_name", kind: "message", oneof: "op", T: () => SetMemberName },
-            { no: 8, name: "set_schema", kind: "message", oneof: "op", T: () => SetSchema }
+            { no: 8, name: "set_schema", kind: "message", oneof: "op", T: () => SetSchema },
+            { no: 9, name: "revoke", kind: "message", oneof: "op", T: () => Revoke },
+            { no: 10, name: "step_down", kind: "message", oneof: "op", T: () => StepDown },
+            { no: 11, name: "cut", kind: "message", oneof: "op", T: () => Cut },
+            { no: 12, name: "set_status", kind: "message", oneof: "op", T: () => SetStatus }
         ]);
     }
     create(value?: PartialMessage<SystemOp>): SystemOp {
@@ -656,6 +957,30 @@ class SystemOp$Type extends MessageType<SystemOp> {
                         setSchema: SetSchema.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).setSchema)
                     };
                     break;
+                case /* lattice.weaver.v1.Revoke revoke */ 9:
+                    message.op = {
+                        oneofKind: "revoke",
+                        revoke: Revoke.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).revoke)
+                    };
+                    break;
+                case /* lattice.weaver.v1.StepDown step_down */ 10:
+                    message.op = {
+                        oneofKind: "stepDown",
+                        stepDown: StepDown.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).stepDown)
+                    };
+                    break;
+                case /* lattice.weaver.v1.Cut cut */ 11:
+                    message.op = {
+                        oneofKind: "cut",
+                        cut: Cut.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).cut)
+                    };
+                    break;
+                case /* lattice.weaver.v1.SetStatus set_status */ 12:
+                    message.op = {
+                        oneofKind: "setStatus",
+                        setStatus: SetStatus.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).setStatus)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -692,6 +1017,18 @@ class SystemOp$Type extends MessageType<SystemOp> {
         /* lattice.weaver.v1.SetSchema set_schema = 8; */
         if (message.op.oneofKind === "setSchema")
             SetSchema.internalBinaryWrite(message.op.setSchema, writer.tag(8, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.weaver.v1.Revoke revoke = 9; */
+        if (message.op.oneofKind === "revoke")
+            Revoke.internalBinaryWrite(message.op.revoke, writer.tag(9, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.weaver.v1.StepDown step_down = 10; */
+        if (message.op.oneofKind === "stepDown")
+            StepDown.internalBinaryWrite(message.op.stepDown, writer.tag(10, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.weaver.v1.Cut cut = 11; */
+        if (message.op.oneofKind === "cut")
+            Cut.internalBinaryWrite(message.op.cut, writer.tag(11, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.weaver.v1.SetStatus set_status = 12; */
+        if (message.op.oneofKind === "setStatus")
+            SetStatus.internalBinaryWrite(message.op.setStatus, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -819,7 +1156,8 @@ class Admit$Type extends MessageType<Admit> {
             { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
             { no: 3, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 4, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "after", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Admit>): Admit {
@@ -849,6 +1187,9 @@ class Admit$Type extends MessageType<Admit> {
                 case /* string name */ 4:
                     message.name = reader.string();
                     break;
+                case /* optional bytes after */ 5:
+                    message.after = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -873,6 +1214,9 @@ class Admit$Type extends MessageType<Admit> {
         /* string name = 4; */
         if (message.name !== "")
             writer.tag(4, WireType.LengthDelimited).string(message.name);
+        /* optional bytes after = 5; */
+        if (message.after !== undefined)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.after);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -883,6 +1227,282 @@ class Admit$Type extends MessageType<Admit> {
  * @generated MessageType for protobuf message lattice.weaver.v1.Admit
  */
 export const Admit = /* @__PURE__ */ new Admit$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Revoke$Type extends MessageType<Revoke> {
+    constructor() {
+        super("lattice.weaver.v1.Revoke", [
+            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
+            { no: 3, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Revoke>): Revoke {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.member = new Uint8Array(0);
+        message.role = 0;
+        message.nonce = new Uint8Array(0);
+        message.tips = [];
+        message.after = new Uint8Array(0);
+        message.children = [];
+        message.sinceMs = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<Revoke>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Revoke): Revoke {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes member */ 1:
+                    message.member = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.Role role */ 2:
+                    message.role = reader.int32();
+                    break;
+                case /* bytes nonce */ 3:
+                    message.nonce = reader.bytes();
+                    break;
+                case /* repeated bytes tips */ 4:
+                    message.tips.push(reader.bytes());
+                    break;
+                case /* bytes after */ 5:
+                    message.after = reader.bytes();
+                    break;
+                case /* repeated bytes children */ 6:
+                    message.children.push(reader.bytes());
+                    break;
+                case /* uint64 since_ms */ 7:
+                    message.sinceMs = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Revoke, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes member = 1; */
+        if (message.member.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
+        /* lattice.weaver.v1.Role role = 2; */
+        if (message.role !== 0)
+            writer.tag(2, WireType.Varint).int32(message.role);
+        /* bytes nonce = 3; */
+        if (message.nonce.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.nonce);
+        /* repeated bytes tips = 4; */
+        for (let i = 0; i < message.tips.length; i++)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.tips[i]);
+        /* bytes after = 5; */
+        if (message.after.length)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.after);
+        /* repeated bytes children = 6; */
+        for (let i = 0; i < message.children.length; i++)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.children[i]);
+        /* uint64 since_ms = 7; */
+        if (message.sinceMs !== 0n)
+            writer.tag(7, WireType.Varint).uint64(message.sinceMs);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Revoke
+ */
+export const Revoke = /* @__PURE__ */ new Revoke$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StepDown$Type extends MessageType<StepDown> {
+    constructor() {
+        super("lattice.weaver.v1.StepDown", [
+            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
+            { no: 3, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<StepDown>): StepDown {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.member = new Uint8Array(0);
+        message.role = 0;
+        message.nonce = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<StepDown>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StepDown): StepDown {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes member */ 1:
+                    message.member = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.Role role */ 2:
+                    message.role = reader.int32();
+                    break;
+                case /* bytes nonce */ 3:
+                    message.nonce = reader.bytes();
+                    break;
+                case /* bytes signature */ 4:
+                    message.signature = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: StepDown, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes member = 1; */
+        if (message.member.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
+        /* lattice.weaver.v1.Role role = 2; */
+        if (message.role !== 0)
+            writer.tag(2, WireType.Varint).int32(message.role);
+        /* bytes nonce = 3; */
+        if (message.nonce.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.nonce);
+        /* bytes signature = 4; */
+        if (message.signature.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.signature);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.StepDown
+ */
+export const StepDown = /* @__PURE__ */ new StepDown$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Cut$Type extends MessageType<Cut> {
+    constructor() {
+        super("lattice.weaver.v1.Cut", [
+            { no: 1, name: "revocation", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Cut>): Cut {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.revocation = new Uint8Array(0);
+        message.tips = [];
+        if (value !== undefined)
+            reflectionMergePartial<Cut>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Cut): Cut {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes revocation */ 1:
+                    message.revocation = reader.bytes();
+                    break;
+                case /* repeated bytes tips */ 2:
+                    message.tips.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Cut, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes revocation = 1; */
+        if (message.revocation.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.revocation);
+        /* repeated bytes tips = 2; */
+        for (let i = 0; i < message.tips.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.tips[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Cut
+ */
+export const Cut = /* @__PURE__ */ new Cut$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SetStatus$Type extends MessageType<SetStatus> {
+    constructor() {
+        super("lattice.weaver.v1.SetStatus", [
+            { no: 1, name: "genesis_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "status", kind: "enum", T: () => ["lattice.weaver.v1.Status", Status, "STATUS_"] }
+        ]);
+    }
+    create(value?: PartialMessage<SetStatus>): SetStatus {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.genesisHash = new Uint8Array(0);
+        message.status = 0;
+        if (value !== undefined)
+            reflectionMergePartial<SetStatus>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SetStatus): SetStatus {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes genesis_hash */ 1:
+                    message.genesisHash = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.Status status */ 2:
+                    message.status = reader.int32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SetStatus, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes genesis_hash = 1; */
+        if (message.genesisHash.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.genesisHash);
+        /* lattice.weaver.v1.Status status = 2; */
+        if (message.status !== 0)
+            writer.tag(2, WireType.Varint).int32(message.status);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.SetStatus
+ */
+export const SetStatus = /* @__PURE__ */ new SetStatus$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ChildAdd$Type extends MessageType<ChildAdd> {
     constructor() {
@@ -1205,6 +1825,352 @@ class Grant$Type extends MessageType<Grant> {
  * @generated MessageType for protobuf message lattice.weaver.v1.Grant
  */
 export const Grant = /* @__PURE__ */ new Grant$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Standing$Type extends MessageType<Standing> {
+    constructor() {
+        super("lattice.weaver.v1.Standing", [
+            { no: 1, name: "terms", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Term },
+            { no: 2, name: "revocations", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Standing>): Standing {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.terms = [];
+        message.revocations = [];
+        if (value !== undefined)
+            reflectionMergePartial<Standing>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Standing): Standing {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.weaver.v1.Term terms */ 1:
+                    message.terms.push(Term.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated bytes revocations */ 2:
+                    message.revocations.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Standing, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.weaver.v1.Term terms = 1; */
+        for (let i = 0; i < message.terms.length; i++)
+            Term.internalBinaryWrite(message.terms[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated bytes revocations = 2; */
+        for (let i = 0; i < message.revocations.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.revocations[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Standing
+ */
+export const Standing = /* @__PURE__ */ new Standing$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Term$Type extends MessageType<Term> {
+    constructor() {
+        super("lattice.weaver.v1.Term", [
+            { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
+            { no: 3, name: "by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "is_return", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "revocations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Revocation }
+        ]);
+    }
+    create(value?: PartialMessage<Term>): Term {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.id = new Uint8Array(0);
+        message.role = 0;
+        message.by = new Uint8Array(0);
+        message.isReturn = false;
+        message.revocations = [];
+        if (value !== undefined)
+            reflectionMergePartial<Term>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Term): Term {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes id */ 1:
+                    message.id = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.Role role */ 2:
+                    message.role = reader.int32();
+                    break;
+                case /* bytes by */ 3:
+                    message.by = reader.bytes();
+                    break;
+                case /* bool is_return */ 4:
+                    message.isReturn = reader.bool();
+                    break;
+                case /* repeated lattice.weaver.v1.Revocation revocations */ 5:
+                    message.revocations.push(Revocation.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Term, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes id = 1; */
+        if (message.id.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.id);
+        /* lattice.weaver.v1.Role role = 2; */
+        if (message.role !== 0)
+            writer.tag(2, WireType.Varint).int32(message.role);
+        /* bytes by = 3; */
+        if (message.by.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.by);
+        /* bool is_return = 4; */
+        if (message.isReturn !== false)
+            writer.tag(4, WireType.Varint).bool(message.isReturn);
+        /* repeated lattice.weaver.v1.Revocation revocations = 5; */
+        for (let i = 0; i < message.revocations.length; i++)
+            Revocation.internalBinaryWrite(message.revocations[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Term
+ */
+export const Term = /* @__PURE__ */ new Term$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Revocation$Type extends MessageType<Revocation> {
+    constructor() {
+        super("lattice.weaver.v1.Revocation", [
+            { no: 1, name: "kind", kind: "enum", T: () => ["lattice.weaver.v1.Revocation.Kind", Revocation_Kind, "KIND_"] },
+            { no: 2, name: "name", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
+            { no: 6, name: "top", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
+            { no: 7, name: "cut", kind: "message", T: () => CutRow }
+        ]);
+    }
+    create(value?: PartialMessage<Revocation>): Revocation {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.kind = 0;
+        message.name = new Uint8Array(0);
+        message.id = new Uint8Array(0);
+        message.by = new Uint8Array(0);
+        message.role = 0;
+        message.top = 0;
+        if (value !== undefined)
+            reflectionMergePartial<Revocation>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Revocation): Revocation {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.weaver.v1.Revocation.Kind kind */ 1:
+                    message.kind = reader.int32();
+                    break;
+                case /* bytes name */ 2:
+                    message.name = reader.bytes();
+                    break;
+                case /* bytes id */ 3:
+                    message.id = reader.bytes();
+                    break;
+                case /* bytes by */ 4:
+                    message.by = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.Role role */ 5:
+                    message.role = reader.int32();
+                    break;
+                case /* lattice.weaver.v1.Role top */ 6:
+                    message.top = reader.int32();
+                    break;
+                case /* lattice.weaver.v1.CutRow cut */ 7:
+                    message.cut = CutRow.internalBinaryRead(reader, reader.uint32(), options, message.cut);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Revocation, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.weaver.v1.Revocation.Kind kind = 1; */
+        if (message.kind !== 0)
+            writer.tag(1, WireType.Varint).int32(message.kind);
+        /* bytes name = 2; */
+        if (message.name.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.name);
+        /* bytes id = 3; */
+        if (message.id.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.id);
+        /* bytes by = 4; */
+        if (message.by.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.by);
+        /* lattice.weaver.v1.Role role = 5; */
+        if (message.role !== 0)
+            writer.tag(5, WireType.Varint).int32(message.role);
+        /* lattice.weaver.v1.Role top = 6; */
+        if (message.top !== 0)
+            writer.tag(6, WireType.Varint).int32(message.top);
+        /* lattice.weaver.v1.CutRow cut = 7; */
+        if (message.cut)
+            CutRow.internalBinaryWrite(message.cut, writer.tag(7, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Revocation
+ */
+export const Revocation = /* @__PURE__ */ new Revocation$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CutRow$Type extends MessageType<CutRow> {
+    constructor() {
+        super("lattice.weaver.v1.CutRow", [
+            { no: 1, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<CutRow>): CutRow {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.tips = [];
+        message.by = [];
+        if (value !== undefined)
+            reflectionMergePartial<CutRow>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CutRow): CutRow {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes tips */ 1:
+                    message.tips.push(reader.bytes());
+                    break;
+                case /* repeated bytes by */ 2:
+                    message.by.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: CutRow, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes tips = 1; */
+        for (let i = 0; i < message.tips.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.tips[i]);
+        /* repeated bytes by = 2; */
+        for (let i = 0; i < message.by.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.by[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.CutRow
+ */
+export const CutRow = /* @__PURE__ */ new CutRow$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StatusRow$Type extends MessageType<StatusRow> {
+    constructor() {
+        super("lattice.weaver.v1.StatusRow", [
+            { no: 1, name: "status", kind: "enum", T: () => ["lattice.weaver.v1.Status", Status, "STATUS_"] },
+            { no: 2, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<StatusRow>): StatusRow {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.status = 0;
+        message.id = new Uint8Array(0);
+        message.by = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<StatusRow>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StatusRow): StatusRow {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.weaver.v1.Status status */ 1:
+                    message.status = reader.int32();
+                    break;
+                case /* bytes id */ 2:
+                    message.id = reader.bytes();
+                    break;
+                case /* bytes by */ 3:
+                    message.by = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: StatusRow, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.weaver.v1.Status status = 1; */
+        if (message.status !== 0)
+            writer.tag(1, WireType.Varint).int32(message.status);
+        /* bytes id = 2; */
+        if (message.id.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.id);
+        /* bytes by = 3; */
+        if (message.by.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.by);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.StatusRow
+ */
+export const StatusRow = /* @__PURE__ */ new StatusRow$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class InviteRow$Type extends MessageType<InviteRow> {
     constructor() {

@@ -1,0 +1,118 @@
+/** Hands writes to the store type within one transaction, and records those that have no effect. Core. */
+import { LatticeError, utf8, type Intention, type IntentionId } from "@lattice/model";
+import type { Table } from "@lattice/storage";
+import { Refusal, type AppliedOp, type AuthorRole, type StoreType } from "@lattice/store";
+import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
+import { AppTx } from "./app-tx.ts";
+import { decodeOps, decodePayload } from "./decode-ops.ts";
+import { DigestTable } from "./digest-table.ts";
+import type { WitnessLog } from "./log.ts";
+import type { PendingSums } from "./pending-sums.ts";
+import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
+import type { Witnessed } from "./records.ts";
+import { POISON_TABLE } from "./tables.ts";
+
+export interface WriteApplierOptions {
+  readonly table: (name: string) => Table;
+  readonly sums: PendingSums;
+  readonly type: StoreType;
+  readonly log: WitnessLog;
+}
+
+const DECODER = new TextDecoder();
+/** Reasons that no role changes. */
+const FINAL: ReadonlySet<string | undefined> = new Set([
+  PoisonReason.undecodable,
+  PoisonReason.schemaAboveAgreed,
+]);
+
+export class WriteApplier {
+  readonly #options: WriteApplierOptions;
+  #tx: AppTx | undefined;
+  readonly events: unknown[] = [];
+
+  constructor(options: WriteApplierOptions) {
+    this.#options = options;
+  }
+
+  /** Applies a write with its author's role at that place. Below the role of a writer, the write is cut. */
+  apply(intention: Intention, payload: Uint8Array, role: Role): void {
+    const { type } = this.#options;
+    const isCut = !mayWrite(role);
+    const op = decodePayload(type, intention, payload, isCut ? undefined : (roleName(role) as AuthorRole));
+    if (op === undefined) return this.poison(intention.id, PoisonReason.undecodable);
+    const tx = this.#begin();
+    try {
+      const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
+      // Not a spread: the maximum number of arguments differs between machines.
+      for (const event of events) this.events.push(event);
+    } catch (error) {
+      tx.undo();
+      if (isDamage(error)) throw error;
+      return this.poison(
+        op.id,
+        error instanceof Refusal ? refusedBecause(error.message) : PoisonReason.refused,
+      );
+    }
+    if (isCut) this.poison(op.id, PoisonReason.cut);
+  }
+
+  /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
+  applyAgain({ intention }: Witnessed, role: Role, lastWseq: number): "same" | "changed" | "impossible" {
+    const { type } = this.#options;
+    const ops = decodeOps(intention)?.op;
+    if (ops?.oneofKind !== "app" || isLevel(ops.app.schema) || FINAL.has(this.#reason(intention.id)))
+      return "same";
+    if (type.undo === undefined) return "impossible";
+    const op = this.#applied(intention.id, lastWseq);
+    try {
+      if (op !== undefined) type.undo(this.#begin(), op, (id) => this.#applied(id, lastWseq));
+    } catch (error) {
+      if (LatticeError.from(error).code !== "internal" && isDamage(error)) throw error;
+      // A rebuild gives the right state without the faulty `undo`.
+      return "impossible";
+    }
+    this.#poison.delete(intention.id);
+    this.apply(intention, ops.app.payload, role);
+    return "changed";
+  }
+
+  poison(id: IntentionId, reason: string): void {
+    this.#poison.put(id, utf8(reason));
+  }
+
+  /** Returns a write that `apply` or `applyCut` of the store type has accepted. */
+  #applied(id: IntentionId, lastWseq: number): AppliedOp<unknown> | undefined {
+    const { log, type } = this.#options;
+    const record = log.get(id);
+    const ops = record && record.wseq <= lastWseq ? decodeOps(record.intention)?.op : undefined;
+    if (ops?.oneofKind !== "app" || isLevel(ops.app.schema)) return undefined;
+    const reason = this.#reason(id);
+    const isCut = reason === PoisonReason.cut;
+    if (reason !== undefined && !(isCut && type.applyCut !== undefined)) return undefined;
+    const op = decodePayload(type, record!.intention, ops.app.payload);
+    return op && { ...op, isCut };
+  }
+
+  #reason(id: IntentionId): string | undefined {
+    const row = this.#options.table(POISON_TABLE).get(id);
+    return row && DECODER.decode(row);
+  }
+
+  get #poison(): DigestTable {
+    const { table, sums } = this.#options;
+    return new DigestTable(table(POISON_TABLE), sums.of(POISON_TABLE));
+  }
+
+  #begin(): AppTx {
+    const { table, sums, type } = this.#options;
+    this.#tx ??= new AppTx(table, sums, type);
+    this.#tx.begin();
+    return this.#tx;
+  }
+}
+
+/** Whether the disk failed. Such errors must not count as a fault of the op, unlike a row that is too large. */
+function isDamage(error: unknown): boolean {
+  return error instanceof LatticeError && error.code !== "invalid-argument" && error.code !== "too-large";
+}

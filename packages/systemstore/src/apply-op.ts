@@ -1,0 +1,208 @@
+/** The effect of one system op on the system table. Core. */
+import {
+  concatBytes,
+  decodeIntention,
+  equalBytes,
+  HASH_BYTES,
+  isGenesis,
+  isIdentityKey,
+  utf8,
+  verifyIntention,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
+import { weaver } from "@lattice/proto";
+import { damagedState } from "@lattice/store";
+import { agreedNow } from "./agreed.ts";
+import { NAME_BYTES_MAX } from "./limits.ts";
+import { mayAdminister, Role } from "./roles.ts";
+import {
+  CHILD,
+  INVITE,
+  LEVEL_OPS_KEY,
+  MEMBER,
+  NAME_KEY,
+  parse,
+  SCHEMA_KEY,
+  STATUS,
+  type Rows,
+} from "./rows.ts";
+import { VoidReason } from "./void-reasons.ts";
+
+export interface SystemOpAt {
+  readonly id: IntentionId;
+  readonly author: PubKey;
+  readonly op: weaver.SystemOp;
+}
+
+/** The author of an op, at the place of that op. */
+export interface Authority {
+  /** The highest role that it was granted before. */
+  readonly granted: Role;
+  /** What revocations have left of that. */
+  readonly role: Role;
+  readonly isInRoot: boolean;
+}
+
+/** Applies an op, or returns why it has no effect. Revocations and cuts are settled beforehand, all at once. */
+export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidReason | "" {
+  const { op } = at.op;
+  const { role, granted } = author;
+  if (op.oneofKind === undefined) return VoidReason.unknownOp;
+  if (op.oneofKind === "admit") return applyAdmit(table, at, op.admit, author);
+  const needed = op.oneofKind === "setMemberName" ? Role.READER : Role.ADMIN;
+  if (role < needed && granted >= needed) return VoidReason.cut;
+  switch (op.oneofKind) {
+    case "invite":
+      return applyInvite(table, at, op.invite, role);
+    case "uninvite":
+      return applyUninvite(table, at, op.uninvite, role);
+    case "childAdd":
+      return applyChildAdd(table, at, op.childAdd, role);
+    case "setName":
+      return applySetName(table, op.setName, role);
+    case "setMemberName":
+      return applySetMemberName(table, at, op.setMemberName);
+    case "setSchema":
+      return applySetSchema(table, at, op.setSchema, role);
+    case "setStatus":
+      return author.isInRoot ? applySetStatus(table, at, op.setStatus, role) : VoidReason.misplaced;
+    case "revoke":
+    case "cut":
+      return mayAdminister(role) ? VoidReason.misplaced : VoidReason.revokeByNonAdmin;
+    case "stepDown":
+      return VoidReason.misplaced;
+  }
+}
+
+function applyInvite(table: Rows, at: SystemOpAt, invite: weaver.Invite, role: Role): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.inviteByNonAdmin;
+  if (invite.role > role || invite.role < Role.READER) return VoidReason.inviteAboveOwnRole;
+  if (invite.secretHash.length !== 32) return VoidReason.inviteMalformed;
+  const key = concatBytes(INVITE, invite.secretHash);
+  if (table.has(key)) return VoidReason.inviteExists;
+  const row = {
+    role: invite.role,
+    expiresMs: invite.expiresMs,
+    inviter: at.author,
+    usedBy: new Uint8Array(),
+    revoked: false,
+  };
+  table.put(key, weaver.InviteRow.toBinary(row));
+  return "";
+}
+
+function applyUninvite(table: Rows, at: SystemOpAt, uninvite: weaver.Uninvite, role: Role): VoidReason | "" {
+  const key = concatBytes(INVITE, uninvite.secretHash);
+  const stored = table.get(key);
+  if (stored === undefined) return VoidReason.uninviteUnknown;
+  const row = parse(weaver.InviteRow, stored);
+  if (!mayAdminister(role) && !equalBytes(row.inviter, at.author)) return VoidReason.uninviteByNonAdmin;
+  if (row.usedBy.length > 0) return VoidReason.uninviteUsed;
+  table.put(key, weaver.InviteRow.toBinary({ ...row, revoked: true }));
+  return "";
+}
+
+/** Records the grant even if it is cut, because nodes must still witness what the first release does. */
+function applyAdmit(table: Rows, at: SystemOpAt, admit: weaver.Admit, author: Authority): VoidReason | "" {
+  const fault = faultOfAdmit(admit, author.granted);
+  if (fault !== "") return fault;
+  const key = concatBytes(MEMBER, admit.member);
+  const stored = table.get(key);
+  const row = stored === undefined ? { grants: [], name: admit.name } : parse(weaver.MemberRow, stored);
+  const before = row.grants.at(-1)?.role ?? 0;
+  if (before < admit.role) {
+    row.grants.push({ id: at.id, role: admit.role, by: at.author });
+    table.put(key, weaver.MemberRow.toBinary(row));
+  }
+  if (faultOfAdmit(admit, author.role) !== "") return VoidReason.cut;
+  markUsed(table, admit);
+  // After a revocation, the same role can be granted again.
+  return before >= admit.role && !table.has(LEVEL_OPS_KEY) ? VoidReason.admitMember : "";
+}
+
+export function faultOfAdmit(admit: weaver.Admit, role: Role): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.admitByNonAdmin;
+  if (admit.role > role || admit.role < Role.READER) return VoidReason.admitAboveOwnRole;
+  if (!isIdentityKey(admit.member)) return VoidReason.admitBadKey;
+  return tooLong(admit.name) ? VoidReason.nameTooLong : "";
+}
+
+function markUsed(table: Rows, admit: weaver.Admit): void {
+  if (admit.secretHash.length === 0) return;
+  const key = concatBytes(INVITE, admit.secretHash);
+  const stored = table.get(key);
+  if (stored === undefined) return;
+  const row = parse(weaver.InviteRow, stored);
+  if (row.usedBy.length > 0) return;
+  table.put(key, weaver.InviteRow.toBinary({ ...row, usedBy: admit.member }));
+}
+
+function applyChildAdd(table: Rows, at: SystemOpAt, child: weaver.ChildAdd, role: Role): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.childByNonAdmin;
+  if (tooLong(child.alias)) return VoidReason.nameTooLong;
+  const genesis = decodeIntention(child.genesisBody);
+  if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author))
+    return VoidReason.childMalformed;
+  if (!verifyIntention(genesis.author, genesis.hash, child.genesisSignature))
+    return VoidReason.childMalformed;
+  const key = concatBytes(CHILD, genesis.hash);
+  if (table.has(key)) return VoidReason.childExists;
+  const { alias, genesisBody, genesisSignature } = child;
+  const row = { alias, genesisBody, genesisSignature, addedBy: at.author };
+  table.put(key, weaver.ChildRow.toBinary(row));
+  return "";
+}
+
+function applySetName(table: Rows, { name }: weaver.SetName, role: Role): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.nameByNonAdmin;
+  if (tooLong(name)) return VoidReason.nameTooLong;
+  table.put(NAME_KEY, utf8(name));
+  return "";
+}
+
+function applySetMemberName(table: Rows, at: SystemOpAt, { name }: weaver.SetMemberName): VoidReason | "" {
+  const key = concatBytes(MEMBER, at.author);
+  const stored = table.get(key);
+  if (stored === undefined) return VoidReason.nameByNonMember;
+  if (tooLong(name)) return VoidReason.nameTooLong;
+  table.put(key, weaver.MemberRow.toBinary({ ...parse(weaver.MemberRow, stored), name }));
+  return "";
+}
+
+function applySetSchema(
+  table: Rows,
+  at: SystemOpAt,
+  { schema }: weaver.SetSchema,
+  role: Role,
+): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.schemaByNonAdmin;
+  const stored = table.get(SCHEMA_KEY);
+  if (stored === undefined) throw damagedState("the schema is missing");
+  const row = parse(weaver.SchemaRow, stored);
+  if (schema <= agreedNow(row.raises, schema)) return VoidReason.schemaNotHigher;
+  row.raises.push({ id: at.id, schema });
+  table.put(SCHEMA_KEY, weaver.SchemaRow.toBinary(row));
+  return "";
+}
+
+function applySetStatus(
+  table: Rows,
+  { id, author }: SystemOpAt,
+  { genesisHash, status }: weaver.SetStatus,
+  role: Role,
+): VoidReason | "" {
+  if (!mayAdminister(role)) return VoidReason.statusByNonAdmin;
+  if (genesisHash.length !== HASH_BYTES || !(status in weaver.Status)) return VoidReason.misplaced;
+  if (status === weaver.Status.DESTROYED && role < Role.OWNER) return VoidReason.destroyByNonOwner;
+  const key = concatBytes(STATUS, genesisHash);
+  const stored = table.get(key);
+  if (stored !== undefined && parse(weaver.StatusRow, stored).status === weaver.Status.DESTROYED)
+    return VoidReason.destroyed;
+  table.put(key, weaver.StatusRow.toBinary({ status, id, by: author }));
+  return "";
+}
+
+function tooLong(name: string): boolean {
+  return utf8(name).length > NAME_BYTES_MAX;
+}

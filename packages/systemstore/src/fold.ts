@@ -1,0 +1,249 @@
+/**
+ * Folds the system ops of a store into its system table: members, invites, children, name and schema (weaver.md §7). Core.
+ *
+ * Invariants
+ *  1. The table is a fold over all system ops in the order of their ids. This order extends the causal one,
+ *     because ids sort by time and every intention is later than its parents. So nodes with the same set
+ *     have the same table, in whatever order the ops arrived.
+ *  2. An op has no effect if its author did not have the right to it at that point in the order, or if a revocation cuts it.
+ *     It is kept with the reason.
+ *  3. The fold starts again if an op arrives after one with a greater id, or can change what is cut. This is rare: there are
+ *     few system ops, and only concurrent ones arrive late.
+ */
+import {
+  bytesFromKey,
+  bytesKey,
+  compareBytes,
+  concatBytes,
+  equalBytes,
+  utf8,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
+import { weaver } from "@lattice/proto";
+import { damagedState, type StateReader, type StateTable, type StateTx } from "@lattice/store";
+import type { Ancestry } from "./ancestry.ts";
+import { applyOp, type Authority, type SystemOpAt } from "./apply-op.ts";
+import { Role, type RoleSource } from "./roles.ts";
+import { CUT, LEVEL_OPS_KEY, MEMBER, parse, prefixRange, SCHEMA_KEY, STANDING, type Rows } from "./rows.ts";
+import { settleCuts } from "./settle-cuts.ts";
+import { settleMembers, type Creator } from "./settle-members.ts";
+import { roleOfSystemOp, withCuts, type Standing } from "./standing.ts";
+import { VoidReason } from "./void-reasons.ts";
+
+export interface GenesisAt extends Creator {
+  readonly schema: number;
+  /** Whether the store is a root store, which has its own members. */
+  readonly root: boolean;
+}
+
+export interface FoldContext {
+  /** Without it, the store's own members decide, as in a root store. */
+  readonly roles?: RoleSource | undefined;
+  readonly ancestry: Ancestry;
+}
+
+export interface Folded {
+  /** Why the op has no effect; empty if it has one. */
+  readonly void: string;
+  /** Whether earlier results may have changed: roles, or the points at which schemas were agreed. */
+  readonly refolded: boolean;
+}
+
+const NOTHING = new Uint8Array(0);
+const UNKNOWN = utf8(VoidReason.unknownOp);
+const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut"]);
+
+/** Makes the author of the genesis the owner. Must be called once, before all other ops. */
+export function foldGenesis(tx: StateTx, genesis: GenesisAt): void {
+  putGenesis(tx.table("system"), genesis);
+}
+
+function putGenesis(table: Rows, genesis: GenesisAt): void {
+  const raises = [{ id: genesis.id, schema: genesis.schema }];
+  table.put(SCHEMA_KEY, weaver.SchemaRow.toBinary({ raises }));
+  if (!genesis.root) return;
+  const grants = [{ id: genesis.id, role: Role.OWNER, by: genesis.author }];
+  table.put(concatBytes(MEMBER, genesis.author), weaver.MemberRow.toBinary({ grants, name: "" }));
+}
+
+export function foldSystemOp(tx: StateTx, at: SystemOpAt, context: FoldContext): Folded {
+  const ops = tx.table("system-ops");
+  if (needsRefold(tx, at)) {
+    foldLateSystemOps(tx, [at], context);
+    return { void: parse(weaver.OpRow, ops.get(at.id)!).void, refolded: true };
+  }
+  const table = tx.table("system");
+  const reason = applyOp(table, at, authorityOf(table, at, context));
+  ops.put(at.id, weaver.OpRow.toBinary({ author: at.author, op: at.op, void: reason }));
+  return { void: reason, refolded: false };
+}
+
+/** Whether the op can change the result of ops that are already folded. */
+export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id" | "op">): boolean {
+  if (isLevelOp(op) || (op.op.oneofKind === "admit" && read.table("system").has(LEVEL_OPS_KEY))) return true;
+  return [...read.table("system-ops").range({ gt: id, limit: 1 })].length > 0;
+}
+
+/** Like `foldSystemOp` for each op, but folds again only once. */
+export function foldLateSystemOps(tx: StateTx, late: readonly SystemOpAt[], context: FoldContext): void {
+  const ops = tx.table("system-ops");
+  for (const { id, author, op } of late) ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));
+  const table = tx.table("system");
+  const mayHaveLevelOps = table.has(LEVEL_OPS_KEY) || late.some(({ op }) => isLevelOp(op));
+  foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });
+}
+
+/** Folds all ops again, because the members of the root changed. */
+export function refold(tx: StateTx, context: FoldContext): void {
+  foldLateSystemOps(tx, [], context);
+}
+
+/** Rebuilds all rows after other code wrote them. `system-ops` has every op, even those it did not know. */
+export function foldAgain(tx: StateTx, genesis: GenesisAt, context: FoldContext): void {
+  foldAll(tx, { ...context, genesis, mayHaveLevelOps: true });
+}
+
+/** Whether older software has recorded an op as unknown that this one knows. */
+export function hasSkippedOps(read: StateReader): boolean {
+  for (const [key, value] of read.table("system-ops").range()) {
+    // The reason is the last field, so other rows need no decoding.
+    if (equalBytes(value.subarray(-UNKNOWN.length), UNKNOWN) && isLevelOp(toOp(key, value).op)) return true;
+  }
+  return false;
+}
+
+function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHaveLevelOps: boolean }): void {
+  const ops = tx.table("system-ops");
+  const draft = new Draft();
+  putGenesis(draft, options.genesis);
+  const verdicts = options.mayHaveLevelOps ? settle(ops, draft, options) : undefined;
+  // Rows are read one at a time, because any writer can store large ops that have no effect.
+  const changed: (readonly [key: Uint8Array, reason: string])[] = [];
+  for (const [key, value] of ops.range()) {
+    const at = toOp(key, value);
+    const reason = verdicts?.get(bytesKey(key)) ?? applyOp(draft, at, authorityOf(draft, at, options));
+    if (reason !== at.void) changed.push([key, reason]);
+  }
+  for (const [key, reason] of changed) {
+    const row = parse(weaver.OpRow, ops.get(key)!);
+    ops.put(key, weaver.OpRow.toBinary({ ...row, void: reason }));
+  }
+  draft.writeTo(tx.table("system"));
+}
+
+/** Writes the standings of a root store or the cuts of a child store. Returns the verdicts on the ops behind them. */
+function settle(
+  ops: StateTable,
+  draft: Draft,
+  { genesis, roles, ancestry }: FoldContext & { genesis: GenesisAt },
+): ReadonlyMap<string, string> | undefined {
+  const settling: SystemOpAt[] = [];
+  for (const [key, value] of ops.range()) {
+    const at = toOp(key, value);
+    if (isLevelOp(at.op)) draft.put(LEVEL_OPS_KEY, NOTHING);
+    if (at.op.op.oneofKind === "admit" || SETTLED_KINDS.has(at.op.op.oneofKind)) settling.push(at);
+  }
+  if (!draft.has(LEVEL_OPS_KEY)) return undefined;
+  if (roles !== undefined) {
+    const { cuts, verdicts } = settleCuts(settling, roles, ancestry);
+    for (const [name, cut] of cuts)
+      draft.put(concatBytes(CUT, bytesFromKey(name)), weaver.CutRow.toBinary(cut));
+    return verdicts;
+  }
+  const settled = settleMembers(genesis, settling, ancestry);
+  draft.standingOf = (member) => settled.standingOf(member);
+  return settled.verdicts;
+}
+
+function authorityOf(table: Rows, { id, author }: SystemOpAt, { roles, ancestry }: FoldContext): Authority {
+  const granted = roles?.roleAt(author, id) ?? grantedBefore(table, author, id);
+  const standing =
+    roles === undefined ? standingInRoot(table, author) : standingInChild(table, author, roles);
+  const role = standing === undefined ? granted : roleOfSystemOp(standing, ancestry.placeOf(id));
+  return { granted, role, isInRoot: roles === undefined };
+}
+
+function grantedBefore(table: Rows, author: PubKey, at: IntentionId): Role {
+  const grants = readRow(table, concatBytes(MEMBER, author), weaver.MemberRow)?.grants ?? [];
+  return grants.findLast(({ id }) => compareBytes(id, at) < 0)?.role ?? Role.UNSPECIFIED;
+}
+
+function standingInRoot(table: Rows, author: PubKey): Standing | undefined {
+  if (table instanceof Draft) return table.standingOf?.(author);
+  return readRow(table, concatBytes(STANDING, author), weaver.Standing);
+}
+
+function standingInChild(table: Rows, author: PubKey, roles: RoleSource): Standing | undefined {
+  const standing = roles.standingOf?.(author);
+  return standing && withCuts(standing, (name) => readRow(table, concatBytes(CUT, name), weaver.CutRow));
+}
+
+function readRow<Row>(table: Rows, key: Uint8Array, type: Parameters<typeof parse<Row>>[0]): Row | undefined {
+  const stored = table.get(key);
+  return stored && parse(type, stored);
+}
+
+/** Recovers the genesis from the rows that it wrote. */
+function readGenesis(table: StateTable): GenesisAt {
+  const first = readRow(table, SCHEMA_KEY, weaver.SchemaRow)?.raises[0];
+  for (const [, value] of table.range(prefixRange(MEMBER))) {
+    const grant = parse(weaver.MemberRow, value).grants[0];
+    if (grant === undefined) throw damagedState("a member has no role");
+    if (first !== undefined && equalBytes(grant.id, first.id))
+      return { id: first.id as IntentionId, schema: first.schema, author: grant.by as PubKey, root: true };
+  }
+  if (first === undefined) throw damagedState("the schema is missing");
+  return {
+    id: first.id as IntentionId,
+    schema: first.schema,
+    author: NOTHING as Uint8Array as PubKey,
+    root: false,
+  };
+}
+
+function toOp(key: Uint8Array, value: Uint8Array): SystemOpAt & { readonly void: string } {
+  const row = parse(weaver.OpRow, value);
+  if (row.op === undefined) throw damagedState("an op of the system is missing");
+  return { id: key as IntentionId, author: row.author as PubKey, op: row.op, void: row.void };
+}
+
+function isLevelOp({ op }: weaver.SystemOp): boolean {
+  return op.oneofKind === "setStatus" || SETTLED_KINDS.has(op.oneofKind);
+}
+
+/** The next system table, in memory. Most of its rows equal the stored ones, and need no write. */
+class Draft implements Rows {
+  readonly #rows = new Map<string, Uint8Array>();
+  /** Set if the store has revocations. */
+  standingOf: ((member: Uint8Array) => Standing) | undefined;
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.#rows.get(bytesKey(key));
+  }
+
+  has(key: Uint8Array): boolean {
+    return this.#rows.has(bytesKey(key));
+  }
+
+  put(key: Uint8Array, value: Uint8Array): void {
+    this.#rows.set(bytesKey(key), value);
+  }
+
+  writeTo(table: StateTable): void {
+    const prefix = bytesKey(MEMBER);
+    for (const key of this.standingOf === undefined ? [] : [...this.#rows.keys()]) {
+      if (!key.startsWith(prefix)) continue;
+      const member = bytesFromKey(key).subarray(MEMBER.length);
+      this.put(concatBytes(STANDING, member), weaver.Standing.toBinary(this.standingOf!(member)));
+    }
+    const stale: Uint8Array[] = [];
+    for (const [key, value] of table.range()) {
+      const next = this.get(key);
+      if (next === undefined) stale.push(key);
+      else if (equalBytes(next, value)) this.#rows.delete(bytesKey(key));
+    }
+    for (const key of stale) table.delete(key);
+    for (const [key, value] of this.#rows) table.put(bytesFromKey(key), value);
+  }
+}

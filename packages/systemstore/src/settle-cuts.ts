@@ -1,0 +1,68 @@
+/**
+ * Decides which cuts of a child store count (weaver.md §7). Core.
+ *
+ * A cut counts if its author was an admin at that place, which can depend on other cuts. So present admins come first, and
+ * then former ones by rank. Several cuts of one revocation add up: an admin whose copy is behind then erases nothing.
+ */
+import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { isSoundCut, type Ancestry } from "./ancestry.ts";
+import type { SystemOpAt } from "./apply-op.ts";
+import { NONCE_BYTES } from "./limits.ts";
+import { mayAdminister, type RoleSource } from "./roles.ts";
+import { compareRanks, rankOf, roleOfSystemOp, withCuts, type Rank, type Standing } from "./standing.ts";
+
+export interface SettledCuts {
+  /** By the name of the revocation. */
+  readonly cuts: ReadonlyMap<string, weaver.CutRow>;
+  /** Has the id of each cut that counts. */
+  readonly verdicts: ReadonlyMap<string, "">;
+}
+
+/** `ops` must be in the order of their ids. */
+export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancestry: Ancestry): SettledCuts {
+  const cuts = new Map<string, weaver.CutRow>();
+  const verdicts = new Map<string, "">();
+  const authors = [...Map.groupBy(ops, ({ author }) => bytesKey(author)).values()].flatMap((written) => {
+    const standing = roles.standingOf?.(written[0]!.author);
+    return standing === undefined || standing.terms.length === 0 ? [] : { standing, written };
+  });
+  for (const { standing, written } of authors.sort((a, b) => compareAuthors(b.standing, a.standing))) {
+    const here = withCuts(standing, (name) => cuts.get(bytesKey(name)));
+    for (const {
+      id,
+      author,
+      op: { op },
+    } of written) {
+      if (op.oneofKind !== "cut" || op.cut.revocation.length !== NONCE_BYTES) continue;
+      const { revocation, tips } = op.cut;
+      if (!isSoundCut(ancestry, id, tips) || isOwn(here, revocation)) continue;
+      if (!mayAdminister(roleOfSystemOp(here, ancestry.placeOf(id)))) continue;
+      cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), tips, author));
+      verdicts.set(bytesKey(id), "");
+    }
+  }
+  return { cuts, verdicts };
+}
+
+/** Nobody may draw the line for themselves. */
+function isOwn({ revocations }: Standing, name: Uint8Array): boolean {
+  return revocations.some((each) => equalBytes(each, name));
+}
+
+function compareAuthors(a: Standing, b: Standing): number {
+  const isAdmin = (standing: Standing): number => Number(mayAdminister(rankOf(standing).role));
+  return isAdmin(a) - isAdmin(b) || compareRanks(bestGrant(a), bestGrant(b));
+}
+
+function bestGrant({ terms }: Standing): Rank {
+  return terms.reduce((best, term) => (compareRanks(term, best) > 0 ? term : best));
+}
+
+function extend(cut: weaver.CutRow | undefined, tips: readonly Uint8Array[], author: PubKey): weaver.CutRow {
+  return { tips: distinct([...(cut?.tips ?? []), ...tips]), by: distinct([...(cut?.by ?? []), author]) };
+}
+
+function distinct(items: readonly Uint8Array[]): Uint8Array[] {
+  return [...new Map(items.map((item) => [bytesKey(item), item])).values()].sort(compareBytes);
+}

@@ -1,0 +1,106 @@
+/**
+ * What a member's grants and revocations mean for one of its ops, and for the member now (weaver.md §7). Core.
+ *
+ * A grant that counts is a *term*. It includes all lower roles, and each of them can end on its own. An op has the highest
+ * role that any term still gives it.
+ */
+import { compareBytes, type IntentionId } from "@lattice/model";
+import { weaver } from "@lattice/proto";
+import { Role } from "./roles.ts";
+
+export type Standing = weaver.Standing;
+export const RevocationKind = weaver.Revocation_Kind;
+
+/** The place of an op in the log. */
+export interface Place {
+  readonly id: IntentionId;
+  /** Whether the op is one of these tips, or precedes one in its author's chain. */
+  isWithin(tips: readonly Uint8Array[]): boolean;
+}
+
+/** A higher role outranks a lower one, and an earlier grant a later one of the same role. */
+export interface Rank {
+  readonly role: Role;
+  readonly id: Uint8Array;
+}
+
+/** Positive if `a` outranks `b`. */
+export function compareRanks(a: Rank, b: Rank): number {
+  return a.role - b.role || compareBytes(b.id, a.id);
+}
+
+export function roleOfSystemOp({ terms }: Standing, place: Place): Role {
+  return highestOf(terms, (term) => (compareBytes(term.id, place.id) < 0 ? roleUnder(term, place) : 0));
+}
+
+/** As in the first release, a write counts even if it is dated before its author's admission. */
+export function roleOfWrite({ terms }: Standing, place: Place): Role {
+  return highestOf(terms, (term) => {
+    if (compareBytes(term.id, place.id) < 0) return roleUnder(term, place);
+    return !term.isReturn && holds(term, Role.WRITER, place) ? Role.WRITER : Role.UNSPECIFIED;
+  });
+}
+
+/** The member's best rank now. Its role is none if the member was removed or has left. */
+export function rankOf({ terms }: Standing): Rank {
+  let best: Rank = { role: Role.UNSPECIFIED, id: new Uint8Array(0) };
+  for (const term of terms) {
+    const rank = { role: remainingRole(term), id: term.id };
+    if (compareRanks(rank, best) > 0) best = rank;
+  }
+  return best;
+}
+
+export function remainingRole({ role, revocations }: Pick<weaver.Term, "role" | "revocations">): Role {
+  let left = role;
+  while (left > Role.UNSPECIFIED && revocations.some((each) => ends(each, left))) left -= 1;
+  return left;
+}
+
+/**
+ * Whether a term gives an op this role. The op must lie within the cuts of all revocations by others. A member's own
+ * steps down count only if there are none, or a removed member could erase its past with a back-dated one.
+ */
+export function holds(term: weaver.Term, role: Role, place: Place): boolean {
+  if (role > term.role) return false;
+  if (term.revocations.length === 0) return true;
+  const ending = term.revocations.filter((each) => ends(each, role));
+  const cuts = ending.flatMap(({ cut }) => cut ?? []);
+  if (cuts.length > 0) return cuts.every(({ tips }) => place.isWithin(tips));
+  return ending.every(({ kind, id }) => kind !== RevocationKind.STEP_DOWN || compareBytes(place.id, id) < 0);
+}
+
+/** Returns the standing in a child store, where each revocation has a cut of its own, or none yet. */
+export function withCuts(
+  standing: Standing,
+  cutOf: (name: Uint8Array) => weaver.CutRow | undefined,
+): Standing {
+  if (standing.revocations.length === 0) return standing;
+  const recut = ({ cut: inRoot, ...revocation }: weaver.Revocation): weaver.Revocation => {
+    const cut = inRoot && cutOf(revocation.name);
+    return cut === undefined ? revocation : { ...revocation, cut };
+  };
+  const terms = standing.terms.map((term) => ({ ...term, revocations: term.revocations.map(recut) }));
+  return { ...standing, terms };
+}
+
+/** The standing of a member in a store without revocations. */
+export function plainStanding(grants: readonly weaver.Grant[]): Standing {
+  return { terms: grants.map((grant) => ({ ...grant, isReturn: false, revocations: [] })), revocations: [] };
+}
+
+function roleUnder(term: weaver.Term, place: Place): Role {
+  let { role } = term;
+  while (role > Role.UNSPECIFIED && !holds(term, role, place)) role -= 1;
+  return role;
+}
+
+function ends(revocation: weaver.Revocation, role: Role): boolean {
+  return revocation.role < role && role <= revocation.top;
+}
+
+function highestOf(terms: readonly weaver.Term[], roleOf: (term: weaver.Term) => Role): Role {
+  let highest = Role.UNSPECIFIED;
+  for (const term of terms) highest = Math.max(highest, roleOf(term));
+  return highest;
+}
