@@ -178,6 +178,15 @@ export class FakeNode {
       }),
       link: async () => ({ link: "latticelink1" }),
       resumeWrites: async () => ({}),
+      setRole: async () => ({}),
+      revoke: async () => ({}),
+      readmit: async () => ({}),
+      leave: async () => ({}),
+      archive: async () => ({}),
+      unarchive: async () => ({}),
+      destroy: async () => ({}),
+      delete: async () => ({}),
+      syncChildren: async () => ({}),
       why: async () => ({}),
       listInvites: async () => ({
         invites: [

@@ -34,6 +34,8 @@ describe.each(WAYS)("a client $way", ({ clientOf }) => {
       parentId: new Uint8Array(),
       genesisHash: new Uint8Array(),
       problem: "",
+      status: "",
+      statusText: "",
     });
     expect(id).toEqual(new Uint8Array([1, 2, 255]));
     expect(Object.getPrototypeOf(id)).toBe(Uint8Array.prototype);

@@ -1,5 +1,5 @@
 /** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
-import { type Clock, equalBytes, LatticeError, type PubKey, type Random, toHex } from "@lattice/model";
+import { type Clock, equalBytes, type PubKey, type Random, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { scopeOf, SCOPES, type Channel, type Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
@@ -59,9 +59,7 @@ export class Admissions {
   /** Returns the link to a store's root. */
   link(store: Store): string {
     const { catalog, reach } = this.#options;
-    const root = catalog.rootOf(store)?.store;
-    if (root === undefined)
-      throw new LatticeError("failed-precondition", 'the root store is not open: see "store list"');
+    const root = catalog.openRootOf(store);
     const { intention, signature } = root.log.at(1);
     return encodeStoreLink({
       genesis: { body: intention.body, signature: signature! },

@@ -54,6 +54,9 @@ export interface ConnectorOptions {
   readonly peersOf: (store: Store) => readonly PubKey[];
   /** See `SessionOptions.mayRead`. */
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
+  /** See `AcceptOptions.whyRemoved`. */
+  readonly whyRemoved?: (store: Store, peer: PubKey) => string;
+  readonly onLeave?: (store: Store, peer: PubKey, notice: sync.Leave) => void;
   /** Opens a channel for a session. */
   readonly dial: (peer: PubKey, options: { signal: AbortSignal; isDirect: boolean }) => Promise<Channel>;
   readonly addressBook: (store: Store) => sync.PeerAddresses[];
@@ -256,13 +259,17 @@ export class Connector {
   #accept(channel: Channel): Promise<void> {
     this.#silent.add(channel);
     if (this.#isClosed) channel.abort();
+    const storeOf = (hello: sync.Hello): Store | undefined =>
+      this.#options.stores().find(({ genesisHash }) => equalBytes(genesisHash, hello.genesisHash));
     return acceptSession(channel, {
       clock: this.#options.clock,
+      whyRemoved: (hello) => {
+        const store = storeOf(hello);
+        return (store && this.#options.whyRemoved?.(store, channel.peer)) ?? "";
+      },
       admit: (hello, { frames, first }) => {
         this.#silent.delete(channel);
-        const store = this.#options
-          .stores()
-          .find(({ genesisHash }) => equalBytes(genesisHash, hello.genesisHash));
+        const store = storeOf(hello);
         const isPeer = store && this.#options.peersOf(store).some((peer) => equalBytes(peer, channel.peer));
         if (store === undefined || !isPeer || this.#isClosed) return false;
         this.#start(this.#link(store, channel.peer), channel, frames, first);
@@ -297,6 +304,7 @@ export class Connector {
           ? onReach && ((send) => onReach(session, channel.route, send))
           : undefined,
       onHello: (software) => onSoftware(link.store, link.peer, software),
+      onLeave: (notice) => this.#options.onLeave?.(link.store, link.peer, notice),
       onSame: () => onSession(session, "same"),
       onClock: (aheadMs) => onClock(link.store, link.peer, aheadMs),
     });

@@ -3,6 +3,9 @@ export type { NodeFigures, OpenStoreFigures, PeerFigures, StoreFigures } from ".
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./inventory.ts";
 export { conditionOf, type InviteCondition, type MadeInvite, type NewInvite } from "./invites.ts";
 export type { JoinStep } from "./joining.ts";
+export type { ChildChoice, Closure, StoreStatus } from "./lifecycle.ts";
+export type { CutPreview, StoreCut } from "./members/preview-cut.ts";
+export type { RoleOutcome, RoleRequest } from "./members/role-changes.ts";
 export { Node, type NodeOptions } from "./node.ts";
 export type { PeerSync, PeerVerdict } from "./peer-sync.ts";
 export { placesIn } from "./places.ts";

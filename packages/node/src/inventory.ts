@@ -38,8 +38,19 @@ export interface StoreRow {
   readonly isReturning?: boolean | undefined;
   /** When that wait ended. Older children that arrive later must wait too. */
   readonly returnedMs?: number | undefined;
+  /** Set for a root store that this node is leaving or has left. */
+  readonly leaving?: Leaving | undefined;
+  /** The children that this node fetches; undefined for all. See `isWanted`. */
+  readonly children?: string | undefined;
   /** The genesis of a store that waits until this node knows its type; undefined for all others. */
   readonly genesis?: Offered | undefined;
+}
+
+export interface Leaving {
+  /** Of this node's step down. */
+  readonly nonce: Uint8Array;
+  /** When a member confirmed it. */
+  readonly leftMs?: number | undefined;
 }
 
 /** The versions that a node supports, according to its sessions. */
@@ -68,6 +79,24 @@ export class Inventory {
   async putStore(row: StoreRow): Promise<void> {
     this.#put("stores", row.id, encodeStoreRow(row));
     await this.#storage.flush();
+  }
+
+  /** Forgets stores and their receipts. Remembers that this node may have written to them. */
+  async removeStores(ids: readonly StoreId[]): Promise<void> {
+    this.#storage.transaction((table) => {
+      const settings = table("settings");
+      for (const id of ids) {
+        const gte = utf8(receiptsKey(id));
+        for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
+        settings.put(utf8(deletedKey(id)), new Uint8Array(0));
+        table("stores").delete(id);
+      }
+    });
+    await this.#storage.flush();
+  }
+
+  wasDeleted(id: StoreId): boolean {
+    return this.setting(deletedKey(id)) !== undefined;
   }
 
   addresses(peer: PubKey): string[] {
@@ -155,6 +184,10 @@ function receiptsKey(store: StoreId): string {
   return `receipt/${toHex(store)}/`;
 }
 
+function deletedKey(store: StoreId): string {
+  return `deleted/${toHex(store)}`;
+}
+
 function redatingKey(root: Hash): string {
   return `redating/${toHex(root)}`;
 }
@@ -190,6 +223,8 @@ interface StoredRow {
   recovering?: boolean;
   returning?: boolean | undefined;
   returnedMs?: number | undefined;
+  leaving?: { nonce: string; leftMs?: number | undefined } | undefined;
+  children?: string | undefined;
   pending?: { body: string; signature?: string | undefined } | undefined;
 }
 
@@ -203,6 +238,8 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     recovering: row.isRecovering,
     returning: row.isReturning,
     returnedMs: row.returnedMs,
+    leaving: row.leaving && { ...row.leaving, nonce: toHex(row.leaving.nonce) },
+    children: row.children,
     pending: row.genesis && {
       body: toHex(row.genesis.body),
       signature: row.genesis.signature && toHex(row.genesis.signature),
@@ -236,6 +273,8 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     isRecovering: recovering,
     ...(stored.returning === true && { isReturning: true }),
     ...(typeof stored.returnedMs === "number" && { returnedMs: stored.returnedMs }),
+    ...(stored.leaving && { leaving: { ...stored.leaving, nonce: fromHex(stored.leaving.nonce)! } }),
+    ...(typeof stored.children === "string" && { children: stored.children }),
     genesis: pending && {
       body: fromHex(pending.body)!,
       signature: pending.signature === undefined ? undefined : fromHex(pending.signature),
@@ -245,7 +284,10 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
 
 function isStoredRow(value: unknown): value is StoredRow {
   if (typeof value !== "object" || value === null) return false;
-  const { genesis, type, parent, inviter, members, recovering, pending } = value as Record<string, unknown>;
+  const { genesis, type, parent, inviter, members, recovering, pending, leaving } = value as Record<
+    string,
+    unknown
+  >;
   return (
     isHex32(genesis) &&
     typeof type === "string" &&
@@ -253,6 +295,7 @@ function isStoredRow(value: unknown): value is StoredRow {
     (inviter === undefined || isHex32(inviter)) &&
     (members === undefined || (Array.isArray(members) && members.every(isHex32))) &&
     (recovering === undefined || typeof recovering === "boolean") &&
+    (leaving === undefined || isHex((leaving as StoredRow["leaving"] | null)?.nonce)) &&
     (pending === undefined || isPending(pending))
   );
 }

@@ -2,6 +2,8 @@
 import {
   bytesKey,
   type Clock,
+  compareBytes,
+  concatBytes,
   durationText,
   equalBytes,
   type Hash,
@@ -88,6 +90,8 @@ function assertMayInvite(store: Store, role: Role): void {
       "a child store has the same members as its root: invite to the root store",
     );
   }
+  if (store.replica.whyArchived !== "")
+    throw new LatticeError("failed-precondition", store.replica.whyArchived);
   const own = store.system.roleNow(store.replica.self);
   if (!mayAdminister(own)) {
     throw new LatticeError(
@@ -104,8 +108,8 @@ export function mayAdmit({ system }: Store, member: PubKey, role: Role): boolean
   return mayAdminister(system.roleNow(member)) && system.roleNow(member) >= role;
 }
 
-function oneOf(role: Role): string {
-  const name = roleName(role);
+export function oneOf(role: Role): string {
+  const name = roleName(role) || "non-member";
   return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
 }
 
@@ -167,11 +171,25 @@ export async function grantJoin(
   assertBegun(store, request.timeMs);
   const condition = conditionOf(invite, clock.now());
   const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
-  const wasMember = roleName(store.system.roleNow(peer)) !== "";
-  if (!isRetry) {
-    assertAllowed(condition);
+  const wasMember = store.system.admissionOf(peer) !== undefined;
+  if (store.replica.whyArchived !== "")
+    throw new LatticeError("permission-denied", store.replica.whyArchived);
+  if (!isRetry) assertAllowed(condition);
+  const after = liftedBy(store, { secretHash, member: peer });
+  if (store.system.isFormerMember(peer) && (isRetry || after === undefined))
+    throw new LatticeError(
+      "permission-denied",
+      "this node was removed after the invite was made: ask for a new one",
+    );
+  if (!isRetry && mayAdmit(store, store.author, invite.role)) {
     const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
-    const admit = { member: peer, role: invite.role, secretHash, name };
+    const admit = {
+      member: peer,
+      role: invite.role,
+      secretHash,
+      name,
+      ...(after !== undefined && after.length > 0 && { after }),
+    };
     await store.submitSystem({ oneofKind: "admit", admit });
   }
   if (roleName(store.system.roleNow(peer)) === "") {
@@ -182,6 +200,23 @@ export async function grantJoin(
   }
   const { intention, signature } = store.log.at(1);
   return { genesis: { body: intention.body, signature }, peers: ports.peers(), wasMember };
+}
+
+/** Returns the names of the member's revocations; undefined if one is later than the invite, which must not lift it. */
+function liftedBy(
+  { system }: Store,
+  { secretHash, member }: { secretHash: Hash; member: PubKey },
+): Uint8Array | undefined {
+  const { terms = [], revocations = [] } = system.standingOf(member) ?? {};
+  const ids = terms.flatMap((term) => term.revocations.map(({ id }) => id));
+  for (const {
+    id,
+    op: { op },
+  } of ids.length === 0 ? [] : system.ops()) {
+    const isInvite = op.oneofKind === "invite" && equalBytes(op.invite.secretHash, secretHash);
+    if (isInvite && ids.some((each) => compareBytes(each, id) > 0)) return undefined;
+  }
+  return concatBytes(...revocations);
 }
 
 /**

@@ -104,10 +104,12 @@ async function begin(
   { stores, membership, returns }: JoinOptions,
 ): Promise<Store> {
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
-  const { store, row, problem } = await stores.begin(genesis, origin);
+  const { store, problem, ...entry } = await stores.begin(genesis, origin);
   if (store === undefined)
     throw new LatticeError("failed-precondition", `joined, but the store is not open: ${problem}`);
-  const isLoneCreator = store.log.head.wseq === 1 && store.system.grantOf(store.author) !== undefined;
+  const row = { ...entry.row, leaving: undefined };
+  if (entry.row.leaving !== undefined) await stores.putRow(store, row);
+  const isLoneCreator = store.log.head.wseq === 1 && store.system.admissionOf(store.author) !== undefined;
   if (wasMember === true && (isLoneCreator || membership.unprovenContact(store) !== undefined))
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.guard(store));
   return store;

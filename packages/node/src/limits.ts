@@ -68,3 +68,7 @@ export const EXPORT_STEP_BYTES = 32 << 10;
 /** A step of an import ends at the first signature after this many intentions or bytes. */
 export const IMPORT_STEP_COUNT = 100;
 export const IMPORT_STEP_BYTES = 16 << 10;
+/** How long `store leave` waits for a member to confirm it. */
+export const LEAVE_WAIT_MS = 10_000;
+/** How long a node keeps its copy of a store that it has left. */
+export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;

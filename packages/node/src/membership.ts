@@ -31,19 +31,21 @@ export class Membership {
     const root = this.#catalog.rootOf(store)?.row;
     const isNew =
       root?.inviter !== undefined &&
-      (root.isReturning === true || system.roleNow(this.#self) === Role.UNSPECIFIED);
+      (root.isReturning === true || system.highestRole(this.#self) === Role.UNSPECIFIED);
     const remembered = [
       ...(isNew ? [root.inviter] : []),
       ...(root?.isRecovering === true ? root.members : []),
     ];
     const peers = this.#others(system);
-    for (const peer of remembered) if (!peers.some((known) => equalBytes(known, peer))) peers.push(peer);
+    for (const peer of remembered)
+      if (!system.isFormerMember(peer) && !peers.some((known) => equalBytes(known, peer))) peers.push(peer);
     return peers;
   }
 
   /** Anybody can make a link, so being named in one is not enough. */
   mayRead(store: Store, peer: PubKey): boolean {
     if (this.of(store).roleNow(peer) !== Role.UNSPECIFIED) return true;
+    if (this.of(store).isFormerMember(peer)) return false;
     const root = this.#catalog.rootOf(store)?.row;
     return root?.isRecovering === true && root.members.some((member) => equalBytes(member, peer));
   }
@@ -52,11 +54,11 @@ export class Membership {
   unprovenContact(store: Store): PubKey | undefined {
     const root = this.#catalog.rootOf(store)?.row;
     if (root?.isReturning !== true || root.inviter === undefined) return undefined;
-    return this.of(store).roleNow(root.inviter) === Role.UNSPECIFIED ? root.inviter : undefined;
+    return this.of(store).highestRole(root.inviter) === Role.UNSPECIFIED ? root.inviter : undefined;
   }
 
   /**
-   * Remembers the members in case the store loses them. Members that disappear from the list stay in the
+   * Remembers the members in case the store loses them. Members that disappear without a revocation stay in the
    * inventory: their rows were lost, and one of them may be the only node that still has the lost data.
    */
   async remember(store: Store): Promise<void> {
@@ -64,8 +66,9 @@ export class Membership {
     if (row === undefined || row.parentHash !== undefined || row.isRecovering) return;
     const known = new Set(row.members.map(bytesKey));
     const learned = this.#others(store.system).filter((key) => !known.has(bytesKey(key)));
-    if (learned.length === 0) return;
-    await this.#stores.putRow(store, { ...row, members: [...row.members, ...learned] });
+    const kept = row.members.filter((key) => !store.system.isFormerMember(key));
+    if (learned.length === 0 && kept.length === row.members.length) return;
+    await this.#stores.putRow(store, { ...row, members: [...kept, ...learned] });
   }
 
   /** To be called when a member has the same set, which shows that everything a rebuild lost is back. */
@@ -77,6 +80,17 @@ export class Membership {
     await this.#stores.putRow(store, { ...row, isRecovering: false });
     releaseWrites(store);
     await this.remember(store);
+  }
+
+  /** Tells a former member why it gets nothing; empty for everybody else. */
+  whyRemoved(store: Store, peer: PubKey): string {
+    const change = this.of(store).isFormerMember(peer) ? this.of(store).lastChangeOf(peer) : undefined;
+    if (change === undefined) return "";
+    if (equalBytes(change.by, peer)) return "this node has left the store";
+    const by = this.labelOf(store, change.by);
+    return change.kind === "cut"
+      ? `${by} admitted this node after its own role was revoked`
+      : `${by} has removed this node from the store`;
   }
 
   /** A member's name, or the start of its key. */

@@ -13,6 +13,7 @@ import {
   type Random,
   type Signer,
   type StoreId,
+  toHex,
 } from "@lattice/model";
 import {
   verifyStore,
@@ -39,6 +40,10 @@ import type { MadeInvite, NewInvite } from "./invites.ts";
 import { joinStore, type JoinStep } from "./joining.ts";
 import { RECONSIDER_MS } from "./limits.ts";
 import { LastSeen } from "./last-seen.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { ChildCuts } from "./members/child-cuts.ts";
+import { Departures } from "./members/departures.ts";
+import { RoleChanges } from "./members/role-changes.ts";
 import { Membership } from "./membership.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
 import { PeerStates } from "./peer-states.ts";
@@ -94,6 +99,7 @@ export class Node implements AsyncDisposable {
   readonly #totals = new SessionTotals();
   readonly #peerStates: PeerStates;
   readonly #upgrades: Upgrades;
+  readonly #childCuts: ChildCuts;
   readonly #upkeep = new Upkeep();
   readonly #name: NodeName;
   readonly #factory: StoreFactory;
@@ -106,6 +112,12 @@ export class Node implements AsyncDisposable {
   readonly diagnosis: Diagnosis;
   /** Pauses writes after a lost disk. */
   readonly returns: Returns;
+  /** Changes and revokes roles. */
+  readonly roles: RoleChanges;
+  /** Leaves stores. */
+  readonly departures: Departures;
+  /** Archives, destroys and deletes stores. */
+  readonly lifecycle: Lifecycle;
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
@@ -129,7 +141,10 @@ export class Node implements AsyncDisposable {
         return this.#connector.drop(store);
       },
       onSystemChanged: (store) => this.#onSystemChanged(store),
-      onOpened: (store) => this.returns.guard(store),
+      onOpened: (store) => {
+        this.returns.guard(store);
+        this.lifecycle.guard(store);
+      },
       onBegun: () => this.#reach.evaluate(),
       emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
     });
@@ -155,6 +170,8 @@ export class Node implements AsyncDisposable {
       stores: () => this.#catalog.open(),
       peersOf: (store) => this.#peersToDial(store),
       mayRead: (store, peer) => this.#membership.mayRead(store, peer),
+      whyRemoved: (store, peer) => this.#membership.whyRemoved(store, peer),
+      onLeave: (store, peer, notice) => void this.departures.noteLeave(store, peer, notice),
       dial: (peer, how) => this.#reach.dialler.open(peer, SYNC_PROTOCOL, how),
       addressBook: (store) => this.#reach.addressList(store),
       onAddresses: (store, peers, from) => this.#reach.learn(store, peers, sourceOf(from)),
@@ -183,19 +200,32 @@ export class Node implements AsyncDisposable {
       connector: this.#connector,
       reach: this.#reach,
       receipts: this.#receipts,
+      upgrades: this.#upgrades,
       seenMs: (peer: PubKey) => this.seenMs(peer),
     };
     this.holdings = new Holdings(parts);
+    this.#childCuts = new ChildCuts(parts);
+    this.roles = new RoleChanges({ ...parts, childCuts: this.#childCuts });
+    this.lifecycle = new Lifecycle({
+      ...parts,
+      holdings: this.holdings,
+      isOutside: (root) => this.departures.isOutside(root),
+    });
+    this.departures = new Departures({ ...parts, holdings: this.holdings, lifecycle: this.lifecycle });
     this.returns = new Returns({ ...parts, name: this.#name });
     this.#clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.#connector.sessions(store) });
-    this.#warnings = new Warnings({ ...parts, returns: this.returns, clockRepair: this.#clockRepair });
+    this.#warnings = new Warnings({
+      ...parts,
+      returns: this.returns,
+      departures: this.departures,
+      clockRepair: this.#clockRepair,
+    });
     this.diagnosis = new Diagnosis({ ...parts, warnings: this.#warnings });
     this.exporter = new Exporter({ ...parts, addressBook: (store) => this.#reach.addressList(store) });
     this.importer = new Importer(parts);
     this.#admissions = new Admissions({ ...parts, events: this.events });
     this.#factory = new StoreFactory({
       ...parts,
-      upgrades: this.#upgrades,
       name: this.#name,
       clockRepair: this.#clockRepair,
       warnings: this.#warnings,
@@ -287,6 +317,11 @@ export class Node implements AsyncDisposable {
     return store;
   }
 
+  /** Throws `not-found` if the store was deleted. */
+  entryOf(store: Store): Entry {
+    return this.#catalog.entryOf(store) ?? this.resolve(toHex(store.id));
+  }
+
   storeName(entry: Entry): string {
     return this.#catalog.nameOf(entry);
   }
@@ -302,8 +337,10 @@ export class Node implements AsyncDisposable {
   }
 
   /** Creates a root store, or a child of `parent`. */
-  createStore(options: NewStore): Promise<Entry> {
-    return this.#factory.create(options);
+  async createStore(options: NewStore): Promise<Entry> {
+    const entry = await this.#factory.create(options);
+    if (entry.store !== undefined) await this.#childCuts.follow(entry.store);
+    return entry;
   }
 
   /** Copies a store and all stores below it into a new root store. See `copyStore` in copy-store.ts. */
@@ -476,12 +513,24 @@ export class Node implements AsyncDisposable {
   }
 
   async #onSystemChanged(store: Store): Promise<void> {
-    for (const each of this.#catalog.open())
-      if (this.membersOf(each) === store.system) this.#receipts.noteMembersChanged(each);
-    await this.#membership.remember(store);
+    const affected = [store, ...this.#catalog.below(store)];
+    for (const each of affected) {
+      if (store.parent === undefined) this.#receipts.noteMembersChanged(each);
+      this.lifecycle.guard(each);
+    }
+    // A removed member must lose its sessions and its writes at once, even if the disk is full.
+    if (store.system.hasLevelOps()) this.#reach.evaluate();
+    const reconsidering = this.#stores.reconsiderBelow(store);
+    await Promise.all([reconsidering, this.#membership.remember(store)]);
     await this.#stores.adoptChildren(store);
-    await this.#stores.reconsiderBelow(store);
     this.#reach.evaluate();
+    for (const each of [store, ...this.#catalog.below(store)]) this.#followMembers(each);
+  }
+
+  /** Does what changes of membership have left open in a store. */
+  #followMembers(store: Store): void {
+    void this.#childCuts.follow(store);
+    void this.departures.advance(store);
   }
 
   /** Closes a store if its members are unreadable, because it is damaged. Other stores are not affected. */
@@ -504,6 +553,7 @@ export class Node implements AsyncDisposable {
     this.#totals.note(session, change);
     if (change !== "same") this.#reach.noteSession(session, change);
     if (change !== "ended") void this.returns.note(session);
+    if (change !== "started") this.#followMembers(store);
     this.#lastSeen.note(peer, this.#options.clock.now());
     const name = this.#membership.labelOf(store, peer);
     const about = { storeId: store.id, peer };
@@ -524,6 +574,7 @@ export class Node implements AsyncDisposable {
     this.#cancelReconsider = this.#options.clock.after(RECONSIDER_MS, () => {
       void this.#clockRepair.lookAgain();
       void this.#upgrades.followRoots().catch(() => undefined);
+      for (const store of this.#catalog.open()) this.#followMembers(store);
       this.#stores.retryFailed(() => this.#reach.evaluate());
       this.#scheduleReconsider();
     });

@@ -155,7 +155,7 @@ export class Returns {
 
   #knowsMembers(store: Store): boolean {
     const members = this.#options.membership.of(store);
-    return members.memberCount() > 1 && members.grantOf(store.author) !== undefined;
+    return members.memberCount() > 1 && members.admissionOf(store.author) !== undefined;
   }
 
   #isWaiting(store: Store): boolean {

@@ -4,7 +4,9 @@ import {
   didYouMean,
   equalBytes,
   formatStoreId,
+  HASH_BYTES,
   LatticeError,
+  storeIdOf,
   toHex,
   type Hash,
   type StoreId,
@@ -24,6 +26,8 @@ export interface Entry {
 
 export class StoreCatalog {
   readonly #entries = new Map<string, Entry>();
+  /** Each write to a child store looks up its root. */
+  readonly #rootIds = new WeakMap<StoreRow, StoreId>();
   #ordered: readonly Entry[] | undefined;
 
   put(entry: Entry): void {
@@ -45,7 +49,12 @@ export class StoreCatalog {
   }
 
   byGenesis(hash: Hash): Entry | undefined {
-    return [...this.#entries.values()].find(({ row }) => equalBytes(row.genesisHash, hash));
+    const entry = hash.length === HASH_BYTES ? this.get(storeIdOf(hash)) : undefined;
+    return entry !== undefined && equalBytes(entry.row.genesisHash, hash) ? entry : undefined;
+  }
+
+  parentOf({ parentHash }: StoreRow): Entry | undefined {
+    return parentHash && this.byGenesis(parentHash);
   }
 
   /** All entries, parents before their children. */
@@ -55,12 +64,18 @@ export class StoreCatalog {
   }
 
   #order(): Entry[] {
-    const all = [...this.#entries.values()];
-    const below = (parent: Hash | undefined): Entry[] =>
-      all
-        .filter(({ row }) => sameParent(row.parentHash, parent))
-        .flatMap((entry) => [entry, ...below(entry.row.genesisHash)]);
-    return below(undefined);
+    const byParent = Map.groupBy(this.#entries.values(), ({ row }) =>
+      row.parentHash ? bytesKey(row.parentHash) : "",
+    );
+    const ordered: Entry[] = [];
+    const visit = (parent: string): void => {
+      for (const entry of byParent.get(parent) ?? []) {
+        ordered.push(entry);
+        visit(bytesKey(entry.row.genesisHash));
+      }
+    };
+    visit("");
+    return ordered;
   }
 
   /** All open stores. */
@@ -79,19 +94,50 @@ export class StoreCatalog {
   /** Like `rootOf`, for a store that need not be open. */
   rootAbove(row: StoreRow): Entry | undefined {
     if (row.parentHash === undefined) return this.get(row.id);
-    const parent = this.byGenesis(row.parentHash);
-    return parent && this.rootAbove(parent.row);
+    const known = this.#rootIds.get(row);
+    if (known !== undefined) return this.get(known);
+    const parent = this.parentOf(row);
+    const root = parent && this.rootAbove(parent.row);
+    if (root !== undefined) this.#rootIds.set(row, root.row.id);
+    return root;
+  }
+
+  /** Throws `failed-precondition` if the root is not open. */
+  openRootOf(store: Store): Store {
+    const entry = this.entryOf(store);
+    if (entry === undefined) throw new LatticeError("not-found", "the store was deleted");
+    return this.openRootAbove(entry.row);
+  }
+
+  openRootAbove(row: StoreRow): Store {
+    const root = this.rootAbove(row)?.store;
+    if (root === undefined)
+      throw new LatticeError("failed-precondition", 'the root store is not open: see "store list"');
+    return root;
+  }
+
+  /** A store and all below it, parents before their children. */
+  subtree(top: Entry): Entry[] {
+    const inside = new Set([bytesKey(top.row.genesisHash)]);
+    const isBelow = ({ row }: Entry): boolean =>
+      row.parentHash !== undefined && inside.has(bytesKey(row.parentHash));
+    const found = [top];
+    for (const entry of this.entries()) {
+      if (!isBelow(entry)) continue;
+      inside.add(bytesKey(entry.row.genesisHash));
+      found.push(entry);
+    }
+    return found;
   }
 
   /** The open stores below a store, at any depth. */
   below(store: Store): Store[] {
-    const isBelow = ({ row }: Entry): boolean => {
-      const parent = row.parentHash && this.byGenesis(row.parentHash);
-      return parent !== undefined && (parent.store === store || isBelow(parent));
-    };
-    return this.entries()
-      .filter(isBelow)
-      .flatMap(({ store: opened }) => opened ?? []);
+    const entry = this.entryOf(store);
+    return entry?.store === store
+      ? this.subtree(entry)
+          .slice(1)
+          .flatMap(({ store: opened }) => opened ?? [])
+      : [];
   }
 
   /** The stores directly below a store, with their names. Throws `failed-precondition` if one is not open. */
@@ -108,8 +154,7 @@ export class StoreCatalog {
   nameOf({ row, store, name }: Entry): string {
     const own = store?.system.name() ?? name ?? "";
     if (own !== "" || row.parentHash === undefined) return own;
-    const siblings = this.byGenesis(row.parentHash)?.store?.system.children() ?? [];
-    return siblings.find(({ genesisHash }) => equalBytes(genesisHash, row.genesisHash))?.alias ?? "";
+    return this.parentOf(row)?.store?.system.child(row.genesisHash)?.alias ?? "";
   }
 
   /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */
@@ -136,8 +181,4 @@ export class StoreCatalog {
     const text = meant === "" ? `there is no store "${name}": ${hint}` : `no store named "${name}"${meant}`;
     return new LatticeError("not-found", text);
   }
-}
-
-function sameParent(a: Hash | undefined, b: Hash | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : equalBytes(a, b);
 }

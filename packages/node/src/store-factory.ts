@@ -48,6 +48,8 @@ export class StoreFactory {
   async create({ name, type: typeName, parent }: NewStore): Promise<Entry> {
     const { signer, random, stores, upgrades, clockRepair } = this.#options;
     const type = stores.type(typeName);
+    if (parent !== undefined && parent.replica.whyArchived !== "")
+      throw new LatticeError("failed-precondition", parent.replica.whyArchived);
     await clockRepair.notice();
     const hlc = this.#clockOfGenesis(parent);
     const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash });

@@ -5,7 +5,8 @@
  *  1. Each start tries to open all stores of the inventory. A store that cannot be opened stays listed with
  *     the reason and does not affect others. A joined store of an unknown type waits for a start that knows
  *     the type.
- *  2. A child store has the members of its root. It is created here as soon as its parent lists it.
+ *  2. A child store has the members of its root. It is created here as soon as its parent lists it, if this
+ *     node wants it.
  */
 import {
   bytesKey,
@@ -23,7 +24,7 @@ import {
   storeIdOf,
   toHex,
 } from "@lattice/model";
-import type { weaver } from "@lattice/proto";
+import { weaver } from "@lattice/proto";
 import {
   openStoreAt,
   parseGenesis,
@@ -36,6 +37,7 @@ import {
 } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
 import { Role, type RoleSource, type SystemState } from "@lattice/systemstore";
+import { isWanted } from "./child-pattern.ts";
 import type { NodeEventKind } from "./events.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { SWITCH_WAIT_MS } from "./limits.ts";
@@ -63,6 +65,8 @@ export interface StoresOptions {
   readonly onBegun: () => void;
   readonly emit: (kind: NodeEventKind, text: string, about: { storeId: StoreId; peer?: PubKey }) => void;
 }
+
+const DELETING = "it is being deleted";
 
 /** How a store has come to this node. */
 type Origin = Pick<StoreRow, "inviter" | "isReturning">;
@@ -126,25 +130,66 @@ export class Stores {
     return beginning;
   }
 
-  /** Creates all children that a parent lists and this node lacks. */
+  /** Creates the children that a parent lists and this node lacks, unless they are destroyed or not wanted here. */
   async adoptChildren(parent: Store): Promise<void> {
-    for (const { genesisHash, genesisBody, genesisSignature } of parent.system.children()) {
-      if (this.#catalog.byGenesis(genesisHash) !== undefined) continue;
+    for (const { genesisHash, genesisBody, genesisSignature, alias } of parent.system.children()) {
+      const above = this.#catalog.entryOf(parent);
+      if (above?.store !== parent) return;
+      if (this.#catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias))
+        continue;
+      if (this.#isDestroyed(genesisHash, above.row)) continue;
       const genesis = { body: genesisBody, signature: genesisSignature };
       if (!isChildOf(parent, genesis)) continue;
-      const { isReturning: isParentReturning, returnedMs = 0 } = this.#catalog.entryOf(parent)?.row ?? {};
-      const isReturning = parseOffered(genesis).createdMs < returnedMs || isParentReturning;
+      const { isReturning: isParentReturning, returnedMs = 0 } = above.row;
+      const wasHere =
+        parseOffered(genesis).createdMs < returnedMs || this.#inventory.wasDeleted(storeIdOf(genesisHash));
+      const isReturning = wasHere || isParentReturning;
       const entry = await this.begin(genesis, { inviter: undefined, isReturning }).catch(() => undefined);
       if (entry?.store !== undefined) await this.adoptChildren(entry.store);
     }
   }
 
+  /** Closes stores and deletes their files. A crash after the inventory has changed leaves files that are ignored. */
+  async remove(entries: readonly Entry[]): Promise<void> {
+    this.#assertOpen();
+    if (entries.some(({ row }) => this.#rebuilding.has(bytesKey(row.id))))
+      throw new LatticeError(
+        "failed-precondition",
+        "the store is being rebuilt: try again when that has ended",
+      );
+    for (const { row } of entries) this.#catalog.put({ row, store: undefined, problem: DELETING });
+    for (const { row, store } of entries.toReversed()) {
+      this.#toReopen.delete(bytesKey(row.id));
+      if (store !== undefined) await this.#options.letGo(store);
+      await store?.close().catch(() => undefined);
+    }
+    await this.#inventory.removeStores(entries.map(({ row }) => row.id));
+    for (const { row } of entries) {
+      this.#options.placeOf(row.id).remove?.();
+      this.#catalog.remove(row.id);
+    }
+  }
+
+  #isDestroyed(child: Hash, parent: StoreRow): boolean {
+    const members = this.#catalog.rootAbove(parent)?.store?.system;
+    if (members?.hasLevelOps() !== true) return false;
+    const hashes = [child];
+    for (let row: StoreRow | undefined = parent; row; row = this.#catalog.parentOf(row)?.row)
+      hashes.push(row.genesisHash);
+    return hashes.some((hash) => members.statusOf(hash)?.status === weaver.Status.DESTROYED);
+  }
+
   /** Judges intentions again in all stores below a root whose members changed. */
   async reconsiderBelow(root: Store): Promise<void> {
-    for (const child of this.#catalog.open()) {
-      if (child !== root && this.#catalog.rootOf(child)?.store === root)
-        await child.reconsider({ rolesChanged: true });
+    const children = root.parent === undefined ? this.#catalog.below(root) : [];
+    const pacer = root.pacer();
+    const saving: Promise<void>[] = [];
+    for (const child of children) {
+      // A child that fails reports that itself, and must not hold up the others.
+      saving.push(child.reconsider({ rolesChanged: true }).catch(() => undefined));
+      if (children.length > 1) await pacer.pause();
     }
+    await Promise.all(saving);
   }
 
   /** Rebuilds a store, open or not, from the undamaged part of its log. */
@@ -179,7 +224,9 @@ export class Stores {
 
   /** Resolves when the row is durable. */
   async putRow(store: Store, row: StoreRow): Promise<void> {
-    if (this.#catalog.entryOf(store)?.store === store) this.#catalog.put({ row, store, problem: "" });
+    const entry = this.#catalog.entryOf(store);
+    if (entry === undefined || entry.problem === DELETING) return;
+    if (entry.store === store) this.#catalog.put({ row, store, problem: "" });
     await this.#inventory.putStore(row);
   }
 
@@ -392,6 +439,9 @@ export class Stores {
     return {
       roleNow: (author) => root()?.roleNow(author) ?? Role.UNSPECIFIED,
       roleAt: (author, at) => root()?.roleAt(author, at) ?? Role.UNSPECIFIED,
+      highestRole: (author) => root()?.highestRole(author) ?? Role.UNSPECIFIED,
+      standingOf: (author) => root()?.standingOf(author),
+      hasLevelOps: () => root()?.hasLevelOps() ?? false,
       memberCount: () => root()?.memberCount() ?? 0,
     };
   }

@@ -85,9 +85,24 @@ export class Upgrades {
     }
   }
 
+  /** Raises only the level, of a root store and all below it, so that older software pauses instead of ignoring revocations. */
+  async raiseFence(root: Store): Promise<void> {
+    const stores = [root, ...this.#options.catalog.below(root)];
+    // A child that cannot be written now follows later.
+    const [first] = await Promise.allSettled(stores.map((store) => this.#raiseLevel(store, STORE_LEVEL)));
+    if (first?.status === "rejected") throw LatticeError.from(first.reason);
+  }
+
+  /** Whether a peer's software knows revocations, steps down and archives. */
+  levelOf(peer: PubKey): MemberReadiness["readiness"] {
+    const level = this.#options.inventory.software(peer)?.level;
+    return level === undefined ? "unknown" : level < STORE_LEVEL ? "waiting" : "ready";
+  }
+
   /** Whether a peer's software is known to be too old for the store. */
   isOutdated(store: Store, peer: PubKey): boolean {
-    const needed = { schema: store.system.schemaNow(), level: store.system.levelNow() };
+    const level = this.#options.membership.of(store).hasLevelOps() ? STORE_LEVEL : 0;
+    const needed = { schema: store.system.schemaNow(), level: Math.max(level, store.system.levelNow()) };
     return this.#readiness(store, peer, needed) === "waiting";
   }
 

@@ -2,9 +2,11 @@
 import { durationText, formatStoreId, FUTURE_MS_MAX, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { clockText, type ClockDifference } from "./clock-check.ts";
+import { mayAdminister } from "@lattice/systemstore";
 import type { ClockRepair } from "./clock-repair.ts";
 import { secondUses } from "./invites.ts";
 import { WAIT_MS_MAX } from "./limits.ts";
+import type { Departures } from "./members/departures.ts";
 import type { Membership } from "./membership.ts";
 import type { PeerStates } from "./peer-states.ts";
 import type { Returns } from "./returns.ts";
@@ -21,6 +23,7 @@ export class Warnings {
   readonly #peerStates: PeerStates;
   readonly #clockRepair: ClockRepair;
   readonly #returns: Returns;
+  readonly #departures: Departures;
 
   constructor(options: {
     catalog: StoreCatalog;
@@ -29,6 +32,7 @@ export class Warnings {
     peerStates: PeerStates;
     clockRepair: ClockRepair;
     returns: Returns;
+    departures: Departures;
   }) {
     this.#catalog = options.catalog;
     this.#clocks = options.clocks;
@@ -36,6 +40,7 @@ export class Warnings {
     this.#peerStates = options.peerStates;
     this.#clockRepair = options.clockRepair;
     this.#returns = options.returns;
+    this.#departures = options.departures;
   }
 
   ofNode(): string[] {
@@ -49,6 +54,9 @@ export class Warnings {
               ...this.#differencesOf(store),
               ...this.#secondUsesOf(store),
               ...this.ofIdentity(store),
+              ...(store.parent === undefined
+                ? [...this.#removalOf(store), ...this.#cutAdmissionsOf(store)]
+                : []),
             ];
       const problems = [...problemsOf(entry), ...ofOpen(entry)];
       return problems.map((problem) => `store ${name}: ${problem}`);
@@ -60,7 +68,25 @@ export class Warnings {
   /** Why writes to a store do not reach others, or those of others do not show here. */
   ofStore(store: Store): string[] {
     const difference = this.#differenceOf(store);
-    return difference === undefined ? this.#waitOf(store) : [this.#clockText(store, difference)];
+    const ofTime = difference === undefined ? this.#waitOf(store) : [this.#clockText(store, difference)];
+    return [...this.#removalOf(store), ...ofTime];
+  }
+
+  #removalOf(store: Store): string[] {
+    const state = this.#departures.stateOf(store);
+    return state === undefined || state.kind === "left" ? [] : [state.text];
+  }
+
+  /** They may be innocent, so an admin should decide. A revocation of them ends the warning. */
+  #cutAdmissionsOf(store: Store): string[] {
+    const { system } = store;
+    if (!mayAdminister(system.roleNow(store.author))) return [];
+    return system.formerMembers().flatMap(({ key }) => {
+      const { kind, by } = system.lastChangeOf(key)!;
+      if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
+      const [name, admin] = [key, by].map((each) => this.#membership.labelOf(store, each));
+      return `${admin} admitted ${name} after its own role was revoked: decide with "peer readmit" or "peer revoke"`;
+    });
   }
 
   /** Warns if others have a write that is dated ahead, because all later writes must come after it. */

@@ -5,6 +5,9 @@ import type { SyncChannel } from "./channel.ts";
 import { decodeFrame, encodeFrame, type Frame } from "./frames.ts";
 import { HELLO_WAIT_MS } from "./limits.ts";
 
+/** The code of the refusal that a former member gets. */
+export const REMOVED = "removed";
+
 export interface AcceptOptions {
   readonly clock: Clock;
   /**
@@ -12,6 +15,8 @@ export interface AcceptOptions {
    * The peer gets the same answer in both cases, so that strangers cannot probe for stores.
    */
   readonly admit: (hello: sync.Hello, rest: { frames: AsyncIterator<Uint8Array>; first: Frame }) => boolean;
+  /** If the peer was a member once, it may learn why it is refused. Returns an empty text for others. */
+  readonly whyRemoved?: (hello: sync.Hello) => string;
 }
 
 /** Resolves once the hello is handled. Never rejects. */
@@ -25,15 +30,19 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
     const first = decodeFrame(next.value);
     if (first.oneofKind !== "hello")
       throw new LatticeError("invalid-argument", "the peer did not start with a hello");
-    if (!options.admit(first.hello, { frames, first })) await refuse(channel);
+    if (!options.admit(first.hello, { frames, first }))
+      await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
   } catch {
     cancel();
     channel.abort();
   }
 }
 
-async function refuse(channel: SyncChannel): Promise<void> {
-  const refused = { code: "permission-denied", message: "no such store, or you are not a member of it" };
+async function refuse(channel: SyncChannel, whyRemoved: string): Promise<void> {
+  const refused =
+    whyRemoved === ""
+      ? { code: "permission-denied", message: "no such store, or you are not a member of it" }
+      : { code: REMOVED, message: whyRemoved };
   await channel.send(encodeFrame({ oneofKind: "refused", refused }));
   await channel.close();
 }

@@ -90,6 +90,8 @@ function isWellFormed(frame: Frame): boolean {
         frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
         isList(frame.receipts.wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES)
       );
+    case "leave":
+      return frame.leave.signature.length === SIGNATURE_BYTES;
     case "claim":
     case "drained":
     case "reconcile":

@@ -1,6 +1,6 @@
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
 export { decodeFrame, encodeFrame, isAddressBook, toBatchFrame, type Frame } from "./frames.ts";
-export { acceptSession, type AcceptOptions } from "./accept.ts";
+export { acceptSession, REMOVED, type AcceptOptions } from "./accept.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
 export { REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
 export { probeMembership } from "./probe.ts";

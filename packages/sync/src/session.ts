@@ -51,6 +51,8 @@ export interface SessionOptions {
   readonly onClock?: (aheadMs: number) => void;
   /** While this returns false, the peer gets no intentions. A later comparison finds what it has missed. */
   readonly mayRead?: (() => boolean) | undefined;
+  /** The peer is a reader that wants to leave. */
+  readonly onLeave?: (notice: sync.Leave) => void;
   readonly compareEveryMs?: number;
   /** Shared by all sessions of the store. Without it, this node neither sends nor gets receipts. */
   readonly receipts?: ReceiptExchange | undefined;
@@ -113,6 +115,7 @@ export class SyncSession {
   #receiveReach: ((reach: sync.Reach) => void) | undefined;
   #syncWaiters: Waiter<SyncResult>[] = [];
   #digestWaiters: Waiter<PeerDigest>[] = [];
+  #peerLevel = 0;
   #lastHeardMs: number;
   #lastSame: { readonly atMs: number; readonly fingerprint: Uint8Array } | undefined;
 
@@ -247,6 +250,11 @@ export class SyncSession {
     });
   }
 
+  /** Does nothing if the peer's software does not know this frame, or has not said so yet. */
+  sendLeave(leave: sync.Leave): void {
+    if (this.#peerLevel > 0) this.#send({ oneofKind: "leave", leave });
+  }
+
   /** Ends the session; `run` then resolves. */
   close(): void {
     this.#finish({ kind: "closed" });
@@ -355,6 +363,8 @@ export class SyncSession {
       case "claim":
         this.#treeLink?.receive(frame);
         return this.#options.tree?.wake();
+      case "leave":
+        return this.#options.onLeave?.(frame.leave);
       case "refused":
         return this.#onRefused(frame.refused);
       case undefined:
@@ -362,6 +372,7 @@ export class SyncSession {
   }
 
   #onHello({ level, schema, timeMs, software: version = "", ...features }: sync.Hello): void {
+    this.#peerLevel = level;
     this.#hearTime(timeMs);
     this.#options.onHello?.({ level, schema, ...(VERSION.test(version) && { version }) });
     const peers = readableAddresses(this.#options.addressBook(), level);

@@ -3,7 +3,7 @@ import { bytesKey, equalBytes, hlcToMs, idTimestamp, type PubKey, sizeText, toHe
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import { roleName, type SystemState } from "@lattice/systemstore";
+import { roleName, type Member, type SystemState } from "@lattice/systemstore";
 import { findMember } from "./find-member.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { memberSummary } from "./receipts-reply.ts";
@@ -34,11 +34,18 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
       ...(self ? { route: "", relayed: "" } : connectionOf(node, store, key)),
     };
   });
-  return { peers, next };
+  const former = wish.cursor.length > 0 ? [] : node.membersOf(store).formerMembers();
+  return { peers, next, former: former.map((member) => toFormer(node.membersOf(store), member)) };
+}
+
+function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMember {
+  const { kind, by } = members.lastChangeOf(key)!;
+  const reason = kind === "cut" ? "cut" : equalBytes(by, key) ? "left" : "removed";
+  return { peer: key, name, reason, ...grantOf(members, key) };
 }
 
 function grantOf(members: SystemState, member: PubKey): Pick<daemon.Peer, "sinceMs" | "by"> {
-  const { id, by } = members.grantOf(member)!;
+  const { id, by } = members.lastChangeOf(member)!;
   return {
     sinceMs: BigInt(hlcToMs(idTimestamp(id))),
     by: equalBytes(by, member) ? "" : members.memberName(by) || toHex(by).slice(0, 8),

@@ -4,6 +4,7 @@ import {
   equalBytes,
   ID_BYTES,
   idHash,
+  storeIdOf,
   toHex,
   type Intention,
   type IntentionId,
@@ -17,16 +18,22 @@ const NONE = new Uint8Array(0);
 
 export function toStore(node: Node, entry: Entry): daemon.Store {
   const { row, problem } = entry;
-  const parent = node
-    .entries()
-    .find(({ row: { genesisHash } }) => row.parentHash && equalBytes(genesisHash, row.parentHash));
+  const closure = node.lifecycle.closureOf(entry);
+  const departure = entry.store && node.departures.stateOf(entry.store);
   return {
     id: row.id,
     name: node.storeName(entry),
     type: row.type,
-    parentId: parent?.row.id ?? NONE,
+    parentId: row.parentHash === undefined ? NONE : storeIdOf(row.parentHash),
     genesisHash: row.genesisHash,
     problem,
+    status:
+      closure === undefined
+        ? (departure?.kind ?? "")
+        : closure.kind === "destroyed"
+          ? "destroyed"
+          : "archived",
+    statusText: closure === undefined ? (departure?.text ?? "") : node.lifecycle.whyClosed(entry),
   };
 }
 
@@ -71,6 +78,7 @@ function waitOf({ replica }: Store, { author, timestamp }: Intention): string {
   return waitMs > 0 ? `others accept it in ${durationText(waitMs)}` : "";
 }
 
+const STATUS_VERBS = ["unarchive", "archive", "destroy"];
 const SUMMARY_CHARS_MAX = 120;
 /** Maximum length of binary data in a summary. */
 const SUMMARY_BYTES_MAX = 8;
@@ -104,6 +112,16 @@ function systemSummary({ op }: weaver.SystemOp): string {
       return `rename itself to "${op.setMemberName.name}"`;
     case "setSchema":
       return `raise the schema to ${op.setSchema.schema}`;
+    case "revoke":
+      return op.revoke.role > 0
+        ? `lower ${short(op.revoke.member)} to ${roleName(op.revoke.role)}`
+        : `remove ${short(op.revoke.member)}`;
+    case "stepDown":
+      return `${short(op.stepDown.member)} ${op.stepDown.role > 0 ? `steps down to ${roleName(op.stepDown.role)}` : "leaves"}`;
+    case "cut":
+      return "cut off a revoked member";
+    case "setStatus":
+      return `${STATUS_VERBS[op.setStatus.status] ?? "change"} store ${short(op.setStatus.genesisHash)}`;
     case undefined:
       return "unknown system operation";
   }

@@ -13,20 +13,15 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import type { Fork, Store, Witnessed } from "@lattice/kernel";
+import { assertEffect, parseRole, type Fork, type Store, type Witnessed } from "@lattice/kernel";
 import { conditionOf, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
-import {
-  describeVoid,
-  mayAdminister,
-  NAME_BYTES_MAX,
-  Role,
-  roleFromName,
-  roleName,
-} from "@lattice/systemstore";
+import { mayAdminister, NAME_BYTES_MAX, Role, roleName } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers } from "../handlers.ts";
 import { backupHandlers } from "./backup-handlers.ts";
 import { explain } from "./explain.ts";
+import { lifecycleHandlers } from "./lifecycle-handlers.ts";
+import { memberHandlers } from "./member-handlers.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { listPeers, why } from "./peers.ts";
 import { pipeline } from "./pipeline.ts";
@@ -58,6 +53,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     },
     pipeline: (request, { signal }) => pipeline(node, request, signal),
     ...backupHandlers(node),
+    ...memberHandlers(node),
+    ...lifecycleHandlers(node),
     list: async (wish) => {
       const { items, next } = pageOf(node.entries(), ({ row }) => row.id, wish);
       return { stores: items.map((entry) => toStore(node, entry)), next };
@@ -162,13 +159,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
-      const invited = role === "" ? Role.WRITER : roleFromName(role);
-      if (invited === undefined) {
-        throw new LatticeError(
-          "invalid-argument",
-          `there is no role "${role}": use reader, writer, admin or owner`,
-        );
-      }
+      const invited = role === "" ? Role.WRITER : parseRole(role);
       const made = await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) });
       return {
         token: made.token,
@@ -202,7 +193,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
     poisonCount: replica.projection.poisonCount(),
     projectedCount: BigInt(replica.projection.cursor.wseq),
     projectionPaused: replica.projection.paused,
-    memberCount: members.members().length,
+    memberCount: members.memberKeys().length,
     role: roleName(members.roleNow(node.self)),
     livePeers: node.livePeers(store),
     fingerprint: log.head.setSum.encode(),
@@ -397,11 +388,6 @@ function checkName(name: string): void {
   throw new LatticeError("invalid-argument", `the name has ${size} bytes; the maximum is ${NAME_BYTES_MAX}`);
 }
 
-/**
- * Every node decides after the write whether an operation is valid. This reports a rejection to the caller.
- */
 async function submitSystem(store: Store, op: Parameters<Store["submitSystem"]>[0]): Promise<void> {
-  const { id } = await store.submitSystem(op);
-  const reason = store.system.voidReason(id) ?? "";
-  if (reason !== "") throw new LatticeError("failed-precondition", describeVoid(reason));
+  assertEffect(store, await store.submitSystem(op));
 }

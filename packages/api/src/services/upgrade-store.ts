@@ -2,6 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import type { MemberReadiness, Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
+import type { SystemState } from "@lattice/systemstore";
 
 const { MemberReadiness_Readiness: Readiness } = daemon;
 
@@ -23,10 +24,13 @@ export async function upgradeStore(
     schemaTo: schema.to,
     levelFrom: level.from,
     levelTo: level.to,
-    members: members.map(({ peer, readiness }) => ({
-      peer,
-      name: names.memberName(peer),
-      readiness: READINESS[readiness],
-    })),
+    members: members.map((member) => toReadiness(names, member)),
   };
+}
+
+export function toReadiness(
+  names: SystemState,
+  { peer, readiness }: MemberReadiness,
+): daemon.MemberReadiness {
+  return { peer, name: names.memberName(peer), readiness: READINESS[readiness] };
 }

@@ -173,7 +173,16 @@ function decoded(type: StoreMethod["info"]["I"], message: Uint8Array, method: st
 
 function toStore(host: StoreHost, row: StoreRow): daemon.Store {
   const { id, name, type } = row;
-  return { id, name, type, parentId: NONE, genesisHash: NONE, problem: host.problemOf(row) };
+  return {
+    id,
+    name,
+    type,
+    parentId: NONE,
+    genesisHash: NONE,
+    problem: host.problemOf(row),
+    status: "",
+    statusText: "",
+  };
 }
 
 function statusOf(host: StoreHost, { state }: StoreInstance): object {

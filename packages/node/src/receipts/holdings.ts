@@ -76,6 +76,36 @@ export class Holdings {
     };
   }
 
+  /** Whether this node has writes that no other member is known to hold. */
+  hasUnsentWrites(store: Store): boolean {
+    return this.#isUnconfirmed(store, store.log.tipsOf(store.author));
+  }
+
+  /** Whether deleting this copy could lose a write. Present members hold their own, and a step down is not worth keeping. */
+  isOnlyHere(store: Store): boolean {
+    const { log, system, author } = store;
+    const members = this.#options.membership.of(store);
+    const tips = log
+      .tips()
+      .filter((tip) => equalBytes(tip.author, author) || members.isFormerMember(tip.author));
+    const isStepDown = ({ id }: Tip): boolean => system.op(id)?.op?.op.oneofKind === "stepDown";
+    const before = ({ id }: Tip): Tip => log.get(log.get(id)!.intention.storePrev)!.intention;
+    return this.#isUnconfirmed(
+      store,
+      tips.map((tip) => (isStepDown(tip) ? before(tip) : tip)),
+    );
+  }
+
+  #isUnconfirmed(store: Store, tips: readonly Tip[]): boolean {
+    if (
+      this.#options.connector.sessions(store).some(({ isSame }) => isSame) &&
+      store.replica.offered.unoffered === undefined
+    )
+      return false;
+    const others = this.#others(store);
+    return tips.some((tip) => tip.seq > 0 && !others.some(({ key }) => this.#confirms(store, key, [tip])));
+  }
+
   /** Call this when somebody looks at the holdings, so that the next look is up to date even in a large store. */
   poll(store: Store): void {
     this.#options.receipts.exchangeOf(store).poll();

@@ -1,4 +1,5 @@
 /** Explains how a member is connected, or why it is not. Pure. */
+import { REMOVED } from "@lattice/sync";
 import { counted, durationText, type PubKey } from "@lattice/model";
 import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { LinkFailure, LinkStatus } from "../link.ts";
@@ -96,6 +97,8 @@ function failed(facts: ConnectionFacts, failure: LinkFailure | undefined): Step[
         },
       ];
     case "refused":
+      if (failure.code === REMOVED)
+        return [...reached, problem("membership", failure.message, 'ask an admin to run "peer readmit"')];
       return [
         ...reached,
         problem(

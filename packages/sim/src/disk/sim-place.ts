@@ -22,6 +22,9 @@ export function simPlace({ disk: whole, isAlive }: SimPlaceOptions, id: StoreId)
     openLog: () => disk().open(log, LOG_TABLES),
     openState: (tables) => disk().open(state, tables),
     removeState: () => disk().remove(state),
+    remove: () => {
+      for (const file of [state, log]) disk().remove(file);
+    },
     bootId: () => disk().bootId,
     openNewLog: () => {
       disk().remove(fresh);

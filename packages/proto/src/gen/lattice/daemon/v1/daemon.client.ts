@@ -12,6 +12,15 @@ import type { UninviteRequest } from "./daemon.ts";
 import type { ListInvitesReply } from "./daemon.ts";
 import type { ResumeWritesReply } from "./daemon.ts";
 import type { LinkReply } from "./daemon.ts";
+import type { SyncChildrenReply } from "./daemon.ts";
+import type { SyncChildrenRequest } from "./daemon.ts";
+import type { DeleteStoreReply } from "./daemon.ts";
+import type { DeleteStoreRequest } from "./daemon.ts";
+import type { ArchiveReply } from "./daemon.ts";
+import type { ReadmitRequest } from "./daemon.ts";
+import type { RevokeRequest } from "./daemon.ts";
+import type { RoleReply } from "./daemon.ts";
+import type { RoleRequest } from "./daemon.ts";
 import type { InviteReply } from "./daemon.ts";
 import type { InviteRequest } from "./daemon.ts";
 import type { WaitReply } from "./daemon.ts";
@@ -303,6 +312,42 @@ export interface IStoreServiceClient {
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply>;
     /**
+     * @generated from protobuf rpc: SetRole
+     */
+    setRole(input: RoleRequest, options?: RpcOptions): UnaryCall<RoleRequest, RoleReply>;
+    /**
+     * @generated from protobuf rpc: Revoke
+     */
+    revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply>;
+    /**
+     * @generated from protobuf rpc: Readmit
+     */
+    readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply>;
+    /**
+     * @generated from protobuf rpc: Leave
+     */
+    leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store>;
+    /**
+     * @generated from protobuf rpc: Archive
+     */
+    archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply>;
+    /**
+     * @generated from protobuf rpc: Unarchive
+     */
+    unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply>;
+    /**
+     * @generated from protobuf rpc: Destroy
+     */
+    destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply>;
+    /**
+     * @generated from protobuf rpc: Delete
+     */
+    delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply>;
+    /**
+     * @generated from protobuf rpc: SyncChildren
+     */
+    syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply>;
+    /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply>;
@@ -532,31 +577,94 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: SetRole
+     */
+    setRole(input: RoleRequest, options?: RpcOptions): UnaryCall<RoleRequest, RoleReply> {
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RoleRequest, RoleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Revoke
+     */
+    revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply> {
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RevokeRequest, RoleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Readmit
+     */
+    readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply> {
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Leave
+     */
+    leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Archive
+     */
+    archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Unarchive
+     */
+    unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
+        const method = this.methods[34], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Destroy
+     */
+    destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
+        const method = this.methods[35], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Delete
+     */
+    delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
+        const method = this.methods[36], opt = this._transport.mergeOptions(options);
+        return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: SyncChildren
+     */
+    syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
+        const method = this.methods[37], opt = this._transport.mergeOptions(options);
+        return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[38], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[39], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[40], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[41], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

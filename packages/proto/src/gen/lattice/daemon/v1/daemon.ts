@@ -718,6 +718,18 @@ export interface Store {
      * @generated from protobuf field: string problem = 6
      */
     problem: string;
+    /**
+     * Empty while it is in use. Otherwise archived, destroyed, or for this node: leaving, left or removed.
+     *
+     * @generated from protobuf field: string status = 7
+     */
+    status: string;
+    /**
+     * Explains the status, and says what to do.
+     *
+     * @generated from protobuf field: string status_text = 8
+     */
+    statusText: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresRequest
@@ -1528,6 +1540,12 @@ export interface ListPeersReply {
      * @generated from protobuf field: bytes next = 2
      */
     next: Uint8Array;
+    /**
+     * Only on the first page.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.FormerMember former = 3
+     */
+    former: FormerMember[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Peer
@@ -1613,6 +1631,325 @@ export interface Peer {
      * @generated from protobuf field: string software = 16
      */
     software: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RoleRequest
+ */
+export interface RoleRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A name, or the start of a key.
+     *
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * reader, writer, admin or owner.
+     *
+     * @generated from protobuf field: string role = 3
+     */
+    role: string;
+    /**
+     * The following are as in RevokeRequest. The last two apply only to a lower role.
+     *
+     * @generated from protobuf field: bool dry_run = 4
+     */
+    dryRun: boolean;
+    /**
+     * @generated from protobuf field: uint64 since_ms = 5
+     */
+    sinceMs: bigint;
+    /**
+     * @generated from protobuf field: bool keep_admitted = 6
+     */
+    keepAdmitted: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RevokeRequest
+ */
+export interface RevokeRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A name, or the start of a key.
+     *
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * Only report what would happen.
+     *
+     * @generated from protobuf field: bool dry_run = 3
+     */
+    dryRun: boolean;
+    /**
+     * Also cut the member's writes that are dated at or after this time; 0 for none.
+     *
+     * @generated from protobuf field: uint64 since_ms = 4
+     */
+    sinceMs: bigint;
+    /**
+     * Admit again those that the member has admitted since then.
+     *
+     * @generated from protobuf field: bool keep_admitted = 5
+     */
+    keepAdmitted: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ReadmitRequest
+ */
+export interface ReadmitRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * Default: the role that it had.
+     *
+     * @generated from protobuf field: string role = 3
+     */
+    role: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RoleReply
+ */
+export interface RoleReply {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * Empty for no role.
+     *
+     * @generated from protobuf field: string role_from = 3
+     */
+    roleFrom: string;
+    /**
+     * @generated from protobuf field: string role_to = 4
+     */
+    roleTo: string;
+    /**
+     * The remaining fields are set only if an admin takes a role away. These stores get a cut, the root first.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.StoreCut cuts = 5
+     */
+    cuts: StoreCut[];
+    /**
+     * Child stores that this node does not hold completely. The member's writes there count until an admin that does is online.
+     *
+     * @generated from protobuf field: repeated string uncut_children = 6
+     */
+    uncutChildren: string[];
+    /**
+     * Members that have their role from this member.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.AdmittedMember admitted = 7
+     */
+    admitted: AdmittedMember[];
+    /**
+     * Open invites of others, which anybody with the token can use.
+     *
+     * @generated from protobuf field: uint32 open_invite_count = 8
+     */
+    openInviteCount: number;
+    /**
+     * The store will need a newer Lattice than the first release. This cannot be undone.
+     *
+     * @generated from protobuf field: bool raises_fence = 9
+     */
+    raisesFence: boolean;
+    /**
+     * Members whose software is too old or unknown. Old software shows old values and still serves a removed member.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 10
+     */
+    outdated: MemberReadiness[];
+}
+/**
+ * Counts of one member's writes in one store.
+ *
+ * @generated from protobuf message lattice.daemon.v1.StoreCut
+ */
+export interface StoreCut {
+    /**
+     * @generated from protobuf field: bytes store_id = 1
+     */
+    storeId: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * They keep their effect.
+     *
+     * @generated from protobuf field: uint64 kept_count = 3
+     */
+    keptCount: bigint;
+    /**
+     * They are on this node, and lose their effect.
+     *
+     * @generated from protobuf field: uint64 cut_count = 4
+     */
+    cutCount: bigint;
+    /**
+     * Other members have them, but this node does not. They count only if it syncs first.
+     *
+     * @generated from protobuf field: uint64 elsewhere_count = 5
+     */
+    elsewhereCount: bigint;
+    /**
+     * According to its last receipt, only the member has them.
+     *
+     * @generated from protobuf field: uint64 only_member_count = 6
+     */
+    onlyMemberCount: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AdmittedMember
+ */
+export interface AdmittedMember {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: string role = 3
+     */
+    role: string;
+    /**
+     * It got its role beyond the cut, and loses it without keep_admitted.
+     *
+     * @generated from protobuf field: bool cut = 4
+     */
+    cut: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ArchiveReply
+ */
+export interface ArchiveReply {
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.Store store = 1
+     */
+    store?: Store;
+    /**
+     * Members that run the first release. The store stays open there until they update.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 2
+     */
+    outdated: MemberReadiness[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.DeleteStoreRequest
+ */
+export interface DeleteStoreRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Delete it even if some writes may exist only on this node.
+     *
+     * @generated from protobuf field: bool force = 2
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.DeleteStoreReply
+ */
+export interface DeleteStoreReply {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SyncChildrenRequest
+ */
+export interface SyncChildrenRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * all, none, or names with commas between them, in which * matches any text. Empty changes nothing.
+     *
+     * @generated from protobuf field: string pattern = 2
+     */
+    pattern: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SyncChildrenReply
+ */
+export interface SyncChildrenReply {
+    /**
+     * @generated from protobuf field: string pattern = 1
+     */
+    pattern: string;
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.ChildChoice children = 2
+     */
+    children: ChildChoice[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ChildChoice
+ */
+export interface ChildChoice {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: bool wanted = 2
+     */
+    wanted: boolean;
+    /**
+     * This node has a copy. It syncs until it is deleted, even if it is not wanted.
+     *
+     * @generated from protobuf field: bool here = 3
+     */
+    here: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FormerMember
+ */
+export interface FormerMember {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * removed, left, or cut if the member that admitted it had lost its role.
+     *
+     * @generated from protobuf field: string reason = 3
+     */
+    reason: string;
+    /**
+     * @generated from protobuf field: uint64 since_ms = 4
+     */
+    sinceMs: bigint;
+    /**
+     * The name of the member that removed or admitted it.
+     *
+     * @generated from protobuf field: string by = 5
+     */
+    by: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ConnectPeerRequest
@@ -4048,7 +4385,9 @@ class Store$Type extends MessageType<Store> {
             { no: 3, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "parent_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "genesis_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "problem", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 6, name: "problem", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "status", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<Store>): Store {
@@ -4059,6 +4398,8 @@ class Store$Type extends MessageType<Store> {
         message.parentId = new Uint8Array(0);
         message.genesisHash = new Uint8Array(0);
         message.problem = "";
+        message.status = "";
+        message.statusText = "";
         if (value !== undefined)
             reflectionMergePartial<Store>(this, message, value);
         return message;
@@ -4085,6 +4426,12 @@ class Store$Type extends MessageType<Store> {
                     break;
                 case /* string problem */ 6:
                     message.problem = reader.string();
+                    break;
+                case /* string status */ 7:
+                    message.status = reader.string();
+                    break;
+                case /* string status_text */ 8:
+                    message.statusText = reader.string();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -4116,6 +4463,12 @@ class Store$Type extends MessageType<Store> {
         /* string problem = 6; */
         if (message.problem !== "")
             writer.tag(6, WireType.LengthDelimited).string(message.problem);
+        /* string status = 7; */
+        if (message.status !== "")
+            writer.tag(7, WireType.LengthDelimited).string(message.status);
+        /* string status_text = 8; */
+        if (message.statusText !== "")
+            writer.tag(8, WireType.LengthDelimited).string(message.statusText);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6335,13 +6688,15 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
     constructor() {
         super("lattice.daemon.v1.ListPeersReply", [
             { no: 1, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer },
-            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember }
         ]);
     }
     create(value?: PartialMessage<ListPeersReply>): ListPeersReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.peers = [];
         message.next = new Uint8Array(0);
+        message.former = [];
         if (value !== undefined)
             reflectionMergePartial<ListPeersReply>(this, message, value);
         return message;
@@ -6356,6 +6711,9 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
                     break;
                 case /* bytes next */ 2:
                     message.next = reader.bytes();
+                    break;
+                case /* repeated lattice.daemon.v1.FormerMember former */ 3:
+                    message.former.push(FormerMember.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -6375,6 +6733,9 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
         /* bytes next = 2; */
         if (message.next.length)
             writer.tag(2, WireType.LengthDelimited).bytes(message.next);
+        /* repeated lattice.daemon.v1.FormerMember former = 3; */
+        for (let i = 0; i < message.former.length; i++)
+            FormerMember.internalBinaryWrite(message.former[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6551,6 +6912,911 @@ class Peer$Type extends MessageType<Peer> {
  * @generated MessageType for protobuf message lattice.daemon.v1.Peer
  */
 export const Peer = /* @__PURE__ */ new Peer$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RoleRequest$Type extends MessageType<RoleRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RoleRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<RoleRequest>): RoleRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.member = "";
+        message.role = "";
+        message.dryRun = false;
+        message.sinceMs = 0n;
+        message.keepAdmitted = false;
+        if (value !== undefined)
+            reflectionMergePartial<RoleRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RoleRequest): RoleRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* string member */ 2:
+                    message.member = reader.string();
+                    break;
+                case /* string role */ 3:
+                    message.role = reader.string();
+                    break;
+                case /* bool dry_run */ 4:
+                    message.dryRun = reader.bool();
+                    break;
+                case /* uint64 since_ms */ 5:
+                    message.sinceMs = reader.uint64().toBigInt();
+                    break;
+                case /* bool keep_admitted */ 6:
+                    message.keepAdmitted = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RoleRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* string member = 2; */
+        if (message.member !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.member);
+        /* string role = 3; */
+        if (message.role !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.role);
+        /* bool dry_run = 4; */
+        if (message.dryRun !== false)
+            writer.tag(4, WireType.Varint).bool(message.dryRun);
+        /* uint64 since_ms = 5; */
+        if (message.sinceMs !== 0n)
+            writer.tag(5, WireType.Varint).uint64(message.sinceMs);
+        /* bool keep_admitted = 6; */
+        if (message.keepAdmitted !== false)
+            writer.tag(6, WireType.Varint).bool(message.keepAdmitted);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RoleRequest
+ */
+export const RoleRequest = /* @__PURE__ */ new RoleRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RevokeRequest$Type extends MessageType<RevokeRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RevokeRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<RevokeRequest>): RevokeRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.member = "";
+        message.dryRun = false;
+        message.sinceMs = 0n;
+        message.keepAdmitted = false;
+        if (value !== undefined)
+            reflectionMergePartial<RevokeRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RevokeRequest): RevokeRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* string member */ 2:
+                    message.member = reader.string();
+                    break;
+                case /* bool dry_run */ 3:
+                    message.dryRun = reader.bool();
+                    break;
+                case /* uint64 since_ms */ 4:
+                    message.sinceMs = reader.uint64().toBigInt();
+                    break;
+                case /* bool keep_admitted */ 5:
+                    message.keepAdmitted = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RevokeRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* string member = 2; */
+        if (message.member !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.member);
+        /* bool dry_run = 3; */
+        if (message.dryRun !== false)
+            writer.tag(3, WireType.Varint).bool(message.dryRun);
+        /* uint64 since_ms = 4; */
+        if (message.sinceMs !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.sinceMs);
+        /* bool keep_admitted = 5; */
+        if (message.keepAdmitted !== false)
+            writer.tag(5, WireType.Varint).bool(message.keepAdmitted);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RevokeRequest
+ */
+export const RevokeRequest = /* @__PURE__ */ new RevokeRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReadmitRequest$Type extends MessageType<ReadmitRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ReadmitRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ReadmitRequest>): ReadmitRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.member = "";
+        message.role = "";
+        if (value !== undefined)
+            reflectionMergePartial<ReadmitRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReadmitRequest): ReadmitRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* string member */ 2:
+                    message.member = reader.string();
+                    break;
+                case /* string role */ 3:
+                    message.role = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ReadmitRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* string member = 2; */
+        if (message.member !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.member);
+        /* string role = 3; */
+        if (message.role !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.role);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReadmitRequest
+ */
+export const ReadmitRequest = /* @__PURE__ */ new ReadmitRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RoleReply$Type extends MessageType<RoleReply> {
+    constructor() {
+        super("lattice.daemon.v1.RoleReply", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "role_from", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "role_to", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "cuts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoreCut },
+            { no: 6, name: "uncut_children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "admitted", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AdmittedMember },
+            { no: 8, name: "open_invite_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 9, name: "raises_fence", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+        ]);
+    }
+    create(value?: PartialMessage<RoleReply>): RoleReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        message.roleFrom = "";
+        message.roleTo = "";
+        message.cuts = [];
+        message.uncutChildren = [];
+        message.admitted = [];
+        message.openInviteCount = 0;
+        message.raisesFence = false;
+        message.outdated = [];
+        if (value !== undefined)
+            reflectionMergePartial<RoleReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RoleReply): RoleReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* string role_from */ 3:
+                    message.roleFrom = reader.string();
+                    break;
+                case /* string role_to */ 4:
+                    message.roleTo = reader.string();
+                    break;
+                case /* repeated lattice.daemon.v1.StoreCut cuts */ 5:
+                    message.cuts.push(StoreCut.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated string uncut_children */ 6:
+                    message.uncutChildren.push(reader.string());
+                    break;
+                case /* repeated lattice.daemon.v1.AdmittedMember admitted */ 7:
+                    message.admitted.push(AdmittedMember.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* uint32 open_invite_count */ 8:
+                    message.openInviteCount = reader.uint32();
+                    break;
+                case /* bool raises_fence */ 9:
+                    message.raisesFence = reader.bool();
+                    break;
+                case /* repeated lattice.daemon.v1.MemberReadiness outdated */ 10:
+                    message.outdated.push(MemberReadiness.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RoleReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* string role_from = 3; */
+        if (message.roleFrom !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.roleFrom);
+        /* string role_to = 4; */
+        if (message.roleTo !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.roleTo);
+        /* repeated lattice.daemon.v1.StoreCut cuts = 5; */
+        for (let i = 0; i < message.cuts.length; i++)
+            StoreCut.internalBinaryWrite(message.cuts[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* repeated string uncut_children = 6; */
+        for (let i = 0; i < message.uncutChildren.length; i++)
+            writer.tag(6, WireType.LengthDelimited).string(message.uncutChildren[i]);
+        /* repeated lattice.daemon.v1.AdmittedMember admitted = 7; */
+        for (let i = 0; i < message.admitted.length; i++)
+            AdmittedMember.internalBinaryWrite(message.admitted[i], writer.tag(7, WireType.LengthDelimited).fork(), options).join();
+        /* uint32 open_invite_count = 8; */
+        if (message.openInviteCount !== 0)
+            writer.tag(8, WireType.Varint).uint32(message.openInviteCount);
+        /* bool raises_fence = 9; */
+        if (message.raisesFence !== false)
+            writer.tag(9, WireType.Varint).bool(message.raisesFence);
+        /* repeated lattice.daemon.v1.MemberReadiness outdated = 10; */
+        for (let i = 0; i < message.outdated.length; i++)
+            MemberReadiness.internalBinaryWrite(message.outdated[i], writer.tag(10, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RoleReply
+ */
+export const RoleReply = /* @__PURE__ */ new RoleReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StoreCut$Type extends MessageType<StoreCut> {
+    constructor() {
+        super("lattice.daemon.v1.StoreCut", [
+            { no: 1, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "kept_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "cut_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "elsewhere_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "only_member_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<StoreCut>): StoreCut {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.storeId = new Uint8Array(0);
+        message.name = "";
+        message.keptCount = 0n;
+        message.cutCount = 0n;
+        message.elsewhereCount = 0n;
+        message.onlyMemberCount = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<StoreCut>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreCut): StoreCut {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes store_id */ 1:
+                    message.storeId = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* uint64 kept_count */ 3:
+                    message.keptCount = reader.uint64().toBigInt();
+                    break;
+                case /* uint64 cut_count */ 4:
+                    message.cutCount = reader.uint64().toBigInt();
+                    break;
+                case /* uint64 elsewhere_count */ 5:
+                    message.elsewhereCount = reader.uint64().toBigInt();
+                    break;
+                case /* uint64 only_member_count */ 6:
+                    message.onlyMemberCount = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: StoreCut, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes store_id = 1; */
+        if (message.storeId.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.storeId);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* uint64 kept_count = 3; */
+        if (message.keptCount !== 0n)
+            writer.tag(3, WireType.Varint).uint64(message.keptCount);
+        /* uint64 cut_count = 4; */
+        if (message.cutCount !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.cutCount);
+        /* uint64 elsewhere_count = 5; */
+        if (message.elsewhereCount !== 0n)
+            writer.tag(5, WireType.Varint).uint64(message.elsewhereCount);
+        /* uint64 only_member_count = 6; */
+        if (message.onlyMemberCount !== 0n)
+            writer.tag(6, WireType.Varint).uint64(message.onlyMemberCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.StoreCut
+ */
+export const StoreCut = /* @__PURE__ */ new StoreCut$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AdmittedMember$Type extends MessageType<AdmittedMember> {
+    constructor() {
+        super("lattice.daemon.v1.AdmittedMember", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<AdmittedMember>): AdmittedMember {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        message.role = "";
+        message.cut = false;
+        if (value !== undefined)
+            reflectionMergePartial<AdmittedMember>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AdmittedMember): AdmittedMember {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* string role */ 3:
+                    message.role = reader.string();
+                    break;
+                case /* bool cut */ 4:
+                    message.cut = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: AdmittedMember, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* string role = 3; */
+        if (message.role !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.role);
+        /* bool cut = 4; */
+        if (message.cut !== false)
+            writer.tag(4, WireType.Varint).bool(message.cut);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AdmittedMember
+ */
+export const AdmittedMember = /* @__PURE__ */ new AdmittedMember$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ArchiveReply$Type extends MessageType<ArchiveReply> {
+    constructor() {
+        super("lattice.daemon.v1.ArchiveReply", [
+            { no: 1, name: "store", kind: "message", T: () => Store },
+            { no: 2, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+        ]);
+    }
+    create(value?: PartialMessage<ArchiveReply>): ArchiveReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.outdated = [];
+        if (value !== undefined)
+            reflectionMergePartial<ArchiveReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ArchiveReply): ArchiveReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.daemon.v1.Store store */ 1:
+                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
+                    break;
+                case /* repeated lattice.daemon.v1.MemberReadiness outdated */ 2:
+                    message.outdated.push(MemberReadiness.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ArchiveReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.daemon.v1.Store store = 1; */
+        if (message.store)
+            Store.internalBinaryWrite(message.store, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.daemon.v1.MemberReadiness outdated = 2; */
+        for (let i = 0; i < message.outdated.length; i++)
+            MemberReadiness.internalBinaryWrite(message.outdated[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ArchiveReply
+ */
+export const ArchiveReply = /* @__PURE__ */ new ArchiveReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeleteStoreRequest$Type extends MessageType<DeleteStoreRequest> {
+    constructor() {
+        super("lattice.daemon.v1.DeleteStoreRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<DeleteStoreRequest>): DeleteStoreRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.force = false;
+        if (value !== undefined)
+            reflectionMergePartial<DeleteStoreRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteStoreRequest): DeleteStoreRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* bool force */ 2:
+                    message.force = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeleteStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* bool force = 2; */
+        if (message.force !== false)
+            writer.tag(2, WireType.Varint).bool(message.force);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.DeleteStoreRequest
+ */
+export const DeleteStoreRequest = /* @__PURE__ */ new DeleteStoreRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeleteStoreReply$Type extends MessageType<DeleteStoreReply> {
+    constructor() {
+        super("lattice.daemon.v1.DeleteStoreReply", []);
+    }
+    create(value?: PartialMessage<DeleteStoreReply>): DeleteStoreReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<DeleteStoreReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteStoreReply): DeleteStoreReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeleteStoreReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.DeleteStoreReply
+ */
+export const DeleteStoreReply = /* @__PURE__ */ new DeleteStoreReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SyncChildrenRequest$Type extends MessageType<SyncChildrenRequest> {
+    constructor() {
+        super("lattice.daemon.v1.SyncChildrenRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "pattern", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SyncChildrenRequest>): SyncChildrenRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = "";
+        message.pattern = "";
+        if (value !== undefined)
+            reflectionMergePartial<SyncChildrenRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SyncChildrenRequest): SyncChildrenRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string store */ 1:
+                    message.store = reader.string();
+                    break;
+                case /* string pattern */ 2:
+                    message.pattern = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SyncChildrenRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string store = 1; */
+        if (message.store !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.store);
+        /* string pattern = 2; */
+        if (message.pattern !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.pattern);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SyncChildrenRequest
+ */
+export const SyncChildrenRequest = /* @__PURE__ */ new SyncChildrenRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SyncChildrenReply$Type extends MessageType<SyncChildrenReply> {
+    constructor() {
+        super("lattice.daemon.v1.SyncChildrenReply", [
+            { no: 1, name: "pattern", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildChoice }
+        ]);
+    }
+    create(value?: PartialMessage<SyncChildrenReply>): SyncChildrenReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.pattern = "";
+        message.children = [];
+        if (value !== undefined)
+            reflectionMergePartial<SyncChildrenReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SyncChildrenReply): SyncChildrenReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string pattern */ 1:
+                    message.pattern = reader.string();
+                    break;
+                case /* repeated lattice.daemon.v1.ChildChoice children */ 2:
+                    message.children.push(ChildChoice.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SyncChildrenReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string pattern = 1; */
+        if (message.pattern !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.pattern);
+        /* repeated lattice.daemon.v1.ChildChoice children = 2; */
+        for (let i = 0; i < message.children.length; i++)
+            ChildChoice.internalBinaryWrite(message.children[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SyncChildrenReply
+ */
+export const SyncChildrenReply = /* @__PURE__ */ new SyncChildrenReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChildChoice$Type extends MessageType<ChildChoice> {
+    constructor() {
+        super("lattice.daemon.v1.ChildChoice", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "wanted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ChildChoice>): ChildChoice {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.name = "";
+        message.wanted = false;
+        message.here = false;
+        if (value !== undefined)
+            reflectionMergePartial<ChildChoice>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChildChoice): ChildChoice {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string name */ 1:
+                    message.name = reader.string();
+                    break;
+                case /* bool wanted */ 2:
+                    message.wanted = reader.bool();
+                    break;
+                case /* bool here */ 3:
+                    message.here = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ChildChoice, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string name = 1; */
+        if (message.name !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.name);
+        /* bool wanted = 2; */
+        if (message.wanted !== false)
+            writer.tag(2, WireType.Varint).bool(message.wanted);
+        /* bool here = 3; */
+        if (message.here !== false)
+            writer.tag(3, WireType.Varint).bool(message.here);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ChildChoice
+ */
+export const ChildChoice = /* @__PURE__ */ new ChildChoice$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FormerMember$Type extends MessageType<FormerMember> {
+    constructor() {
+        super("lattice.daemon.v1.FormerMember", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "reason", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<FormerMember>): FormerMember {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.peer = new Uint8Array(0);
+        message.name = "";
+        message.reason = "";
+        message.sinceMs = 0n;
+        message.by = "";
+        if (value !== undefined)
+            reflectionMergePartial<FormerMember>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FormerMember): FormerMember {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes peer */ 1:
+                    message.peer = reader.bytes();
+                    break;
+                case /* string name */ 2:
+                    message.name = reader.string();
+                    break;
+                case /* string reason */ 3:
+                    message.reason = reader.string();
+                    break;
+                case /* uint64 since_ms */ 4:
+                    message.sinceMs = reader.uint64().toBigInt();
+                    break;
+                case /* string by */ 5:
+                    message.by = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: FormerMember, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes peer = 1; */
+        if (message.peer.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
+        /* string name = 2; */
+        if (message.name !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* string reason = 3; */
+        if (message.reason !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.reason);
+        /* uint64 since_ms = 4; */
+        if (message.sinceMs !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.sinceMs);
+        /* string by = 5; */
+        if (message.by !== "")
+            writer.tag(5, WireType.LengthDelimited).string(message.by);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FormerMember
+ */
+export const FormerMember = /* @__PURE__ */ new FormerMember$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ConnectPeerRequest$Type extends MessageType<ConnectPeerRequest> {
     constructor() {
@@ -8249,6 +9515,15 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold" }, I: ReceiptsRequest, O: ReceiptsReply },
     { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have all earlier writes of this node on disk" }, I: WaitRequest, O: WaitReply },
     { name: "Invite", options: { "lattice.options.v1.summary": "Create an invite" }, I: InviteRequest, O: InviteReply },
+    { name: "SetRole", options: { "lattice.options.v1.summary": "Change the role of a member that this node outranks, or lower its own" }, I: RoleRequest, O: RoleReply },
+    { name: "Revoke", options: { "lattice.options.v1.summary": "Remove a member; only its writes that this node has keep their effect" }, I: RevokeRequest, O: RoleReply },
+    { name: "Readmit", options: { "lattice.options.v1.summary": "Let a former member back in" }, I: ReadmitRequest, O: RoleReply },
+    { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days" }, I: StoreRequest, O: Store },
+    { name: "Archive", options: { "lattice.options.v1.summary": "Close a store and those below it for all members, and keep the data" }, I: StoreRequest, O: ArchiveReply },
+    { name: "Unarchive", options: { "lattice.options.v1.summary": "Open an archived store again" }, I: StoreRequest, O: ArchiveReply },
+    { name: "Destroy", options: { "lattice.options.v1.summary": "Archive a store for good; each member then deletes its own copy" }, I: StoreRequest, O: ArchiveReply },
+    { name: "Delete", options: { "lattice.options.v1.summary": "Delete this node's copy of a store that is destroyed, left or not wanted here" }, I: DeleteStoreRequest, O: DeleteStoreReply },
+    { name: "SyncChildren", options: { "lattice.options.v1.summary": "Show or choose the child stores that this node fetches" }, I: SyncChildrenRequest, O: SyncChildrenReply },
     { name: "Link", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Create a link with which members return after a lost disk" }, I: StoreRequest, O: LinkReply },
     { name: "ResumeWrites", options: { "lattice.options.v1.summary": "Write again before this node's earlier writes are back, which can fork its log" }, I: StoreRequest, O: ResumeWritesReply },
     { name: "ListInvites", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List invites and their status" }, I: ListRequest, O: ListInvitesReply },

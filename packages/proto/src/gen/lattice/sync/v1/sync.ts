@@ -127,6 +127,12 @@ export interface Frame {
          */
         claim: Claim;
     } | {
+        oneofKind: "leave";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Leave leave = 20
+         */
+        leave: Leave;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -467,6 +473,21 @@ export interface Have {
      * @generated from protobuf field: repeated bytes ids = 1
      */
     ids: Uint8Array[];
+}
+/**
+ * A reader leaves the root store, and asks the other side to write that down. See StepDown in weaver.proto.
+ *
+ * @generated from protobuf message lattice.sync.v1.Leave
+ */
+export interface Leave {
+    /**
+     * @generated from protobuf field: bytes nonce = 1
+     */
+    nonce: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes signature = 2
+     */
+    signature: Uint8Array;
 }
 /**
  * Asks a member to pass all further frames of the channel to another one, and back.
@@ -825,7 +846,8 @@ class Frame$Type extends MessageType<Frame> {
             { no: 16, name: "prune", kind: "message", oneof: "frame", T: () => Prune },
             { no: 17, name: "graft", kind: "message", oneof: "frame", T: () => Graft },
             { no: 18, name: "have", kind: "message", oneof: "frame", T: () => Have },
-            { no: 19, name: "claim", kind: "message", oneof: "frame", T: () => Claim }
+            { no: 19, name: "claim", kind: "message", oneof: "frame", T: () => Claim },
+            { no: 20, name: "leave", kind: "message", oneof: "frame", T: () => Leave }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -948,6 +970,12 @@ class Frame$Type extends MessageType<Frame> {
                         claim: Claim.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).claim)
                     };
                     break;
+                case /* lattice.sync.v1.Leave leave */ 20:
+                    message.frame = {
+                        oneofKind: "leave",
+                        leave: Leave.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).leave)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1014,6 +1042,9 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Claim claim = 19; */
         if (message.frame.oneofKind === "claim")
             Claim.internalBinaryWrite(message.frame.claim, writer.tag(19, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Leave leave = 20; */
+        if (message.frame.oneofKind === "leave")
+            Leave.internalBinaryWrite(message.frame.leave, writer.tag(20, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2070,6 +2101,61 @@ class Have$Type extends MessageType<Have> {
  * @generated MessageType for protobuf message lattice.sync.v1.Have
  */
 export const Have = /* @__PURE__ */ new Have$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Leave$Type extends MessageType<Leave> {
+    constructor() {
+        super("lattice.sync.v1.Leave", [
+            { no: 1, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Leave>): Leave {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.nonce = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Leave>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Leave): Leave {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes nonce */ 1:
+                    message.nonce = reader.bytes();
+                    break;
+                case /* bytes signature */ 2:
+                    message.signature = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Leave, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes nonce = 1; */
+        if (message.nonce.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.nonce);
+        /* bytes signature = 2; */
+        if (message.signature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.signature);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Leave
+ */
+export const Leave = /* @__PURE__ */ new Leave$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RelayRequest$Type extends MessageType<RelayRequest> {
     constructor() {

@@ -1,0 +1,55 @@
+/** Implements the methods of `StoreService` that put a store away, or take it off this node. */
+import type { Node, StoreStatus } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { toStore } from "./store-message.ts";
+import { toReadiness } from "./upgrade-store.ts";
+
+type StatusHandler = (request: daemon.StoreRequest) => Promise<daemon.ArchiveReply>;
+
+export interface LifecycleHandlers {
+  readonly leave: (request: daemon.StoreRequest, options: { signal: AbortSignal }) => Promise<daemon.Store>;
+  readonly archive: StatusHandler;
+  readonly unarchive: StatusHandler;
+  readonly destroy: StatusHandler;
+  readonly delete: (request: daemon.DeleteStoreRequest) => Promise<daemon.DeleteStoreReply>;
+  readonly syncChildren: (request: daemon.SyncChildrenRequest) => Promise<daemon.SyncChildrenReply>;
+}
+
+export function lifecycleHandlers(node: Node): LifecycleHandlers {
+  return {
+    leave: async ({ store }, { signal }) => {
+      const opened = node.open(store);
+      await node.departures.leave(opened, { signal });
+      return toStore(node, node.entryOf(opened));
+    },
+    archive: ({ store }) => setStatus(node, store, "archived"),
+    unarchive: ({ store }) => setStatus(node, store, "active"),
+    destroy: ({ store }) => setStatus(node, store, "destroyed"),
+    delete: async ({ store, force }) => {
+      const entry = node.resolve(store);
+      if (entry.store !== undefined && !force) await node.holdings.refresh(entry.store);
+      await node.lifecycle.delete(node.resolve(store), { force });
+      return {};
+    },
+    syncChildren: async ({ store, pattern }) => {
+      const opened = node.open(store);
+      if (pattern !== "") await node.lifecycle.syncChildren(opened, pattern);
+      const children = node.lifecycle.childrenOf(opened);
+      return {
+        pattern: node.entryOf(opened).row.children ?? "all",
+        children: children.map(({ name, isWanted, isHere }) => ({ name, wanted: isWanted, here: isHere })),
+      };
+    },
+  };
+}
+
+async function setStatus(node: Node, text: string, status: StoreStatus): Promise<daemon.ArchiveReply> {
+  const store = node.open(text);
+  await node.lifecycle.setStatus(node.entryOf(store), status);
+  const members = node.membersOf(store);
+  const outdated = members.memberKeys().filter((peer) => node.softwareOf(peer) === "first release");
+  return {
+    store: toStore(node, node.entryOf(store)),
+    outdated: outdated.map((peer) => toReadiness(members, { peer, readiness: "waiting" })),
+  };
+}

@@ -1,0 +1,200 @@
+/**
+ * Archives, restores, destroys and deletes stores, and chooses the children that this node keeps (weaver.md §7). Service.
+ *
+ * The root records the status of all stores below it, so members learn it even for children that they do not hold. An
+ * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their last
+ * writes are not lost.
+ */
+import { decodeIntention, equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import { assertEffect, type Store } from "@lattice/kernel";
+import { weaver } from "@lattice/proto";
+import { mayAdminister, Role, VoidReason } from "@lattice/systemstore";
+import { isWanted, parsePattern } from "./child-pattern.ts";
+import type { StoreRow } from "./inventory.ts";
+import { oneOf } from "./invites.ts";
+import type { Holdings } from "./receipts/holdings.ts";
+import type { Entry, StoreCatalog } from "./store-catalog.ts";
+import type { Stores } from "./stores.ts";
+
+export type StoreStatus = "active" | "archived" | "destroyed";
+
+/** Why a store is not in use. */
+export interface Closure {
+  /** `cut`: an admin created it beyond the cut of its revocation. */
+  readonly kind: "archived" | "destroyed" | "cut";
+  /** The store itself, or one above it. */
+  readonly origin: Entry;
+  readonly by: PubKey;
+}
+
+export interface ChildChoice {
+  readonly name: string;
+  readonly isWanted: boolean;
+  readonly isHere: boolean;
+}
+
+export interface LifecycleOptions {
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly holdings: Holdings;
+  /** Whether this node has left a root store or was removed from it. */
+  readonly isOutside: (root: Store) => boolean;
+}
+
+const STATUS = {
+  active: weaver.Status.UNSPECIFIED,
+  archived: weaver.Status.ARCHIVED,
+  destroyed: weaver.Status.DESTROYED,
+} as const;
+
+export class Lifecycle {
+  readonly #options: LifecycleOptions;
+
+  constructor(options: LifecycleOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined if the store is in use. Destruction comes before the other reasons. */
+  closureOf(entry: Entry): Closure | undefined {
+    const { catalog } = this.#options;
+    const members = catalog.rootAbove(entry.row)?.store?.system;
+    if (members?.hasLevelOps() !== true) return undefined;
+    let found: Closure | undefined;
+    for (let origin: Entry | undefined = entry; origin !== undefined; origin = catalog.parentOf(origin.row)) {
+      const row = members.statusOf(origin.row.genesisHash);
+      if (row?.status === STATUS.destroyed) return { kind: "destroyed", origin, by: row.by as PubKey };
+      if (row?.status === STATUS.archived) found = { kind: "archived", origin, by: row.by as PubKey };
+      const cut = this.#cutCreation(origin.row);
+      if (cut !== undefined) found = { kind: "cut", origin, by: cut.author };
+    }
+    return found;
+  }
+
+  /** Says why the store is not in use, and what to do; empty if it is in use. */
+  whyClosed(entry: Entry): string {
+    const closure = this.closureOf(entry);
+    if (closure === undefined) return "";
+    const { catalog } = this.#options;
+    const { kind, origin, by } = closure;
+    const who = catalog.rootAbove(entry.row)!.store!.system.memberName(by) || "a member";
+    const what =
+      origin.row === entry.row ? "the store" : `the store "${catalog.nameOf(origin)}" above this one`;
+    if (kind === "destroyed") return `${who} has destroyed ${what}: "store delete" removes this node's copy`;
+    const why =
+      kind === "cut" ? `${who} created ${what} after its role was revoked` : `${who} has archived ${what}`;
+    return `${why}: an admin can run "store unarchive"`;
+  }
+
+  /** Must be called when a store opens, and for all stores of a root whose system table has changed. */
+  guard(store: Store): void {
+    const entry = this.#options.catalog.entryOf(store);
+    if (entry !== undefined) store.replica.whyArchived = this.whyClosed(entry);
+  }
+
+  /** Changes the status of a store and those below it, for all members. Resolves when that is on disk. */
+  async setStatus(entry: Entry, status: StoreStatus): Promise<void> {
+    const { catalog } = this.#options;
+    const root = catalog.openRootAbove(entry.row);
+    assertMaySet(root, status);
+    const closure = this.closureOf(entry);
+    const isOwn = closure?.origin.row === entry.row;
+    if (closure?.kind === "destroyed" && status === "destroyed") return;
+    if (closure?.kind === "destroyed" || (closure !== undefined && !isOwn && status === "active"))
+      throw new LatticeError("failed-precondition", this.whyClosed(entry));
+    if (closure?.kind === "cut" && status === "active") await this.#addAgain(entry.row);
+    const { genesisHash } = entry.row;
+    if ((root.system.statusOf(genesisHash)?.status ?? STATUS.active) === STATUS[status]) return;
+    const setStatus = { genesisHash, status: STATUS[status] };
+    assertEffect(root, await root.submitSystem({ oneofKind: "setStatus", setStatus }));
+  }
+
+  /** Removes this node's copy of a store and of those below it. Without `force`, refuses to remove the only copy of a write. */
+  async delete(entry: Entry, { force }: { force: boolean }): Promise<void> {
+    const { catalog, stores, holdings, isOutside } = this.#options;
+    const root = catalog.openRootAbove(entry.row);
+    const isDestroyed = this.closureOf(entry)?.kind === "destroyed";
+    const isRoot = entry.store === root;
+    if (!isDestroyed && !(isRoot ? isOutside(root) : !this.#isWanted(entry.row))) {
+      const first = isRoot
+        ? '"store leave" or "store destroy"'
+        : '"store destroy", or "store sync-children" in its parent,';
+      throw new LatticeError("failed-precondition", `the store is in use: run ${first} first`);
+    }
+    const entries = catalog.subtree(entry);
+    if (
+      !force &&
+      isDestroyed &&
+      isRoot &&
+      root.system.memberKeys().length > 1 &&
+      holdings.hasUnsentWrites(root)
+    )
+      throw new LatticeError(
+        "failed-precondition",
+        "no other member knows yet that the store is destroyed: let it sync first, or add --force",
+      );
+    const unsafe =
+      force || isDestroyed ? undefined : entries.find(({ store }) => !store || holdings.isOnlyHere(store));
+    if (unsafe !== undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        `some writes in "${catalog.nameOf(unsafe)}" may exist only on this node: let it sync, save them with "store export", or add --force`,
+      );
+    await stores.remove(entries);
+  }
+
+  /** Chooses the children of a store that this node fetches. Copies that are here already stay. */
+  async syncChildren(store: Store, pattern: string): Promise<void> {
+    const { catalog, stores } = this.#options;
+    await stores.putRow(store, { ...catalog.entryOf(store)!.row, children: parsePattern(pattern) });
+    await stores.adoptChildren(store);
+  }
+
+  childrenOf(store: Store): ChildChoice[] {
+    const { catalog } = this.#options;
+    const { children } = catalog.entryOf(store)!.row;
+    return store.system.children().map(({ alias, genesisHash }) => ({
+      name: alias,
+      isWanted: isWanted(children, alias),
+      isHere: catalog.byGenesis(genesisHash) !== undefined,
+    }));
+  }
+
+  #isWanted(row: StoreRow): boolean {
+    const parent = this.#options.catalog.parentOf(row);
+    const alias = parent?.store?.system.child(row.genesisHash)?.alias;
+    return parent?.store === undefined || (alias !== undefined && isWanted(parent.row.children, alias));
+  }
+
+  /** A child that its parent does not list for another reason, such as a restored backup, stays in use. */
+  #cutCreation(row: StoreRow): { author: PubKey; childAdd: weaver.ChildAdd } | undefined {
+    const system = this.#options.catalog.parentOf(row)?.store?.system;
+    if (system === undefined || system.child(row.genesisHash) !== undefined) return undefined;
+    for (const {
+      author,
+      op: { op },
+      void: reason,
+    } of system.ops()) {
+      if (reason !== VoidReason.cut || op.oneofKind !== "childAdd") continue;
+      const genesis = decodeIntention(op.childAdd.genesisBody);
+      if (typeof genesis !== "string" && equalBytes(genesis.hash, row.genesisHash))
+        return { author, childAdd: op.childAdd };
+    }
+    return undefined;
+  }
+
+  async #addAgain(row: StoreRow): Promise<void> {
+    const parent = this.#options.catalog.parentOf(row)!.store!;
+    const { childAdd } = this.#cutCreation(row)!;
+    assertEffect(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
+  }
+}
+
+function assertMaySet({ system, author }: Store, status: StoreStatus): void {
+  const role = system.roleNow(author);
+  if (status === "destroyed" ? role === Role.OWNER : mayAdminister(role)) return;
+  const [verb, who] =
+    status === "destroyed"
+      ? ["destroy", "an owner"]
+      : [status === "active" ? "unarchive" : "archive", "an admin or an owner"];
+  throw new LatticeError("permission-denied", `${oneOf(role)} cannot ${verb} a store: ask ${who}`);
+}

@@ -1,0 +1,179 @@
+/** Raises, lowers and revokes the roles of members, for an admin or for the member itself (weaver.md §7). Service. */
+import { concatBytes, equalBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
+import {
+  assertEffect,
+  assertOutranks,
+  cutTips,
+  STORE_LEVEL,
+  writeCut,
+  writeRevocation,
+  writeStepDown,
+  type Store,
+} from "@lattice/kernel";
+import { mayAdminister, NONCE_BYTES, revocationName, Role, roleName } from "@lattice/systemstore";
+import { mayAdmit, oneOf } from "../invites.ts";
+import type { StoreCatalog } from "../store-catalog.ts";
+import type { MemberReadiness, Upgrades } from "../upgrade.ts";
+import type { ChildCuts } from "./child-cuts.ts";
+import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
+
+export interface RoleRequest {
+  readonly member: PubKey;
+  /** None removes the member. */
+  readonly role: Role;
+  /** Also cuts the member's writes from this time on. */
+  readonly sinceMs?: number | undefined;
+  /** Admits again those that the member has admitted since then. */
+  readonly keepsAdmitted?: boolean;
+  readonly isDryRun?: boolean;
+}
+
+export interface RoleOutcome {
+  readonly from: Role;
+  readonly to: Role;
+  /** Only if an admin takes a role away. */
+  readonly cut?: CutPreview;
+  /** Whether the level of the store rises, which cannot be undone. */
+  readonly raisesFence: boolean;
+  /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
+  readonly outdated: readonly MemberReadiness[];
+}
+
+export interface RoleChangesOptions extends PreviewPorts {
+  readonly random: Random;
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly upgrades: Upgrades;
+  readonly childCuts: ChildCuts;
+}
+
+const NOTHING = new Uint8Array(0);
+
+export class RoleChanges {
+  readonly #options: RoleChangesOptions;
+
+  constructor(options: RoleChangesOptions) {
+    this.#options = options;
+  }
+
+  /** Changes the role in the root of `store`. Resolves when that is on disk. */
+  async change(store: Store, request: RoleRequest): Promise<RoleOutcome> {
+    const root = this.#options.catalog.openRootOf(store);
+    const { member, role, sinceMs } = request;
+    const from = root.system.roleNow(member);
+    const isOwn = equalBytes(member, root.author);
+    // A member that has left or stepped down has only promised to stop. A revocation binds it.
+    const isRevocation =
+      !isOwn && (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
+    if (isRevocation) return await this.#revoke(root, request);
+    if (sinceMs !== undefined)
+      throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
+    if (role > from) await this.#grant(root, request);
+    else if (role < from) await this.#stepDown(root, request);
+    return { from, to: role, raisesFence: false, outdated: [] };
+  }
+
+  /** Gives a former member a role again; by default, the last one that it was granted. */
+  readmit(store: Store, member: PubKey, role: Role | undefined): Promise<RoleOutcome> {
+    const root = this.#options.catalog.openRootOf(store);
+    const { system } = root;
+    if (!system.isFormerMember(member))
+      throw new LatticeError(
+        "failed-precondition",
+        `${system.memberName(member) || "it"} is a member already: use "peer role" to change its role`,
+      );
+    return this.change(root, { member, role: role ?? lastRoleOf(root, member) });
+  }
+
+  async #grant(root: Store, { member, role, isDryRun }: RoleRequest): Promise<void> {
+    const own = root.system.roleNow(root.author);
+    if (!mayAdmit(root, root.author, role)) {
+      const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
+      throw new LatticeError(
+        "permission-denied",
+        `${oneOf(own)} cannot make anybody ${oneOf(role)}: ask ${who}`,
+      );
+    }
+    if (isDryRun === true) return;
+    const after = concatBytes(...(root.system.standingOf(member)?.revocations ?? []));
+    const admit = { member, role, secretHash: NOTHING, name: "", ...(after.length > 0 && { after }) };
+    const submitted = await root.submitSystem({ oneofKind: "admit", admit });
+    if (root.system.roleNow(member) < role) assertEffect(root, submitted);
+  }
+
+  async #stepDown(root: Store, { role, isDryRun }: RoleRequest): Promise<void> {
+    if (role === Role.UNSPECIFIED)
+      throw new LatticeError("invalid-argument", 'this node cannot revoke itself: use "store leave"');
+    assertNotLastOwner(root);
+    if (isDryRun !== true)
+      await writeStepDown(root, { role, nonce: this.#options.random.bytes(NONCE_BYTES) });
+  }
+
+  async #revoke(root: Store, request: RoleRequest): Promise<RoleOutcome> {
+    const { catalog, upgrades, childCuts, random, clock } = this.#options;
+    const { member, role, sinceMs } = request;
+    assertOutranks(root, member);
+    if (sinceMs !== undefined && sinceMs > clock.now())
+      throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
+    const ready = (): Store[] => catalog.below(root).filter((child) => childCuts.canWrite(child));
+    const { level, members } = upgrades.plan(root);
+    const outcome = {
+      from: root.system.roleNow(member),
+      to: role,
+      cut: previewCut([root, ...ready()], request, this.#options),
+      raisesFence: level.from < STORE_LEVEL,
+      outdated: members
+        .filter(({ peer }) => upgrades.levelOf(peer) !== "ready" && (role > 0 || !equalBytes(peer, member)))
+        .map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer) })),
+    };
+    if (request.isDryRun === true) return outcome;
+    await upgrades.raiseFence(root);
+    const [nonce, children] = [random.bytes(NONCE_BYTES), ready()];
+    const name = revocationName(root.author, nonce);
+    const kept = request.keepsAdmitted === true ? outcome.cut.admitted.filter(({ isCut }) => isCut) : [];
+    // All are written in one turn, so that no later write of the member gets into a cut.
+    await Promise.all([
+      ...kept.map(({ key, role: granted }) => this.#confirm(root, key, granted)),
+      writeRevocation(root, { member, role, nonce, sinceMs, children: children.map(({ id }) => id) }),
+      ...children.map((child) =>
+        writeCut(
+          child,
+          name,
+          cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+        ),
+      ),
+    ]);
+    // The cut may have taken the fence with it.
+    await upgrades.raiseFence(root);
+    return outcome;
+  }
+
+  #confirm(root: Store, member: PubKey, role: Role): Promise<unknown> {
+    const admit = {
+      member,
+      role: Math.min(role, root.system.roleNow(root.author)),
+      secretHash: NOTHING,
+      name: "",
+    };
+    return root.submitSystem({ oneofKind: "admit", admit });
+  }
+}
+
+/** Throws `failed-precondition` if the store would have no owner without this node. */
+export function assertNotLastOwner({ system, author }: Store): void {
+  const owners = system.members().filter(({ role }) => role === Role.OWNER);
+  if (owners.some(({ key }) => !equalBytes(key, author))) return;
+  const remedy =
+    system.memberKeys().length === 1
+      ? 'use "store destroy" to end the store'
+      : 'name another one first, with "peer role MEMBER owner"';
+  throw new LatticeError("failed-precondition", `this node is the only owner: ${remedy}`);
+}
+
+/** At most the role of this node, so that an admin can let a former owner back in. */
+function lastRoleOf({ system, author }: Store, member: PubKey): Role {
+  const last = system.standingOf(member)?.terms.at(-1);
+  const lowered = last?.revocations.map(({ role }) => role).filter((role) => roleName(role) !== "") ?? [];
+  const role = Math.min(last?.role ?? system.highestRole(member), ...lowered);
+  return mayAdminister(system.roleNow(author)) ? Math.min(role, system.roleNow(author)) : role;
+}
