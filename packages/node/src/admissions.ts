@@ -4,7 +4,7 @@ import type { Store } from "@lattice/kernel";
 import { scopeOf, SCOPES, type Channel, type Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { JOIN_PROTOCOL, serveJoin, type JoinGrant } from "@lattice/sync";
-import { encodeStoreLink } from "@lattice/systemstore";
+import { encodeStoreLink, mayWrite } from "@lattice/systemstore";
 import type { NodeEvents } from "./events.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { createInvite, grantJoin, mayAdmit, type MadeInvite, type NewInvite } from "./invites.ts";
@@ -46,10 +46,13 @@ export class Admissions {
     const { transport, reach } = this.#options;
     return createInvite(store, invite, {
       ...this.#options,
-      contacts: async () => {
+      contacts: async ({ membersAdmit }) => {
         const helpers = this.#contacts(store)
           .map((contact) => ({ ...contact, admits: mayAdmit(store, contact.peer, invite.role) }))
-          .filter(({ admits }, at) => admits || at < INVITE_RELAYS_MAX);
+          .filter(
+            ({ admits, peer }, at) =>
+              admits || at < INVITE_RELAYS_MAX || (membersAdmit && mayWrite(store.system.roleNow(peer))),
+          );
         await transport.traversal?.mapPort();
         return { addresses: reach.own.list(), helpers };
       },

@@ -1,8 +1,9 @@
-/** Finds an admin that admits this node. Dials all that an invite names, but asks one at a time, so that only one admits. */
+/** Finds a member that admits this node, admins first. Dials all that an invite names, but asks one at a time, so that only one admits. */
 import { equalBytes, LatticeError, sha256, toHex, type Clock, type PubKey } from "@lattice/model";
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
 import { JOIN_PROTOCOL, requestJoin, type JoinGrant } from "@lattice/sync";
-import type { InviteToken } from "@lattice/systemstore";
+import type { sync } from "@lattice/proto";
+import { proveInvite, type InviteToken } from "@lattice/systemstore";
 import { WITHDRAWN } from "./invites.ts";
 import type { Dialler, Named } from "./reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "./reach/limits.ts";
@@ -38,7 +39,8 @@ export async function askAdmins(
       dials.delete(admin);
       try {
         const channel = await dial;
-        return { channel, grant: await requestJoin(channel, { ...token, ...options, signal }) };
+        const proof = isAdmin(token, admin) ? undefined : proofOf(token, options.self);
+        return { channel, grant: await requestJoin(channel, { ...token, ...options, proof, signal }) };
       } catch (error) {
         const failure = LatticeError.from(error);
         if (signal.aborted || isFinal(failure, { isInviter: admin === token.inviter })) throw error;
@@ -54,6 +56,14 @@ export async function askAdmins(
         () => undefined,
       );
   }
+}
+
+function isAdmin({ inviter, helpers = [] }: InviteToken, peer: PubKey): boolean {
+  return peer === inviter || helpers.some((helper) => helper.peer === peer && helper.admits);
+}
+
+function proofOf({ secret, genesisHash }: InviteToken, member: PubKey): sync.InviteProof {
+  return { secretHash: sha256(secret), proof: proveInvite(secret, { genesisHash, member }) };
 }
 
 /** Another admin may not have received the invite yet, may run the first release, or may have a wrong clock. */
@@ -78,21 +88,28 @@ function dialAdmins(
       signal,
     });
   const first = dial(inviter);
-  const headStart = new Promise<void>((resolve) => {
-    const cancel = clock.after(INVITER_HEAD_START_MS, resolve);
-    first.catch(() => resolve(cancel()));
-    signal.addEventListener("abort", () => resolve(cancel()));
-  });
-  return new Map([
-    [inviter.peer, first],
-    ...admins.map((admin) => [admin.peer, headStart.then(() => dial(admin))] as const),
-  ]);
+  const dials = new Map([[inviter.peer, first]]);
+  const members = token.membersAdmit === true ? helpers.filter(({ admits }) => !admits) : [];
+  for (const [round, named] of [admins, members].entries()) {
+    const earlier = [...dials.values()];
+    const headStart = new Promise<void>((resolve) => {
+      const cancel = clock.after((round + 1) * INVITER_HEAD_START_MS, resolve);
+      Promise.any(earlier).catch(() => resolve(cancel()));
+      signal.addEventListener("abort", () => resolve(cancel()));
+    });
+    for (const each of named)
+      dials.set(
+        each.peer,
+        headStart.then(() => dial(each)),
+      );
+  }
+  return dials;
 }
 
-function nobodyAdmits({ inviter }: InviteToken, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
+function nobodyAdmits(token: InviteToken, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
   const reasons = [...failures].map(([admin, failure]) => {
     const reason = failure instanceof UnreachableError ? attemptsText(failure.attempts) : failure.message;
-    return `${admin === inviter ? "inviter" : "admin"} ${toHex(admin).slice(0, 8)}: ${reason}`;
+    return `${admin === token.inviter ? "inviter" : isAdmin(token, admin) ? "admin" : "member"} ${toHex(admin).slice(0, 8)}: ${reason}`;
   });
   const remedy =
     'try again when one is online; if it is behind a router, forward its port, or run "peer connect" there with the address of this node';

@@ -14,13 +14,14 @@ import {
   sha256,
 } from "@lattice/model";
 import { scopeOf } from "@lattice/net";
-import { type sync, weaver } from "@lattice/proto";
+import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import type { JoinGrant } from "@lattice/sync";
 import {
   encodeInviteToken,
   EXPIRES_MS_MAX,
   INVITE_DEFAULT_MS,
+  inviteKey,
   type InviteState,
   type InviteToken,
   mayAdminister,
@@ -29,6 +30,7 @@ import {
   SECRET_BYTES,
 } from "@lattice/systemstore";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
+import { isProven, redeem } from "./members/redemptions.ts";
 import { WAIT_MS_MAX, NODE_NAME_CHARS_MAX } from "./limits.ts";
 
 /** Newcomers recognize this text, because unknown invites have the same code. */
@@ -55,7 +57,7 @@ export async function createInvite(
   ports: {
     clock: Clock;
     random: Random;
-    contacts: () => Promise<Pick<InviteToken, "addresses" | "helpers">>;
+    contacts: (invite: { membersAdmit: boolean }) => Promise<Pick<InviteToken, "addresses" | "helpers">>;
   },
 ): Promise<MadeInvite> {
   assertMayInvite(store, invite.role);
@@ -68,14 +70,22 @@ export async function createInvite(
   }
   const secret = ports.random.bytes(SECRET_BYTES);
   const secretHash = sha256(secret);
-  const row = { secretHash, role: invite.role, expiresMs: BigInt(expiresMs) };
+  // The first release would not know the members that writers admit.
+  const membersAdmit = store.system.levelNow() > 0 && !mayAdminister(invite.role);
+  const row = {
+    secretHash,
+    role: invite.role,
+    expiresMs: BigInt(expiresMs),
+    ...(membersAdmit && { key: inviteKey(secret) }),
+  };
   await store.submitSystem({ oneofKind: "invite", invite: row });
-  const contacts = await ports.contacts();
+  const contacts = await ports.contacts({ membersAdmit });
   const scopes = [contacts, ...(contacts.helpers ?? [])].flatMap(({ addresses }) => addresses.map(scopeOf));
   const token = encodeInviteToken({
     genesisHash: store.genesisHash,
     inviter: store.replica.self,
     ...contacts,
+    membersAdmit,
     secret,
     role: invite.role,
     expiresMs,
@@ -121,18 +131,17 @@ export function conditionOf(invite: InviteState, nowMs: number): InviteCondition
   return Number(invite.expiresMs) <= nowMs ? "expired" : "open";
 }
 
-/** Finds members that were admitted with the invite of another, because two admins redeemed it while they were apart. */
-export function secondUses({ system, log }: Store): { member: PubKey; invite: InviteState }[] {
+/** Finds members that were admitted with the invite of another, because two members redeemed it while they were apart. */
+export function secondUses({ system }: Store): { member: PubKey; invite: InviteState }[] {
   const invites = system.invites();
   const firstUsers = new Set(invites.map(({ usedBy }) => bytesKey(usedBy)));
   return system
     .memberKeys()
     .filter((member) => !firstUsers.has(bytesKey(member)))
     .flatMap((member) => {
-      const ops = log.get(system.admissionOf(member)!)?.intention.ops;
-      const op = ops && weaver.Ops.fromBinary(ops).op;
-      if (op?.oneofKind !== "system" || op.system.op.oneofKind !== "admit") return [];
-      const { secretHash } = op.system.op.admit;
+      const op = system.op(system.admissionOf(member)!)?.op?.op;
+      if (op?.oneofKind !== "admit" && op?.oneofKind !== "redeem") return [];
+      const { secretHash } = op.oneofKind === "admit" ? op.admit : op.redeem;
       return invites
         .filter((invite) => invite.usedBy.length > 0 && equalBytes(invite.secretHash, secretHash))
         .map((invite) => ({ member, invite }));
@@ -140,7 +149,7 @@ export function secondUses({ system, log }: Store): { member: PubKey; invite: In
 }
 
 /**
- * Admits a peer that has the secret of any admin's invite. Otherwise throws the reason, which the peer is told. The
+ * Admits a peer that has the secret of any admin's invite, or proves that. Otherwise throws the reason, which the peer is told. The
  * peer can repeat the request.
  */
 export async function grantJoin(
@@ -150,17 +159,16 @@ export async function grantJoin(
 ): Promise<JoinGrant> {
   const { peer, clock, limiter } = ports;
   limiter.assertAllowed(peer);
-  const secretHash = sha256(request.secret);
+  const { proof } = request;
+  const secretHash = (proof?.secretHash ?? sha256(request.secret)) as Hash;
   const invite = store?.system.invites().find((candidate) => equalBytes(candidate.secretHash, secretHash));
-  if (store === undefined || invite === undefined) {
+  if (store === undefined || invite === undefined || (proof !== undefined && !isProven(store, proof, peer))) {
     limiter.noteWrong(peer);
     throw new LatticeError("invite-invalid", "the admin does not know this invite: ask for a new one");
   }
   const isOwn = equalBytes(invite.inviter, store.author);
-  if (
-    !isOwn &&
-    ![store.author, invite.inviter as PubKey].every((admin) => mayAdmit(store, admin, invite.role))
-  )
+  const admins = [invite.inviter as PubKey, ...(proof === undefined ? [store.author] : [])];
+  if ((!isOwn || proof !== undefined) && !admins.every((admin) => mayAdmit(store, admin, invite.role)))
     throw new LatticeError(
       "invite-invalid",
       "this member cannot admit you: try again when the inviter is online",
@@ -181,8 +189,8 @@ export async function grantJoin(
       "permission-denied",
       "this node was removed after the invite was made: ask for a new one",
     );
+  const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (!isRetry && mayAdmit(store, store.author, invite.role)) {
-    const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
     const admit = {
       member: peer,
       role: invite.role,
@@ -191,6 +199,10 @@ export async function grantJoin(
       ...(after !== undefined && after.length > 0 && { after }),
     };
     await store.submitSystem({ oneofKind: "admit", admit });
+  } else if (!isRetry && proof !== undefined) {
+    if (store.system.isFormerMember(peer))
+      throw new LatticeError("invite-invalid", "only an admin can let a former member back in");
+    await redeem(store, proof, { member: peer, name });
   }
   if (roleName(store.system.roleNow(peer)) === "") {
     throw new LatticeError(

@@ -43,6 +43,7 @@ import { LastSeen } from "./last-seen.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { ChildCuts } from "./members/child-cuts.ts";
 import { Departures } from "./members/departures.ts";
+import { completeAdmissions } from "./members/redemptions.ts";
 import { RoleChanges } from "./members/role-changes.ts";
 import { Membership } from "./membership.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
@@ -529,6 +530,7 @@ export class Node implements AsyncDisposable {
 
   /** Does what changes of membership have left open in a store. */
   #followMembers(store: Store): void {
+    if (store.parent === undefined) void completeAdmissions(store);
     void this.#childCuts.follow(store);
     void this.departures.advance(store);
   }

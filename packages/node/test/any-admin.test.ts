@@ -1,6 +1,7 @@
-import { Role } from "@lattice/systemstore";
-import { expect, it } from "vitest";
-import { createRoot, join2, Mesh, redeem } from "./mesh.ts";
+import { sha256 } from "@lattice/model";
+import { decodeInviteToken, proveInvite, Role, VoidReason } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import { createRoot, eventually, get, join2, Mesh, put, redeem } from "./mesh.ts";
 
 async function twoAdmins(mesh: Mesh, role = Role.WRITER) {
   const [owner, admin] = [await mesh.node("owner"), await mesh.node("admin")];
@@ -51,4 +52,69 @@ it("two newcomers that used one invite with admins that were apart are named", a
   expect(admin.warnings()).toEqual([
     expect.stringContaining("first and second have joined with the same invite"),
   ]);
+});
+
+describe("a writer", () => {
+  async function ownerAway(mesh: Mesh, { role = Role.WRITER, isFenced = true } = {}) {
+    const [owner, writer] = [await mesh.node("owner"), await mesh.node("writer")];
+    const store = await createRoot(owner);
+    await put(store, "k", "v");
+    const copy = await join2(owner, store, writer);
+    if (isFenced) await owner.upgrade(store);
+    const { token } = await owner.invite(store, { role, expiresInMs: 0 });
+    await owner.sync(store);
+    await owner.close();
+    return { writer, copy, token };
+  }
+
+  it("admits a newcomer that reads at once, and writes when an admin is back", async () => {
+    await using mesh = new Mesh();
+    const { token } = await ownerAway(mesh);
+    const joined = await redeem(await mesh.node("new"), token);
+    expect(await get(joined, "k")).toBe("v");
+    await expect(put(joined, "k", "w")).rejects.toMatchObject({ code: "permission-denied" });
+    await expect(redeem(await mesh.node("late"), token)).rejects.toMatchObject({ code: "invite-used" });
+    const owner = await mesh.node("owner");
+    await eventually(() => joined.system.roleNow(joined.author) === Role.WRITER);
+    await put(joined, "k", "w");
+    await owner.sync(owner.open("notes"));
+    expect(await get(owner.open("notes"), "k")).toBe("w");
+  });
+
+  it.each([{ role: Role.ADMIN }, { isFenced: false }])("admits nobody with %o", async (options) => {
+    await using mesh = new Mesh();
+    const { copy, token } = await ownerAway(mesh, options);
+    await expect(redeem(await mesh.node("new"), token)).rejects.toMatchObject({ code: "unavailable" });
+    expect(copy.system.memberCount()).toBe(2);
+  });
+
+  it("cannot use a newcomer's proof for another key", async () => {
+    await using mesh = new Mesh();
+    const { copy, token } = await ownerAway(mesh);
+    const { secret, genesisHash } = decodeInviteToken(token);
+    const proof = proveInvite(secret, { genesisHash, member: mesh.signer("new").publicKey });
+    const forged = { secretHash: sha256(secret), member: mesh.signer("friend").publicKey, name: "", proof };
+    const { id } = await copy.submitSystem({ oneofKind: "redeem", redeem: forged });
+    expect(copy.system.voidReason(id)).toBe(VoidReason.unproven);
+    expect(copy.system.memberCount()).toBe(2);
+  });
+
+  it("leaves the second user of one token a reader, and it is named", async () => {
+    await using mesh = new Mesh();
+    const { writer, copy, token } = await ownerAway(mesh);
+    const first = await redeem(await mesh.node("first"), token);
+    const { secret, genesisHash } = decodeInviteToken(token);
+    const member = mesh.signer("second").publicKey;
+    const proof = proveInvite(secret, { genesisHash, member });
+    await copy.submitSystem({
+      oneofKind: "redeem",
+      redeem: { secretHash: sha256(secret), member, name: "second", proof },
+    });
+    await mesh.node("owner");
+    await eventually(() => copy.system.roleNow(first.author) === Role.WRITER);
+    expect(copy.system.roleNow(member)).toBe(Role.READER);
+    expect(writer.warnings()).toEqual([
+      expect.stringContaining("and second have joined with the same invite"),
+    ]);
+  });
 });

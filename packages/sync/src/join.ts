@@ -33,6 +33,8 @@ export interface JoinRequestOptions {
   readonly clock: Clock;
   readonly genesisHash: Hash;
   readonly secret: Uint8Array;
+  /** Sent instead of the secret. */
+  readonly proof?: sync.InviteProof | undefined;
   readonly nodeName: string;
   readonly addresses: readonly string[];
   readonly signal?: AbortSignal;
@@ -43,7 +45,7 @@ export interface JoinRequestOptions {
  * the inviter's reason, or with `unavailable`.
  */
 export async function requestJoin(channel: SyncChannel, options: JoinRequestOptions): Promise<JoinGrant> {
-  const { genesisHash, secret, nodeName, addresses, signal } = options;
+  const { genesisHash, secret, proof, nodeName, addresses, signal } = options;
   const abort = () => channel.abort();
   const cancel = options.clock.after(JOIN_WAIT_MS, abort);
   signal?.addEventListener("abort", abort);
@@ -53,7 +55,7 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
     const request = {
       version: PROTOCOL_VERSION,
       genesisHash,
-      secret,
+      ...(proof === undefined ? { secret } : { secret: new Uint8Array(0), proof }),
       nodeName,
       // The inviter may run the first release.
       addresses: shortAddresses(addresses),

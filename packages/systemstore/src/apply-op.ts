@@ -44,13 +44,15 @@ export interface Authority {
   readonly isInRoot: boolean;
 }
 
+const NEEDED_ROLES: Readonly<Record<string, Role>> = { setMemberName: Role.READER, redeem: Role.WRITER };
+
 /** Applies an op, or returns why it has no effect. Revocations and cuts are settled beforehand, all at once. */
 export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidReason | "" {
   const { op } = at.op;
   const { role, granted } = author;
   if (op.oneofKind === undefined) return VoidReason.unknownOp;
   if (op.oneofKind === "admit") return applyAdmit(table, at, op.admit, author);
-  const needed = op.oneofKind === "setMemberName" ? Role.READER : Role.ADMIN;
+  const needed = NEEDED_ROLES[op.oneofKind] ?? Role.ADMIN;
   if (role < needed && granted >= needed) return VoidReason.cut;
   switch (op.oneofKind) {
     case "invite":
@@ -70,6 +72,8 @@ export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidRea
     case "revoke":
     case "cut":
       return mayAdminister(role) ? VoidReason.misplaced : VoidReason.revokeByNonAdmin;
+    case "redeem":
+      return VoidReason.unproven;
     case "stepDown":
       return VoidReason.misplaced;
   }
@@ -128,7 +132,16 @@ export function faultOfAdmit(admit: weaver.Admit, role: Role): VoidReason | "" {
   return tooLong(admit.name) ? VoidReason.nameTooLong : "";
 }
 
-function markUsed(table: Rows, admit: weaver.Admit): void {
+/** Records a redemption that counts. */
+export function applyRedeem(table: Rows, { id, author }: SystemOpAt, redeem: weaver.Redeem): void {
+  const key = concatBytes(MEMBER, redeem.member);
+  const grants = [{ id, role: Role.READER, by: author }];
+  if (!table.has(key))
+    table.put(key, weaver.MemberRow.toBinary({ grants, name: tooLong(redeem.name) ? "" : redeem.name }));
+  markUsed(table, redeem);
+}
+
+function markUsed(table: Rows, admit: weaver.Admit | weaver.Redeem): void {
   if (admit.secretHash.length === 0) return;
   const key = concatBytes(INVITE, admit.secretHash);
   const stored = table.get(key);

@@ -23,7 +23,7 @@ import {
 import { weaver } from "@lattice/proto";
 import { damagedState, type StateReader, type StateTable, type StateTx } from "@lattice/store";
 import type { Ancestry } from "./ancestry.ts";
-import { applyOp, type Authority, type SystemOpAt } from "./apply-op.ts";
+import { applyOp, applyRedeem, type Authority, type SystemOpAt } from "./apply-op.ts";
 import { Role, type RoleSource } from "./roles.ts";
 import { CUT, LEVEL_OPS_KEY, MEMBER, parse, prefixRange, SCHEMA_KEY, STANDING, type Rows } from "./rows.ts";
 import { settleCuts } from "./settle-cuts.ts";
@@ -52,7 +52,8 @@ export interface Folded {
 
 const NOTHING = new Uint8Array(0);
 const UNKNOWN = utf8(VoidReason.unknownOp);
-const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut"]);
+const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut", "redeem"]);
+const GRANTING_KINDS: ReadonlySet<string | undefined> = new Set(["admit", "invite"]);
 
 /** Makes the author of the genesis the owner. Must be called once, before all other ops. */
 export function foldGenesis(tx: StateTx, genesis: GenesisAt): void {
@@ -123,6 +124,7 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
     const reason = verdicts?.get(bytesKey(key)) ?? applyOp(draft, at, authorityOf(draft, at, options));
+    if (reason === "" && at.op.op.oneofKind === "redeem") applyRedeem(draft, at, at.op.op.redeem);
     if (reason !== at.void) changed.push([key, reason]);
   }
   for (const [key, reason] of changed) {
@@ -142,7 +144,7 @@ function settle(
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
     if (isLevelOp(at.op)) draft.put(LEVEL_OPS_KEY, NOTHING);
-    if (at.op.op.oneofKind === "admit" || SETTLED_KINDS.has(at.op.op.oneofKind)) settling.push(at);
+    if (GRANTING_KINDS.has(at.op.op.oneofKind) || SETTLED_KINDS.has(at.op.op.oneofKind)) settling.push(at);
   }
   if (!draft.has(LEVEL_OPS_KEY)) return undefined;
   if (roles !== undefined) {

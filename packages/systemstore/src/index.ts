@@ -14,6 +14,7 @@ export {
   type Folded,
   type GenesisAt,
 } from "./fold.ts";
+export { inviteKey, proveInvite, verifyInviteProof } from "./invite-proof.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";

@@ -24,12 +24,14 @@ export interface InviteToken {
   readonly expiresMs: number;
   /** Other members that a newcomer can turn to, best first. */
   readonly helpers?: readonly InviteHelper[];
+  /** Whether writers can admit too, with a proof instead of the secret. */
+  readonly membersAdmit?: boolean;
 }
 
 export interface InviteHelper {
   readonly peer: PubKey;
   readonly addresses: readonly string[];
-  /** An admin can admit. Other members can only relay. */
+  /** An admin can admit. Other members relay, and admit only with `membersAdmit`. */
   readonly admits: boolean;
 }
 
@@ -59,6 +61,7 @@ function encodeToken(token: InviteToken, addresses: string[], helpers: readonly 
     expiresMs: BigInt(token.expiresMs),
     admins: entries.filter(({ admits }) => admits),
     relays: entries.filter(({ admits }) => !admits),
+    ...(token.membersAdmit === true && { membersAdmit: true }),
   });
   return tokenText(HEAD, message);
 }
@@ -97,5 +100,6 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
     addresses: token.addresses,
     expiresMs,
     ...(helpers.length > 0 && { helpers }),
+    ...(token.membersAdmit === true && { membersAdmit: true }),
   };
 }

@@ -10,14 +10,31 @@
  *  3. Steps down are known from the start. No revocation cuts one.
  *  4. There is always an owner.
  */
-import { bytesKey, compareBytes, equalBytes, idHash, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  idHash,
+  isIdentityKey,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { isSoundCut, type Ancestry } from "./ancestry.ts";
 import { faultOfAdmit, type SystemOpAt } from "./apply-op.ts";
+import { verifyInviteProof } from "./invite-proof.ts";
 import { NONCE_BYTES } from "./limits.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
-import { Role } from "./roles.ts";
-import { compareRanks, holds, remainingRole, RevocationKind, type Rank, type Standing } from "./standing.ts";
+import { mayWrite, Role } from "./roles.ts";
+import {
+  compareRanks,
+  holds,
+  remainingRole,
+  RevocationKind,
+  roleOfSystemOp,
+  type Rank,
+  type Standing,
+} from "./standing.ts";
 import { VoidReason } from "./void-reasons.ts";
 
 export interface Creator {
@@ -28,7 +45,7 @@ export interface Creator {
 
 export interface SettledMembers {
   standingOf(member: Uint8Array): Standing;
-  /** By id, for each revocation and step down that its author was allowed to write: why it has no effect, or nothing. */
+  /** By id, for each revocation, step down and redemption that its author was allowed to write: why it has no effect, or nothing. */
   readonly verdicts: ReadonlyMap<string, VoidReason | "">;
 }
 
@@ -69,6 +86,8 @@ class Settlement implements SettledMembers {
   readonly #grants = new Map<string, Grant>();
   readonly #grantsByMember = new Map<string, Grant[]>();
   readonly #endingsByMember = new Map<string, Ending[]>();
+  /** Those that any writer can redeem, by the hash of their secret. */
+  readonly #invites = new Map<string, { id: IntentionId; key: Uint8Array }>();
   readonly verdicts = new Map<string, VoidReason | "">();
 
   constructor(options: {
@@ -94,6 +113,7 @@ class Settlement implements SettledMembers {
         if (grant !== undefined && grant.role >= role) this.#judgeOpsUnder(grant, role);
       }
     }
+    for (const at of ops) this.#judgeRedemption(at, creator);
     for (const endings of this.#endingsByMember.values())
       for (const each of endings) this.#noteOutranked(each);
   }
@@ -134,6 +154,9 @@ class Settlement implements SettledMembers {
       if (op.oneofKind === "admit" && faultOfAdmit(op.admit, role) === "") {
         const { member, after = NOTHING } = op.admit;
         this.#addGrant({ id, role: op.admit.role, by: author, member, after });
+      } else if (op.oneofKind === "invite" && op.invite.key !== undefined && op.invite.role <= Role.WRITER) {
+        const hash = bytesKey(op.invite.secretHash);
+        if (!this.#invites.has(hash)) this.#invites.set(hash, { id, key: op.invite.key });
       } else if (op.oneofKind === "revoke" && this.#isSound(at, op.revoke)) {
         const { member, nonce, tips, after } = op.revoke;
         this.#addEnding({
@@ -149,6 +172,18 @@ class Settlement implements SettledMembers {
         });
       }
     }
+  }
+
+  /** These come last, because a reader can grant and revoke nothing. */
+  #judgeRedemption({ id, author, op: { op } }: SystemOpAt, creator: Creator): void {
+    if (op.oneofKind !== "redeem") return;
+    const { member, secretHash, proof } = op.redeem;
+    const invite = this.#invites.get(bytesKey(secretHash));
+    if (invite === undefined || compareBytes(invite.id, id) > 0 || !isIdentityKey(member)) return;
+    if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.placeOf(id)))) return;
+    if (!verifyInviteProof(invite.key, proof, { genesisHash: idHash(creator.id), member })) return;
+    this.verdicts.set(bytesKey(id), "");
+    this.#addGrant({ id, role: Role.READER, by: author, member, after: NOTHING });
   }
 
   #isSound({ id, author }: SystemOpAt, revoke: weaver.Revoke): boolean {

@@ -32,6 +32,7 @@ export const VoidReason = {
   statusByNonAdmin: "only an admin may archive",
   destroyByNonOwner: "only an owner may destroy",
   destroyed: "the store is destroyed",
+  unproven: "no proof of an invite",
 } as const;
 
 export type VoidReason = (typeof VoidReason)[keyof typeof VoidReason];

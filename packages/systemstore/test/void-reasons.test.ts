@@ -32,6 +32,7 @@ it("reasons keep the texts of the first release, since digests of states include
     "only an admin may archive",
     "only an owner may destroy",
     "the store is destroyed",
+    "no proof of an invite",
   ]);
 });
 

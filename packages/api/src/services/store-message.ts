@@ -118,6 +118,8 @@ function systemSummary({ op }: weaver.SystemOp): string {
         : `remove ${short(op.revoke.member)}`;
     case "stepDown":
       return `${short(op.stepDown.member)} ${op.stepDown.role > 0 ? `steps down to ${roleName(op.stepDown.role)}` : "leaves"}`;
+    case "redeem":
+      return `admit ${op.redeem.name || short(op.redeem.member)} as reader, with an invite`;
     case "cut":
       return "cut off a revoked member";
     case "setStatus":

@@ -708,6 +708,27 @@ export interface JoinRequest {
      * @generated from protobuf field: optional uint64 time_ms = 7 [jstype = JS_NUMBER]
      */
     timeMs?: number;
+    /**
+     * Instead of the secret, for a member that is not an admin.
+     *
+     * @generated from protobuf field: lattice.sync.v1.InviteProof proof = 9
+     */
+    proof?: InviteProof;
+}
+/**
+ * See Redeem in weaver.proto.
+ *
+ * @generated from protobuf message lattice.sync.v1.InviteProof
+ */
+export interface InviteProof {
+    /**
+     * @generated from protobuf field: bytes secret_hash = 1
+     */
+    secretHash: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes proof = 2
+     */
+    proof: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.JoinReply
@@ -803,6 +824,12 @@ export interface InviteToken {
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses relays = 8
      */
     relays: PeerAddresses[];
+    /**
+     * These members can also admit, if they are writers.
+     *
+     * @generated from protobuf field: optional bool members_admit = 9
+     */
+    membersAdmit?: boolean;
 }
 /**
  * The content of a link, `latticelink1…`.
@@ -2710,7 +2737,8 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 4, name: "node_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 8, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 7, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ }
+            { no: 7, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 9, name: "proof", kind: "message", T: () => InviteProof }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -2751,6 +2779,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* optional uint64 time_ms = 7 [jstype = JS_NUMBER] */ 7:
                     message.timeMs = reader.uint64().toNumber();
                     break;
+                case /* lattice.sync.v1.InviteProof proof */ 9:
+                    message.proof = InviteProof.internalBinaryRead(reader, reader.uint32(), options, message.proof);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2784,6 +2815,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* uint32 level = 8; */
         if (message.level !== 0)
             writer.tag(8, WireType.Varint).uint32(message.level);
+        /* lattice.sync.v1.InviteProof proof = 9; */
+        if (message.proof)
+            InviteProof.internalBinaryWrite(message.proof, writer.tag(9, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2794,6 +2828,61 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
  * @generated MessageType for protobuf message lattice.sync.v1.JoinRequest
  */
 export const JoinRequest = /* @__PURE__ */ new JoinRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class InviteProof$Type extends MessageType<InviteProof> {
+    constructor() {
+        super("lattice.sync.v1.InviteProof", [
+            { no: 1, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "proof", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<InviteProof>): InviteProof {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.secretHash = new Uint8Array(0);
+        message.proof = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<InviteProof>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InviteProof): InviteProof {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes secret_hash */ 1:
+                    message.secretHash = reader.bytes();
+                    break;
+                case /* bytes proof */ 2:
+                    message.proof = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: InviteProof, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes secret_hash = 1; */
+        if (message.secretHash.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.secretHash);
+        /* bytes proof = 2; */
+        if (message.proof.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.proof);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.InviteProof
+ */
+export const InviteProof = /* @__PURE__ */ new InviteProof$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class JoinReply$Type extends MessageType<JoinReply> {
     constructor() {
@@ -2942,7 +3031,8 @@ class InviteToken$Type extends MessageType<InviteToken> {
             { no: 5, name: "role", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 6, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 7, name: "admins", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
-            { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses }
+            { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
+            { no: 9, name: "members_admit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<InviteToken>): InviteToken {
@@ -2988,6 +3078,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
                 case /* repeated lattice.sync.v1.PeerAddresses relays */ 8:
                     message.relays.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bool members_admit */ 9:
+                    message.membersAdmit = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3024,6 +3117,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
         /* repeated lattice.sync.v1.PeerAddresses relays = 8; */
         for (let i = 0; i < message.relays.length; i++)
             PeerAddresses.internalBinaryWrite(message.relays[i], writer.tag(8, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool members_admit = 9; */
+        if (message.membersAdmit !== undefined)
+            writer.tag(9, WireType.Varint).bool(message.membersAdmit);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

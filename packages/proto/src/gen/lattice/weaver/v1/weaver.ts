@@ -160,6 +160,12 @@ export interface SystemOp {
          */
         setStatus: SetStatus;
     } | {
+        oneofKind: "redeem";
+        /**
+         * @generated from protobuf field: lattice.weaver.v1.Redeem redeem = 13
+         */
+        redeem: Redeem;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -181,6 +187,37 @@ export interface Invite {
      * @generated from protobuf field: uint64 expires_ms = 3
      */
     expiresMs: bigint;
+    /**
+     * A public key that follows from the secret. With it, any writer can redeem the invite. Only for a reader or a writer.
+     *
+     * @generated from protobuf field: optional bytes key = 4
+     */
+    key?: Uint8Array;
+}
+/**
+ * A writer admits a newcomer as a reader. An admin's node then gives it the role of the invite.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Redeem
+ */
+export interface Redeem {
+    /**
+     * @generated from protobuf field: bytes secret_hash = 1
+     */
+    secretHash: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes member = 2
+     */
+    member: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 3
+     */
+    name: string;
+    /**
+     * The invite's key signs "lattice/redeem/1" followed by SHA-256 over the genesis hash and the member.
+     *
+     * @generated from protobuf field: bytes proof = 4
+     */
+    proof: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.Uninvite
@@ -896,7 +933,8 @@ class SystemOp$Type extends MessageType<SystemOp> {
             { no: 9, name: "revoke", kind: "message", oneof: "op", T: () => Revoke },
             { no: 10, name: "step_down", kind: "message", oneof: "op", T: () => StepDown },
             { no: 11, name: "cut", kind: "message", oneof: "op", T: () => Cut },
-            { no: 12, name: "set_status", kind: "message", oneof: "op", T: () => SetStatus }
+            { no: 12, name: "set_status", kind: "message", oneof: "op", T: () => SetStatus },
+            { no: 13, name: "redeem", kind: "message", oneof: "op", T: () => Redeem }
         ]);
     }
     create(value?: PartialMessage<SystemOp>): SystemOp {
@@ -981,6 +1019,12 @@ class SystemOp$Type extends MessageType<SystemOp> {
                         setStatus: SetStatus.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).setStatus)
                     };
                     break;
+                case /* lattice.weaver.v1.Redeem redeem */ 13:
+                    message.op = {
+                        oneofKind: "redeem",
+                        redeem: Redeem.internalBinaryRead(reader, reader.uint32(), options, (message.op as any).redeem)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1029,6 +1073,9 @@ class SystemOp$Type extends MessageType<SystemOp> {
         /* lattice.weaver.v1.SetStatus set_status = 12; */
         if (message.op.oneofKind === "setStatus")
             SetStatus.internalBinaryWrite(message.op.setStatus, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.weaver.v1.Redeem redeem = 13; */
+        if (message.op.oneofKind === "redeem")
+            Redeem.internalBinaryWrite(message.op.redeem, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1045,7 +1092,8 @@ class Invite$Type extends MessageType<Invite> {
         super("lattice.weaver.v1.Invite", [
             { no: 1, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
-            { no: 3, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 3, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "key", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Invite>): Invite {
@@ -1071,6 +1119,9 @@ class Invite$Type extends MessageType<Invite> {
                 case /* uint64 expires_ms */ 3:
                     message.expiresMs = reader.uint64().toBigInt();
                     break;
+                case /* optional bytes key */ 4:
+                    message.key = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1092,6 +1143,9 @@ class Invite$Type extends MessageType<Invite> {
         /* uint64 expires_ms = 3; */
         if (message.expiresMs !== 0n)
             writer.tag(3, WireType.Varint).uint64(message.expiresMs);
+        /* optional bytes key = 4; */
+        if (message.key !== undefined)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.key);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1102,6 +1156,77 @@ class Invite$Type extends MessageType<Invite> {
  * @generated MessageType for protobuf message lattice.weaver.v1.Invite
  */
 export const Invite = /* @__PURE__ */ new Invite$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Redeem$Type extends MessageType<Redeem> {
+    constructor() {
+        super("lattice.weaver.v1.Redeem", [
+            { no: 1, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "proof", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Redeem>): Redeem {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.secretHash = new Uint8Array(0);
+        message.member = new Uint8Array(0);
+        message.name = "";
+        message.proof = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Redeem>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Redeem): Redeem {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes secret_hash */ 1:
+                    message.secretHash = reader.bytes();
+                    break;
+                case /* bytes member */ 2:
+                    message.member = reader.bytes();
+                    break;
+                case /* string name */ 3:
+                    message.name = reader.string();
+                    break;
+                case /* bytes proof */ 4:
+                    message.proof = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Redeem, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes secret_hash = 1; */
+        if (message.secretHash.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.secretHash);
+        /* bytes member = 2; */
+        if (message.member.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.member);
+        /* string name = 3; */
+        if (message.name !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.name);
+        /* bytes proof = 4; */
+        if (message.proof.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.proof);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Redeem
+ */
+export const Redeem = /* @__PURE__ */ new Redeem$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Uninvite$Type extends MessageType<Uninvite> {
     constructor() {

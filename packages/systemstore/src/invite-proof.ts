@@ -1,0 +1,49 @@
+/**
+ * Lets a newcomer prove that it has an invite, without showing the secret. A member that is not an admin must not learn it,
+ * because it could then admit anybody.
+ */
+import {
+  concatBytes,
+  isIdentityKey,
+  sha256Parts,
+  SIGNATURE_BYTES,
+  signerFromSeed,
+  utf8,
+  verifySignature,
+  type Hash,
+  type PubKey,
+  type Signer,
+} from "@lattice/model";
+
+const CONTEXT = utf8("lattice/redeem/1");
+
+/** Whom a proof admits, and to which store. */
+export interface Redemption {
+  readonly genesisHash: Hash;
+  readonly member: Uint8Array;
+}
+
+export function inviteKey(secret: Uint8Array): PubKey {
+  return signerOf(secret).publicKey;
+}
+
+export function proveInvite(secret: Uint8Array, redemption: Redemption): Uint8Array {
+  return signerOf(secret).sign(provenBytes(redemption));
+}
+
+export function verifyInviteProof(key: Uint8Array, proof: Uint8Array, redemption: Redemption): boolean {
+  return (
+    isIdentityKey(key) &&
+    proof.length === SIGNATURE_BYTES &&
+    verifySignature(key, provenBytes(redemption), proof)
+  );
+}
+
+/** The seed must differ from the hash of the secret, which all members know. */
+function signerOf(secret: Uint8Array): Signer {
+  return signerFromSeed(sha256Parts(CONTEXT, secret));
+}
+
+function provenBytes({ genesisHash, member }: Redemption): Uint8Array {
+  return concatBytes(CONTEXT, sha256Parts(genesisHash, member));
+}
