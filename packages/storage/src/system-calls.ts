@@ -1,5 +1,5 @@
 /** System calls that Node does not offer. */
-import { readFileSync, realpathSync } from "node:fs";
+import { closeSync, openSync, readSync, realpathSync } from "node:fs";
 import { errno, load, os } from "koffi";
 
 const LOCK_EX = 2;
@@ -45,14 +45,30 @@ export function lockByte(fd: number): boolean {
  */
 export function unshareMap(path: string, fd: number): void {
   if (process.platform !== "linux") return;
-  const name = realpathSync(path);
-  for (const line of readFileSync("/proc/self/maps", "utf8").split("\n")) {
-    const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) rw-s 0+ /.exec(line) ?? [];
-    if (start === undefined || !line.endsWith(` ${name}`)) continue;
-    const [from, to] = [BigInt(`0x${start}`), BigInt(`0x${end}`)];
-    // Atomically replaces the map at the same address.
-    const at = calls().mmap(from, Number(to - from), PROT_READ_WRITE, MAP_PRIVATE_FIXED, fd, 0);
-    if (BigInt(at) !== from) throw systemError("the file cannot be mapped");
+  const found = findSharedMap(realpathSync(path));
+  if (found === undefined) return;
+  const { from, to } = found;
+  // Atomically replaces the map at the same address.
+  const at = calls().mmap(from, Number(to - from), PROT_READ_WRITE, MAP_PRIVATE_FIXED, fd, 0);
+  if (BigInt(at) !== from) throw systemError("the file cannot be mapped");
+}
+
+/** Reads no further than necessary, because the list grows with each open store. */
+function findSharedMap(name: string): { from: bigint; to: bigint } | undefined {
+  const maps = openSync("/proc/self/maps", "r");
+  const [chunk, decoder] = [new Uint8Array(4096), new TextDecoder()];
+  try {
+    for (let rest = "", count = readSync(maps, chunk); count > 0; count = readSync(maps, chunk)) {
+      const lines = (rest + decoder.decode(chunk.subarray(0, count), { stream: true })).split("\n");
+      rest = lines.pop()!;
+      for (const line of lines.filter((each) => each.endsWith(` ${name}`))) {
+        const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) rw-s 0+ /.exec(line) ?? [];
+        if (start !== undefined) return { from: BigInt(`0x${start}`), to: BigInt(`0x${end}`) };
+      }
+    }
+    return undefined;
+  } finally {
+    closeSync(maps);
   }
 }
 
