@@ -2,11 +2,22 @@
  * Maintains a session with every member of every open store (weaver.md §6). It is level-triggered: after any
  * event, `evaluate` compares the actual sessions with the wanted ones and dials the missing ones.
  *
+ * A child store dials a member by itself only while the root has a session with it. So a member that is offline costs one
+ * link, however many stores there are.
+ *
  * If two nodes have two sessions about one store, one is closed. If both are new, the one dialed by the node
  * with the smaller key stays, so both nodes decide alike. If one is old, it is presumed dead, and the newer
  * one stays. A direct session always replaces a relayed one.
  */
-import { type Clock, compareBytes, equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
+import {
+  type Clock,
+  compareBytes,
+  equalBytes,
+  LatticeError,
+  type PubKey,
+  type Random,
+  steadyNow,
+} from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import { type Channel, type Route, type Transport, UnreachableError } from "@lattice/net";
@@ -24,7 +35,9 @@ import { backOffMs } from "./back-off.ts";
 import {
   DIAL_RESTARTS_MAX,
   DIAL_WAIT_MS,
+  DIALS_AT_ONCE_MAX,
   FAULT_PAUSE_MS,
+  LINKS_PER_MS,
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
   SIMULTANEOUS_MS,
@@ -50,6 +63,8 @@ export interface ConnectorOptions {
   readonly random: Random;
   readonly version?: string | undefined;
   readonly stores: () => readonly Store[];
+  /** The open root of a child store; undefined for a root. */
+  readonly rootOf?: (store: Store) => Store | undefined;
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
   /** See `SessionOptions.mayRead`. */
@@ -81,7 +96,7 @@ export class Connector {
   readonly #running = new Set<Promise<unknown>>();
   /** Incoming channels without a first frame. */
   readonly #silent = new Set<Channel>();
-  #cancelTimer: (() => void) | undefined;
+  #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
   #isClosed = false;
 
   constructor(options: ConnectorOptions) {
@@ -101,11 +116,11 @@ export class Connector {
 
   /** Returns why the last attempt to reach a peer failed; empty if none did. */
   lastError(store: Store, peer: PubKey): string {
-    return errorOf(this.#links.get(linkKey(store, peer)));
+    return errorOf(this.#tellingLink(store, peer));
   }
 
   linkTo(store: Store, peer: PubKey): LinkStatus {
-    const link = this.#links.get(linkKey(store, peer));
+    const link = this.#tellingLink(store, peer);
     const session = this.session(store, peer);
     const nextTryInMs =
       link === undefined || link.dialing !== undefined ? 0 : Math.max(0, this.#waitMs(link));
@@ -115,6 +130,28 @@ export class Connector {
       failure: link?.session?.end ?? link?.failure,
       nextTryInMs,
     };
+  }
+
+  /** While a child waits for its root, only the root's link knows the last attempt. */
+  #tellingLink(store: Store, peer: PubKey): Link | undefined {
+    const link = this.#links.get(linkKey(store, peer));
+    const inRoot = this.#rootLink(store, peer);
+    if (link === undefined || inRoot === undefined) return link ?? inRoot;
+    return link.session === undefined &&
+      inRoot.session === undefined &&
+      inRoot.dialedMs > link.dialedMs &&
+      inRoot.failure !== undefined
+      ? inRoot
+      : link;
+  }
+
+  #rootLink(store: Store, peer: PubKey): Link | undefined {
+    const root = this.#options.rootOf?.(store);
+    return root && this.#links.get(linkKey(root, peer));
+  }
+
+  #waitsForRoot({ store, peer }: Link): boolean {
+    return this.#options.rootOf?.(store) !== undefined && this.#rootLink(store, peer)?.session === undefined;
   }
 
   /** Whether any session with the peer runs through a relay. */
@@ -148,8 +185,11 @@ export class Connector {
 
   /** Dials all missing peers of a store now, without the usual delay. */
   retryNow(store: Store): void {
-    for (const link of this.#links.values()) {
-      if (link.store === store) link.notBeforeMs = 0;
+    if (this.#isClosed || !this.#options.stores().includes(store)) return;
+    for (const peer of this.#options.peersOf(store)) {
+      const link = this.#link(store, peer);
+      link.notBeforeMs = 0;
+      this.#maybeDial(link);
     }
     this.evaluate();
   }
@@ -157,7 +197,8 @@ export class Connector {
   /** Waits for a session with a peer. Returns undefined if the next attempt fails or the signal aborts. */
   attempt(store: Store, peer: PubKey, signal: AbortSignal): Promise<SyncSession | undefined> {
     return new Promise((resolve) => {
-      const link = this.#links.get(linkKey(store, peer));
+      const isPeer = this.#rootLink(store, peer) !== undefined && store.isOpen;
+      const link = isPeer ? this.#link(store, peer) : this.#links.get(linkKey(store, peer));
       if (link === undefined || signal.aborted || this.#isClosed) return resolve(undefined);
       if (link.session?.isClosed === false) return resolve(link.session);
       const done = () => {
@@ -168,6 +209,8 @@ export class Connector {
       // A session that is closed already is not the next attempt.
       const isEnding = link.session !== undefined;
       link.awaited.push(() => (isEnding && this.#retriesSoon(link) ? link.awaited.push(done) : done()));
+      // Others wait, so the link counts now even if its root has no session.
+      this.#dialLater(link);
     });
   }
 
@@ -181,19 +224,30 @@ export class Connector {
   /** Dials missing peers and closes unwanted sessions. */
   evaluate(): void {
     if (this.#isClosed) return;
+    const { rootOf, peersOf } = this.#options;
+    const stores = new Set(this.#options.stores());
     const wanted = new Set<Link>();
-    for (const store of this.#options.stores()) {
-      for (const peer of this.#options.peersOf(store)) {
-        const link = this.#link(store, peer);
-        wanted.add(link);
-        this.#maybeDial(link);
-      }
+    const connected = new Map<Store | undefined, PubKey[]>();
+    for (const store of stores) {
+      if (rootOf?.(store) !== undefined) continue;
+      const links = peersOf(store).map((peer) => this.#link(store, peer));
+      for (const link of links) wanted.add(link);
+      connected.set(
+        store,
+        links.filter(({ session }) => session !== undefined).map(({ peer }) => peer),
+      );
     }
+    for (const store of stores)
+      for (const peer of connected.get(rootOf?.(store)) ?? []) this.#link(store, peer);
     for (const [key, link] of this.#links) {
-      if (wanted.has(link)) continue;
+      const { store, peer } = link;
+      if (stores.has(store) && wanted.has(this.#rootLink(store, peer) ?? link)) continue;
       this.#links.delete(key);
       letGo(link);
     }
+    const due = [...this.#links.values()].filter((link) => this.#isDue(link) && this.#waitMs(link) <= 0);
+    for (const link of due.sort((a, b) => a.dialedMs - b.dialedMs).slice(0, DIALS_AT_ONCE_MAX))
+      this.#maybeDial(link);
     this.#schedule();
   }
 
@@ -209,7 +263,7 @@ export class Connector {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#cancelTimer?.();
+    this.#timer?.cancel();
     for (const channel of this.#silent) channel.abort();
     for (const link of this.#links.values()) letGo(link);
     await Promise.allSettled([...this.#running]);
@@ -226,6 +280,15 @@ export class Connector {
     const link = newLink(store, peer);
     this.#links.set(key, link);
     return link;
+  }
+
+  /** Whether the link needs a dial, now or after its pause. */
+  #isDue(link: Link): boolean {
+    return (
+      link.session === undefined &&
+      link.dialing === undefined &&
+      (link.awaited.length > 0 || !this.#waitsForRoot(link))
+    );
   }
 
   #maybeDial(link: Link): void {
@@ -316,6 +379,18 @@ export class Connector {
     const run = session.run(frames, first).then((end) => this.#ended(link, session, end));
     link.run = Promise.allSettled([link.run, run]);
     this.#track(run);
+    if (link.store.parent === undefined) this.#dialChildren(link);
+  }
+
+  #dialChildren({ store: root, peer }: Link): void {
+    const { stores, rootOf } = this.#options;
+    for (const child of stores().filter((store) => rootOf?.(store) === root)) {
+      const link = this.#link(child, peer);
+      // The peer is reachable again.
+      if (link.failure?.kind === "dial") link.notBeforeMs = link.failures = 0;
+      this.#maybeDial(link);
+      this.#dialLater(link);
+    }
   }
 
   /** Whether a new channel replaces the current session. */
@@ -357,7 +432,7 @@ export class Connector {
       clock.now() + backOffMs(link.failures, { minMs: REDIAL_MS_MIN, maxMs: REDIAL_MS_MAX, random });
     link.failures += 1;
     tellAwaited(link);
-    this.#schedule();
+    this.#dialLater(link);
   }
 
   /** Returns zero or less if the peer may be dialed, also after the clock was set back. */
@@ -366,16 +441,27 @@ export class Connector {
     return waitMs <= Math.max(REDIAL_MS_MAX, FAULT_PAUSE_MS) ? waitMs : 0;
   }
 
-  /** Sets a single timer, for the link that may be dialed next. */
+  /** Sets the single timer, for the link that may be dialed next. */
   #schedule(): void {
-    this.#cancelTimer?.();
-    const waiting = [...this.#links.values()].filter(({ session, dialing }) => !session && !dialing);
-    if (waiting.length === 0 || this.#isClosed) return;
-    const inMs = waiting.reduce(
-      (least, link) => Math.min(least, Math.max(1, this.#waitMs(link))),
-      REDIAL_MS_MAX,
-    );
-    this.#cancelTimer = this.#options.clock.after(inMs, () => this.evaluate());
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    let inMs = Infinity;
+    for (const link of this.#links.values()) if (this.#isDue(link)) inMs = Math.min(inMs, this.#waitMs(link));
+    if (inMs < Infinity) this.#evaluateWithin(inMs);
+  }
+
+  #dialLater(link: Link): void {
+    if (this.#isDue(link)) this.#evaluateWithin(this.#waitMs(link));
+  }
+
+  /** An evaluation looks at all links, so with many of them, several dials share one. */
+  #evaluateWithin(waitMs: number): void {
+    const { clock } = this.#options;
+    const inMs = Math.min(REDIAL_MS_MAX, Math.max(1, waitMs, Math.floor(this.#links.size / LINKS_PER_MS)));
+    const atMs = steadyNow(clock) + inMs;
+    if (this.#isClosed || (this.#timer !== undefined && this.#timer.atMs <= atMs)) return;
+    this.#timer?.cancel();
+    this.#timer = { atMs, cancel: clock.after(inMs, () => this.evaluate()) };
   }
 
   #track(work: Promise<unknown>): void {

@@ -3,6 +3,10 @@
 /** The first and the longest delay before an unreachable peer is dialed again. */
 export const REDIAL_MS_MIN = 500;
 export const REDIAL_MS_MAX = 60_000;
+/** A node with many links waits one millisecond for each this many before it looks for dials that are due. */
+export const LINKS_PER_MS = 8;
+/** Dials that start in one turn. Each takes a fraction of a millisecond. */
+export const DIALS_AT_ONCE_MAX = 32;
 /** How long a peer that broke the protocol is ignored. */
 export const FAULT_PAUSE_MS = 60_000;
 /** Longer than the transport needs to give up on a dead connection and a dial, so that it can say why. */

@@ -169,6 +169,7 @@ export class Node implements AsyncDisposable {
       ...options,
       receiptsOf: (store) => this.#receipts.exchangeOf(store),
       stores: () => this.#catalog.open(),
+      rootOf: (store) => store.parent && this.#catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
       mayRead: (store, peer) => this.#membership.mayRead(store, peer),
       whyRemoved: (store, peer) => this.#membership.whyRemoved(store, peer),
@@ -514,18 +515,16 @@ export class Node implements AsyncDisposable {
   }
 
   async #onSystemChanged(store: Store): Promise<void> {
-    const affected = [store, ...this.#catalog.below(store)];
-    for (const each of affected) {
-      if (store.parent === undefined) this.#receipts.noteMembersChanged(each);
-      this.lifecycle.guard(each);
+    const affected = (): Store[] => [store, ...this.#catalog.below(store)];
+    for (const each of affected()) this.lifecycle.guard(each);
+    if (store.parent === undefined) {
+      for (const each of affected()) this.#receipts.noteMembersChanged(each);
+      // This comes first, so that a removed member loses its sessions even if the disk is full.
+      this.#reach.evaluate();
+      await Promise.all([this.#stores.reconsiderBelow(store), this.#membership.remember(store)]);
     }
-    // A removed member must lose its sessions and its writes at once, even if the disk is full.
-    if (store.system.hasLevelOps()) this.#reach.evaluate();
-    const reconsidering = this.#stores.reconsiderBelow(store);
-    await Promise.all([reconsidering, this.#membership.remember(store)]);
     await this.#stores.adoptChildren(store);
-    this.#reach.evaluate();
-    for (const each of [store, ...this.#catalog.below(store)]) this.#followMembers(each);
+    for (const each of affected()) this.#followMembers(each);
   }
 
   /** Does what changes of membership have left open in a store. */
@@ -577,7 +576,7 @@ export class Node implements AsyncDisposable {
       void this.#clockRepair.lookAgain();
       void this.#upgrades.followRoots().catch(() => undefined);
       for (const store of this.#catalog.open()) this.#followMembers(store);
-      this.#stores.retryFailed(() => this.#reach.evaluate());
+      this.#stores.retryFailed();
       this.#scheduleReconsider();
     });
   }

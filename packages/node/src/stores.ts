@@ -61,7 +61,7 @@ export interface StoresOptions {
   readonly onSystemChanged: (store: Store) => Promise<void>;
   /** Called before anybody can use the store. */
   readonly onOpened: (store: Store) => void;
-  /** Called after a store was added. */
+  /** Called after a store was added or opened again. */
   readonly onBegun: () => void;
   readonly emit: (kind: NodeEventKind, text: string, about: { storeId: StoreId; peer?: PubKey }) => void;
 }
@@ -181,7 +181,7 @@ export class Stores {
 
   /** Judges intentions again in all stores below a root whose members changed. */
   async reconsiderBelow(root: Store): Promise<void> {
-    const children = root.parent === undefined ? this.#catalog.below(root) : [];
+    const children = this.#catalog.below(root);
     const pacer = root.pacer();
     const saving: Promise<void>[] = [];
     for (const child of children) {
@@ -230,11 +230,11 @@ export class Stores {
     await this.#inventory.putStore(row);
   }
 
-  /** Tries again to open stores that failed for a temporary reason. Calls `then` after each one. */
-  retryFailed(then: () => void): void {
+  /** Tries again to open stores that failed for a temporary reason. */
+  retryFailed(): void {
     for (const [key, row] of this.#toReopen) {
       this.#toReopen.delete(key);
-      if (!this.#rebuilding.has(key)) void this.#reopen(row).then(then);
+      if (!this.#rebuilding.has(key)) void this.#reopen(row);
     }
   }
 
@@ -354,6 +354,7 @@ export class Stores {
     const store = this.#catalog.get(row.id)?.store;
     // Its children could not read their members in the meantime.
     if (store !== undefined) await this.#options.onSystemChanged(store).catch(() => undefined);
+    this.#options.onBegun();
   }
 
   async #rebuild(id: StoreId, options: UpkeepOptions): Promise<RebuiltLog> {
