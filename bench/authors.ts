@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import {
   encodeIntention,
+  hlcFromMs,
   idTimestamp,
   newBytes,
   signerFromSeed,
@@ -9,14 +10,15 @@ import {
   utf8,
   type Hlc,
   type IntentionId,
+  type PubKey,
   type Signer,
 } from "@lattice/model";
 import { admit, type Offered, type Store } from "@lattice/kernel";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { weaver } from "@lattice/proto";
 
-/** Entries that are taken in at once. Each author signs its last write of them, as when it writes in bulk. */
-const STEP_COUNT = 4000;
+/** Entries per author that are taken in at once. It signs its last write of them, as when it writes in bulk. */
+const STEP_COUNT = 400;
 export const KEY_BYTES = 16;
 export const VALUE_BYTES = 256;
 
@@ -26,6 +28,10 @@ export interface History {
   readonly count: number;
   /** Entries per write. Default: 1. */
   readonly batchCount?: number;
+  /** The number of the first author. Authors that have written before continue. Default: 0. */
+  readonly firstAuthor?: number;
+  /** Default: directly after the latest write. */
+  readonly fromMs?: number;
 }
 
 interface Chain {
@@ -37,16 +43,21 @@ interface Chain {
 /** Adds puts by concurrent authors. */
 export async function writeHistory(
   store: Store,
-  { authorCount, count, batchCount = 1 }: History,
+  { authorCount, count, batchCount = 1, firstAuthor = 0, fromMs }: History,
 ): Promise<void> {
-  const chains = Array.from({ length: authorCount }, (_, index) => newChain(store, index));
+  const chains = Array.from({ length: authorCount }, (_, index) => {
+    const chain = newChain(store, firstAuthor + index);
+    const [tip] = store.log.tipsOf(chain.signer.publicKey);
+    return tip === undefined ? chain : { ...chain, prev: tip.id, seq: tip.seq };
+  });
   for (const { signer } of chains) await admit(store, signer.publicKey);
   // As in a session, which a store with other authors has had.
   await store.releaseAll();
   const admitted = store.log.heads();
-  let timestamp = store.log.head.maxTimestamp;
-  for (let at = 0; at < count; at += STEP_COUNT) {
-    const end = Math.min(count, at + STEP_COUNT);
+  let timestamp: bigint = fromMs === undefined ? store.log.head.maxTimestamp : hlcFromMs(fromMs);
+  const stepCount = STEP_COUNT * authorCount;
+  for (let at = 0; at < count; at += stepCount) {
+    const end = Math.min(count, at + stepCount);
     const step: Offered[] = [];
     for (let index = at; index < end; index += batchCount) {
       const chain = chains[(index / batchCount) % authorCount]!;
@@ -87,9 +98,17 @@ export async function writeFork(
   await ingestAll(store, branch);
 }
 
+export function authorKeyOf(author: number): PubKey {
+  return signerOf(author).publicKey;
+}
+
+function signerOf(author: number): Signer {
+  return signerFromSeed(new Uint8Array(32).fill(author + 1));
+}
+
 function newChain(store: Store, author: number): Chain {
   return {
-    signer: signerFromSeed(new Uint8Array(32).fill(author + 1)),
+    signer: signerOf(author),
     prev: store.log.at(1).intention.id,
     seq: 0,
   };

@@ -8,6 +8,7 @@ import { benchGet } from "./get.ts";
 import { benchGrpcFront } from "./grpc-front.ts";
 import { benchHelp } from "./help.ts";
 import { benchIdle } from "./idle.ts";
+import { benchMembers } from "./members.ts";
 import { benchMvcc } from "./mvcc.ts";
 import { benchOpen } from "./open-large.ts";
 import { benchPeers } from "./peers.ts";
@@ -21,6 +22,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   get: benchGet,
   sync: benchFirstSync,
   scale: benchScale,
+  members: benchMembers,
   idle: benchIdle,
   open: benchOpen,
   help: benchHelp,

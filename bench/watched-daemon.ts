@@ -30,6 +30,7 @@ export interface Peaks {
 export class WatchedDaemon implements AsyncDisposable {
   readonly client: LatticeClient;
   readonly #process: ChildProcessByStdio<null, Readable, null>;
+  readonly #directory: string;
   readonly #lines: AsyncIterator<string>;
   readonly #sampling = setInterval(() => this.#sample(), 50);
   #megabytes = 0;
@@ -37,8 +38,9 @@ export class WatchedDaemon implements AsyncDisposable {
   private constructor(
     child: ChildProcessByStdio<null, Readable, null>,
     lines: AsyncIterator<string>,
-    client: LatticeClient,
+    { client, directory }: { client: LatticeClient; directory: string },
   ) {
+    this.#directory = directory;
     this.#process = child;
     this.#lines = lines;
     this.client = client;
@@ -56,7 +58,10 @@ export class WatchedDaemon implements AsyncDisposable {
     });
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
     if ((await lines.next()).done === true) throw new Error("the daemon did not start");
-    return new WatchedDaemon(child, lines, await connect(join(directory, "lattice.sock")));
+    return new WatchedDaemon(child, lines, {
+      client: await connect(join(directory, "lattice.sock")),
+      directory,
+    });
   }
 
   get pid(): number {
@@ -69,6 +74,15 @@ export class WatchedDaemon implements AsyncDisposable {
       all: cpuMsIn(`/proc/${this.pid}/stat`),
       main: cpuMsIn(`/proc/${this.pid}/task/${this.pid}/stat`),
     };
+  }
+
+  /** Runs a command against this daemon. Exit code 1 is no failure here, because most members are offline. */
+  async run(...words: string[]): Promise<void> {
+    const command = spawn(process.execPath, [LATTICE, "--data", this.#directory, ...words], {
+      stdio: "ignore",
+    });
+    const [code] = (await once(command, "exit")) as [number];
+    if (code > 1) throw new Error(`lattice ${words.join(" ")} has exited with ${code}`);
   }
 
   /** Returns the peaks since the last call. */
