@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { admit, idText, openStore, syncStores, type Store } from "../src/index.ts";
+import { admit, idText, openStore, revoke, syncStores, type Store } from "../src/index.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -30,6 +30,26 @@ describe("two copies of a store", () => {
     expect(phone.digest()).toEqual(laptop.digest());
     expect(await mapOf(laptop.methods).get("to")).toBe("phone");
     expect(await mapOf(phone.methods).get("more")).toBe("of laptop");
+  });
+
+  it("drop the later writes of an author that was revoked, until it is admitted again", async () => {
+    await using laptop = await open("laptop");
+    await using phone = await open("phone", laptop);
+    const write = async (value: string) => {
+      await mapOf(phone.methods).set("k", value);
+      await syncStores(laptop, phone);
+      return await mapOf(laptop.methods).get("k");
+    };
+    await admit(laptop, phone.author);
+    await syncStores(laptop, phone);
+    await write("before");
+    await expect(revoke(phone, laptop.author)).rejects.toMatchObject({ code: "permission-denied" });
+    await revoke(laptop, idText(phone.author));
+    expect(await write("after")).toBe("before");
+    await expect(write("again")).rejects.toThrow("no longer a member");
+    await admit(laptop, phone.author);
+    await syncStores(laptop, phone);
+    expect(await write("back")).toBe("back");
   });
 
   it("stay copies when they are opened again", async () => {
