@@ -1,6 +1,14 @@
 /** Hand-made histories with revocations, as any member could write them. Each must end alike in every order of arrival. */
 import { kvstore } from "@lattice/kvstore";
-import { concatBytes, sha256, utf8, type Intention, type IntentionId, type Signer } from "@lattice/model";
+import {
+  compareBytes,
+  concatBytes,
+  sha256,
+  utf8,
+  type Intention,
+  type IntentionId,
+  type Signer,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { revocationName, Role, VoidReason } from "@lattice/systemstore";
@@ -35,7 +43,7 @@ class History {
     ops: Uint8Array,
     { prev = this.tipOf(author), cites = [] as Intention[] } = {},
   ): Intention {
-    const condition = cites.map(({ id }) => id).sort(Buffer.compare);
+    const condition = cites.map(({ id }) => id).sort(compareBytes);
     const forged = this.world.forge(author, prev, { ops, condition });
     this.all.push(forged);
     this.#tips.set(author, forged.intention);
@@ -278,7 +286,14 @@ describe("a step down", () => {
 it("`apply` gets the role at the place of each write", () => {
   const history = team();
   const roles: string[] = [];
-  const type: StoreType = { ...kvstore, undo: undefined, apply: (_tx, { role }) => (roles.push(role!), []) };
+  const type: StoreType = {
+    ...kvstore,
+    undo: undefined,
+    apply: (_tx, { role }) => {
+      roles.push(role!);
+      return [];
+    },
+  };
   history.put(cat, "1");
   history.admit(ann, cat, Role.ADMIN);
   history.put(cat, "2");
@@ -296,7 +311,10 @@ it("many cut writes are undone in steps, which continue after a restart, and tou
   const touched = new Set<Uint8Array>();
   const type: StoreType = {
     ...kvstore,
-    undo: (tx, op, applied) => (touched.add(op.id), kvstore.undo!(tx, op, applied)),
+    undo: (tx, op, applied) => {
+      touched.add(op.id);
+      kvstore.undo!(tx, op, applied);
+    },
   };
   const parts = { type, log: memoryLog(history.world), state: memoryState(kvstore) };
   const replica = history.world.replica(parts);
