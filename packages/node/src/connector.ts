@@ -2,9 +2,6 @@
  * Maintains a session with every member of every open store (weaver.md §6). It is level-triggered: after any
  * event, `evaluate` compares the actual sessions with the wanted ones and dials the missing ones.
  *
- * A child store dials a member by itself only while the root has a session with it. So a member that is offline costs one
- * link, however many stores there are.
- *
  * If two nodes have two sessions about one store, one is closed. If both are new, the one dialed by the node
  * with the smaller key stays, so both nodes decide alike. If one is old, it is presumed dead, and the newer
  * one stays. A direct session always replaces a relayed one.
@@ -50,23 +47,17 @@ import {
   letGo,
   type Link,
   type LinkFailure,
-  linkKey,
   type LinkStatus,
-  newLink,
   stopDialing,
   tellAwaited,
 } from "./link.ts";
+import { Links, type LinksOptions } from "./links.ts";
 
-export interface ConnectorOptions {
+export interface ConnectorOptions extends LinksOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
   readonly version?: string | undefined;
-  readonly stores: () => readonly Store[];
-  /** The open root of a child store; undefined for a root. */
-  readonly rootOf?: (store: Store) => Store | undefined;
-  /** The peers that need a session about a store. */
-  readonly peersOf: (store: Store) => readonly PubKey[];
   /** See `SessionOptions.mayRead`. */
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
   /** See `AcceptOptions.whyRemoved`. */
@@ -91,7 +82,7 @@ export interface ConnectorOptions {
 
 export class Connector {
   readonly #options: ConnectorOptions;
-  readonly #links = new Map<string, Link>();
+  readonly #links: Links;
   readonly #trees = new WeakMap<Store, PushTree>();
   readonly #running = new Set<Promise<unknown>>();
   /** Incoming channels without a first frame. */
@@ -101,26 +92,36 @@ export class Connector {
 
   constructor(options: ConnectorOptions) {
     this.#options = options;
+    this.#links = new Links(options);
     options.transport.handle(SYNC_PROTOCOL, (channel) => this.#track(this.#accept(channel)));
   }
 
   sessions(store?: Store): SyncSession[] {
-    const sessions = [...this.#links.values()].flatMap(({ session }) => session ?? []);
+    const sessions = this.#links.sessions();
     return store === undefined ? sessions : sessions.filter((session) => session.store === store);
   }
 
+  /** A peer whose last answer was a refusal with this code. */
+  refusal(store: Store, code: string): { peer: PubKey; message: string } | undefined {
+    for (const { store: about, peer, session, failure } of this.#links.all()) {
+      if (about === store && session?.isLive !== true && failure?.kind === "refused" && failure.code === code)
+        return { peer, message: failure.message };
+    }
+    return undefined;
+  }
+
   session(store: Store, peer: PubKey): SyncSession | undefined {
-    const session = this.#links.get(linkKey(store, peer))?.session;
+    const session = this.#links.get(store, peer)?.session;
     return session?.isClosed === true ? undefined : session;
   }
 
   /** Returns why the last attempt to reach a peer failed; empty if none did. */
   lastError(store: Store, peer: PubKey): string {
-    return errorOf(this.#tellingLink(store, peer));
+    return errorOf(this.#links.latest(store, peer));
   }
 
   linkTo(store: Store, peer: PubKey): LinkStatus {
-    const link = this.#tellingLink(store, peer);
+    const link = this.#links.latest(store, peer);
     const session = this.session(store, peer);
     const nextTryInMs =
       link === undefined || link.dialing !== undefined ? 0 : Math.max(0, this.#waitMs(link));
@@ -132,36 +133,14 @@ export class Connector {
     };
   }
 
-  /** While a child waits for its root, only the root's link knows the last attempt. */
-  #tellingLink(store: Store, peer: PubKey): Link | undefined {
-    const link = this.#links.get(linkKey(store, peer));
-    const inRoot = this.#rootLink(store, peer);
-    if (link === undefined || inRoot === undefined) return link ?? inRoot;
-    return link.session === undefined &&
-      inRoot.session === undefined &&
-      inRoot.dialedMs > link.dialedMs &&
-      inRoot.failure !== undefined
-      ? inRoot
-      : link;
-  }
-
-  #rootLink(store: Store, peer: PubKey): Link | undefined {
-    const root = this.#options.rootOf?.(store);
-    return root && this.#links.get(linkKey(root, peer));
-  }
-
-  #waitsForRoot({ store, peer }: Link): boolean {
-    return this.#options.rootOf?.(store) !== undefined && this.#rootLink(store, peer)?.session === undefined;
-  }
-
   /** Whether any session with the peer runs through a relay. */
   isRelayed(peer: PubKey): boolean {
-    return this.#linksTo(peer).some(isRelayed);
+    return this.#links.to(peer).some(isRelayed);
   }
 
   /** Moves all relayed sessions with a peer to the connection of this new, direct channel. */
   moveTo(channel: Channel): void {
-    const [first, ...others] = this.#linksTo(channel.peer).filter(isRelayed);
+    const [first, ...others] = this.#links.to(channel.peer).filter(isRelayed);
     if (first === undefined) return channel.abort();
     this.#start(first, channel, channel.frames[Symbol.asyncIterator]());
     for (const link of others) if (link.dialing === undefined) this.#track(this.#dial(link));
@@ -169,7 +148,7 @@ export class Connector {
 
   /** Ends the back-off for a peer, or for all. With a new way, a running dial starts over, since it may wait on a dead address. */
   redial(peer: PubKey | undefined, { hasNewWay }: { hasNewWay: boolean }): void {
-    const links = peer === undefined ? [...this.#links.values()] : this.#linksTo(peer);
+    const links = peer === undefined ? this.#links.all() : this.#links.to(peer);
     for (const link of links) {
       link.failures = 0;
       link.notBeforeMs = Math.min(
@@ -187,7 +166,7 @@ export class Connector {
   retryNow(store: Store): void {
     if (this.#isClosed || !this.#options.stores().includes(store)) return;
     for (const peer of this.#options.peersOf(store)) {
-      const link = this.#link(store, peer);
+      const link = this.#links.ensure(store, peer);
       link.notBeforeMs = 0;
       this.#maybeDial(link);
     }
@@ -197,8 +176,7 @@ export class Connector {
   /** Waits for a session with a peer. Returns undefined if the next attempt fails or the signal aborts. */
   attempt(store: Store, peer: PubKey, signal: AbortSignal): Promise<SyncSession | undefined> {
     return new Promise((resolve) => {
-      const isPeer = this.#rootLink(store, peer) !== undefined && store.isOpen;
-      const link = isPeer ? this.#link(store, peer) : this.#links.get(linkKey(store, peer));
+      const link = this.#links.demand(store, peer);
       if (link === undefined || signal.aborted || this.#isClosed) return resolve(undefined);
       if (link.session?.isClosed === false) return resolve(link.session);
       const done = () => {
@@ -224,28 +202,8 @@ export class Connector {
   /** Dials missing peers and closes unwanted sessions. */
   evaluate(): void {
     if (this.#isClosed) return;
-    const { rootOf, peersOf } = this.#options;
-    const stores = new Set(this.#options.stores());
-    const wanted = new Set<Link>();
-    const connected = new Map<Store | undefined, PubKey[]>();
-    for (const store of stores) {
-      if (rootOf?.(store) !== undefined) continue;
-      const links = peersOf(store).map((peer) => this.#link(store, peer));
-      for (const link of links) wanted.add(link);
-      connected.set(
-        store,
-        links.filter(({ session }) => session !== undefined).map(({ peer }) => peer),
-      );
-    }
-    for (const store of stores)
-      for (const peer of connected.get(rootOf?.(store)) ?? []) this.#link(store, peer);
-    for (const [key, link] of this.#links) {
-      const { store, peer } = link;
-      if (stores.has(store) && wanted.has(this.#rootLink(store, peer) ?? link)) continue;
-      this.#links.delete(key);
-      letGo(link);
-    }
-    const due = [...this.#links.values()].filter((link) => this.#isDue(link) && this.#waitMs(link) <= 0);
+    this.#links.update();
+    const due = this.#links.all().filter((link) => this.#links.needsDial(link) && this.#waitMs(link) <= 0);
     for (const link of due.sort((a, b) => a.dialedMs - b.dialedMs).slice(0, DIALS_AT_ONCE_MAX))
       this.#maybeDial(link);
     this.#schedule();
@@ -253,42 +211,16 @@ export class Connector {
 
   /** Closes the sessions of a store and waits until they have ended. */
   async drop(store: Store): Promise<void> {
-    const links = [...this.#links].filter(([, link]) => link.store === store);
-    for (const [key, link] of links) {
-      this.#links.delete(key);
-      letGo(link);
-    }
-    await Promise.allSettled(links.map(([, link]) => link.run));
+    const links = this.#links.remove((link) => link.store === store);
+    await Promise.allSettled(links.map(({ run }) => run));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
     for (const channel of this.#silent) channel.abort();
-    for (const link of this.#links.values()) letGo(link);
+    for (const link of this.#links.all()) letGo(link);
     await Promise.allSettled([...this.#running]);
-  }
-
-  #linksTo(peer: PubKey): Link[] {
-    return this.#options.stores().flatMap((store) => this.#links.get(linkKey(store, peer)) ?? []);
-  }
-
-  #link(store: Store, peer: PubKey): Link {
-    const key = linkKey(store, peer);
-    const known = this.#links.get(key);
-    if (known !== undefined) return known;
-    const link = newLink(store, peer);
-    this.#links.set(key, link);
-    return link;
-  }
-
-  /** Whether the link needs a dial, now or after its pause. */
-  #isDue(link: Link): boolean {
-    return (
-      link.session === undefined &&
-      link.dialing === undefined &&
-      (link.awaited.length > 0 || !this.#waitsForRoot(link))
-    );
   }
 
   #maybeDial(link: Link): void {
@@ -335,7 +267,7 @@ export class Connector {
         const store = storeOf(hello);
         const isPeer = store && this.#options.peersOf(store).some((peer) => equalBytes(peer, channel.peer));
         if (store === undefined || !isPeer || this.#isClosed) return false;
-        this.#start(this.#link(store, channel.peer), channel, frames, first);
+        this.#start(this.#links.ensure(store, channel.peer), channel, frames, first);
         return true;
       },
     }).finally(() => this.#silent.delete(channel));
@@ -343,7 +275,7 @@ export class Connector {
 
   #start(link: Link, channel: Channel, frames: AsyncIterator<Uint8Array>, first?: Frame): void {
     // The store may have been reopened, which creates a new link.
-    const isWanted = this.#links.get(linkKey(link.store, link.peer)) === link;
+    const isWanted = this.#links.get(link.store, link.peer) === link;
     if (this.#isClosed || !isWanted || !this.#prevails(link, channel)) {
       channel.abort();
       return;
@@ -371,7 +303,7 @@ export class Connector {
       onSame: () => onSession(session, "same"),
       onClock: (aheadMs) => onClock(link.store, link.peer, aheadMs),
     });
-    link.session = session;
+    this.#links.setSession(link, session);
     link.route = channel.route;
     link.startedMs = clock.now();
     onSession(session, "started");
@@ -382,10 +314,8 @@ export class Connector {
     if (link.store.parent === undefined) this.#dialChildren(link);
   }
 
-  #dialChildren({ store: root, peer }: Link): void {
-    const { stores, rootOf } = this.#options;
-    for (const child of stores().filter((store) => rootOf?.(store) === root)) {
-      const link = this.#link(child, peer);
+  #dialChildren(inRoot: Link): void {
+    for (const link of this.#links.below(inRoot)) {
       // The peer is reachable again.
       if (link.failure?.kind === "dial") link.notBeforeMs = link.failures = 0;
       this.#maybeDial(link);
@@ -415,7 +345,7 @@ export class Connector {
   }
 
   #noteEnd(link: Link, session: SyncSession, end: SessionEnd): void {
-    link.session = undefined;
+    this.#links.setSession(link, undefined);
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - link.startedMs >= STEADY_MS) link.failures = 0;
     this.#noteFailure(link, end);
@@ -446,12 +376,13 @@ export class Connector {
     this.#timer?.cancel();
     this.#timer = undefined;
     let inMs = Infinity;
-    for (const link of this.#links.values()) if (this.#isDue(link)) inMs = Math.min(inMs, this.#waitMs(link));
+    for (const link of this.#links.all())
+      if (this.#links.needsDial(link)) inMs = Math.min(inMs, this.#waitMs(link));
     if (inMs < Infinity) this.#evaluateWithin(inMs);
   }
 
   #dialLater(link: Link): void {
-    if (this.#isDue(link)) this.#evaluateWithin(this.#waitMs(link));
+    if (this.#links.needsDial(link)) this.#evaluateWithin(this.#waitMs(link));
   }
 
   /** An evaluation looks at all links, so with many of them, several dials share one. */

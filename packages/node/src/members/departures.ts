@@ -155,13 +155,7 @@ export class Departures {
 
   /** A member whose last answer was that this node no longer belongs to the store, and its words. */
   #refusedBy(store: Store): { peer: PubKey; message: string } | undefined {
-    const { membership, connector } = this.#options;
-    for (const peer of membership.peersOf(store)) {
-      const { session, failure } = connector.linkTo(store, peer);
-      if (session?.isLive !== true && failure?.kind === "refused" && failure.code === REMOVED)
-        return { peer, message: failure.message };
-    }
-    return undefined;
+    return this.#options.connector.refusal(store, REMOVED);
   }
 
   #leaving(root: Store): Leaving | undefined {
