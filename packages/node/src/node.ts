@@ -222,7 +222,7 @@ export class Node implements AsyncDisposable {
       departures: this.departures,
       clockRepair: this.#clockRepair,
     });
-    this.diagnosis = new Diagnosis({ ...parts, warnings: this.#warnings });
+    this.diagnosis = new Diagnosis({ ...parts, departures: this.departures, warnings: this.#warnings });
     this.exporter = new Exporter({ ...parts, addressBook: (store) => this.#reach.addressList(store) });
     this.importer = new Importer(parts);
     this.#admissions = new Admissions({ ...parts, events: this.events });

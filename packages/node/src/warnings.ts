@@ -67,9 +67,12 @@ export class Warnings {
 
   /** Why writes to a store do not reach others, or those of others do not show here. */
   ofStore(store: Store): string[] {
+    return [...this.#removalOf(store), ...this.ofClocks(store)];
+  }
+
+  ofClocks(store: Store): string[] {
     const difference = this.#differenceOf(store);
-    const ofTime = difference === undefined ? this.#waitOf(store) : [this.#clockText(store, difference)];
-    return [...this.#removalOf(store), ...ofTime];
+    return difference === undefined ? this.#waitOf(store) : [this.#clockText(store, difference)];
   }
 
   #removalOf(store: Store): string[] {

@@ -1,5 +1,14 @@
 /** Implements the methods about other members and the connections to them. */
-import { bytesKey, equalBytes, hlcToMs, idTimestamp, type PubKey, sizeText, toHex } from "@lattice/model";
+import {
+  bytesKey,
+  equalBytes,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+  type PubKey,
+  sizeText,
+  toHex,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
@@ -75,6 +84,7 @@ export async function why(
   await node.noticeClock();
   const store = node.open(request.store);
   const all = node.membersOf(store).members();
+  assertNotFormer(node.membersOf(store), request.member);
   const chosen = request.member === "" ? all : [findMember(request.member, all, "check")];
   const members = chosen
     .filter(({ key }) => !equalBytes(key, node.self))
@@ -84,6 +94,15 @@ export async function why(
       ...(await node.diagnosis.examine(store, key, signal)),
     }));
   return { members: await Promise.all(members), steps: node.diagnosis.ofStore(store) };
+}
+
+function assertNotFormer(members: SystemState, name: string): void {
+  const hasName = (member: Member): boolean => name !== "" && member.name === name;
+  if (!members.members().some(hasName) && members.formerMembers().some(hasName))
+    throw new LatticeError(
+      "failed-precondition",
+      `${name} is no longer a member, so it does not sync: "peer readmit" lets it back in`,
+    );
 }
 
 export async function connectPeer(

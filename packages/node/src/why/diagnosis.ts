@@ -6,6 +6,7 @@ import { parseEndpoint, type Transport } from "@lattice/net";
 import type { SyncSession } from "@lattice/sync";
 import type { Connector } from "../connector.ts";
 import { DIAL_WAIT_MS, WHY_WAIT_MS } from "../limits.ts";
+import type { Departures } from "../members/departures.ts";
 import type { Membership } from "../membership.ts";
 import type { PeerStates } from "../peer-states.ts";
 import type { Reach } from "../reach/reach.ts";
@@ -22,6 +23,7 @@ export interface DiagnosisOptions {
   readonly connector: Connector;
   readonly reach: Reach;
   readonly membership: Membership;
+  readonly departures: Departures;
   readonly clocks: RootClocks;
   readonly peerStates: PeerStates;
   readonly warnings: Warnings;
@@ -42,10 +44,11 @@ export class Diagnosis {
 
   /** Checks this node's own copy. */
   ofStore(store: Store): Step[] {
-    const { membership, warnings } = this.#options;
+    const { departures, membership, warnings } = this.#options;
     const steps = ownSteps(store, {
       role: membership.of(store).roleNow(store.author),
-      clockWarnings: warnings.ofStore(store),
+      departure: departures.stateOf(store),
+      clockWarnings: warnings.ofClocks(store),
     });
     return [...warnings.ofIdentity(store).map((text) => problem("identity", text)), ...steps];
   }

@@ -62,27 +62,37 @@ export function peerClockStep(aheadMs: number | undefined): Step {
     : warning("clock", text, remedy);
 }
 
+interface OwnFacts {
+  readonly role: Role;
+  /** Undefined for an ordinary member. */
+  readonly departure: { readonly kind: string; readonly text: string } | undefined;
+  readonly clockWarnings: readonly string[];
+}
+
 /** The texts of the store's own problems say what to do. */
-export function ownSteps(
-  store: Store,
-  { role, clockWarnings }: { role: Role; clockWarnings: readonly string[] },
-): Step[] {
+export function ownSteps(store: Store, { role, departure, clockWarnings }: OwnFacts): Step[] {
   const stopped = store.diskProblem ?? store.replica.projection.paused;
   const running = store.isRebuilding
     ? warning("projection", "the state is being rebuilt", '"store status" shows the progress')
     : ok("projection", "the state shows all writes");
   return [
-    roleName(role) === ""
-      ? problem(
-          "membership",
-          "this node has not received its membership",
-          "let it sync with the member that admitted it, or join with an invite",
-        )
-      : ok("membership", `this node has the role ${roleName(role)}`),
+    membershipStep(role, departure),
     parentsStep(store),
     clockWarnings.length === 0
       ? ok("clock", "no write waits for a clock")
       : problem("clock", clockWarnings.join("; ")),
     stopped === "" ? running : problem("projection", stopped),
   ];
+}
+
+function membershipStep(role: Role, departure: OwnFacts["departure"]): Step {
+  if (departure?.kind === "leaving") return warning("membership", departure.text);
+  if (departure !== undefined)
+    return problem("membership", departure.text, 'ask an admin to run "peer readmit", or run "store delete"');
+  if (roleName(role) !== "") return ok("membership", `this node has the role ${roleName(role)}`);
+  return problem(
+    "membership",
+    "this node has not received its membership",
+    "let it sync with the member that admitted it, or join with an invite",
+  );
 }
