@@ -308,7 +308,7 @@ export class Node implements AsyncDisposable {
 
   /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */
   resolve(text: string): Entry {
-    return this.#catalog.resolve(text);
+    return this.#catalog.resolve(text, (entry) => this.lifecycle.closureOf(entry)?.kind === "destroyed");
   }
 
   /** Like `resolve`, but returns the open store. Throws `failed-precondition` if it is not open. */

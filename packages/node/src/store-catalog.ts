@@ -158,11 +158,13 @@ export class StoreCatalog {
   }
 
   /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */
-  resolve(text: string): Entry {
+  resolve(text: string, isDestroyed: (entry: Entry) => boolean = () => false): Entry {
     const name = text.trim();
     const prefix = name.toLowerCase().replaceAll("-", "");
     const entries = this.entries();
-    const byName = entries.filter((entry) => name !== "" && this.nameOf(entry) === name);
+    const named = entries.filter((entry) => name !== "" && this.nameOf(entry) === name);
+    // A destroyed store stays until each member deletes it, and must not block the name of its successor.
+    const byName = named.every(isDestroyed) ? named : named.filter((entry) => !isDestroyed(entry));
     const byId = entries.filter(({ row }) => prefix !== "" && toHex(row.id).startsWith(prefix));
     const found = byName.length > 0 ? byName : byId;
     if (found.length === 1) return found[0]!;
