@@ -114,7 +114,13 @@ export class Lifecycle {
     const root = catalog.openRootAbove(entry.row);
     const isDestroyed = this.closureOf(entry)?.kind === "destroyed";
     const isRoot = entry.store === root;
-    if (!isDestroyed && !(isRoot ? isOutside(root) : !this.#isWanted(entry.row))) {
+    const isLeaving = entry.row.leaving !== undefined;
+    if (!isDestroyed && isLeaving && !isOutside(root) && !force)
+      throw new LatticeError(
+        "failed-precondition",
+        "no member has confirmed yet that this node leaves: let it sync first, or add --force",
+      );
+    if (!isDestroyed && !isLeaving && !(isRoot ? isOutside(root) : !this.#isWanted(entry.row))) {
       const first = isRoot
         ? '"store leave" or "store destroy"'
         : '"store destroy", or "store sync-children" in its parent,';

@@ -59,7 +59,7 @@ export class Departures {
         'a child store has the same members as its root: leave the root, or use "store sync-children" there',
       );
     if (this.#leaving(root) === undefined) {
-      if (root.system.roleNow(root.author) === Role.UNSPECIFIED)
+      if (root.system.roleNow(root.author) === Role.UNSPECIFIED || this.#refusedBy(root) !== undefined)
         throw new LatticeError(
           "failed-precondition",
           'this node is not a member: "store delete" removes its copy',
@@ -97,12 +97,15 @@ export class Departures {
     const isAnnounced = hasStepDown(root, root.author, nonce);
     if (isAnnounced && role !== Role.UNSPECIFIED) return await this.#save(root, undefined);
     const stores = [root, ...catalog.below(root)];
+    const sessions = connector.sessions(root);
     if (leftMs !== undefined) {
+      // A node that was removed before it could announce anything has no step down that a readmission would lift.
+      const isReadmitted = role !== Role.UNSPECIFIED && sessions.some(({ isSame }) => isSame);
+      if (isReadmitted && this.#refusedBy(root) === undefined) return await this.#save(root, undefined);
       const isDue =
         clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => !holdings.isOnlyHere(each));
       return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: true }) : undefined;
     }
-    const sessions = connector.sessions(root);
     if (this.#refusedBy(root) !== undefined || (isAnnounced && sessions.some(({ isSame }) => isSame)))
       return await this.#save(root, { nonce, leftMs: clock.now() });
     if (role === Role.UNSPECIFIED || stores.some((each) => holdings.hasUnsentWrites(each))) return;
