@@ -16,6 +16,7 @@ import { escapeText } from "./print/text.ts";
 import { shortHex } from "./print/value.ts";
 import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
+import { storeKey } from "./store-key.ts";
 import type { StoreMethod } from "./store-methods.ts";
 import { waitFlagsOf } from "./wait.ts";
 import { quoteWord, splitWords } from "./tokenizer.ts";
@@ -193,6 +194,11 @@ class Completion {
         return this.#subjects();
       case "role":
         return plain(ROLES);
+      case "member":
+      case "former-member":
+        return this.#members(kind);
+      case "children":
+        return this.#children();
       case "color":
         return plain(COLOR_CHOICES);
       case "shell":
@@ -200,6 +206,26 @@ class Completion {
       case undefined:
         return [];
     }
+  }
+
+  async #members(kind: "member" | "former-member"): Promise<readonly Candidate[]> {
+    const store = await this.#currentStore();
+    if (store === undefined) return [];
+    const { peers, former } = await (await this.#client()).store.listPeers({ store: storeKey(store) });
+    const all: readonly Pick<daemon.Peer, "name" | "peer" | "role">[] =
+      kind === "member" ? peers : former.map((each) => ({ ...each, role: each.reason }));
+    const byName = Map.groupBy(all, ({ name }) => name);
+    return all.map(({ name, peer, role }) => ({
+      word: name !== "" && byName.get(name)!.length === 1 ? escapeText(name) : shortHex(peer),
+      help: role,
+    }));
+  }
+
+  async #children(): Promise<readonly Candidate[]> {
+    const store = await this.#currentStore();
+    const reply = store && (await (await this.#client()).store.syncChildren({ store: storeKey(store) }));
+    const names = reply?.children.map(({ name }) => escapeText(name)) ?? [];
+    return plain(["all", "none", ...names.filter((name) => name !== "")]);
   }
 
   /** Uses the first field of any method that describes where its values are found. */

@@ -8,6 +8,7 @@ import type { Console } from "./console.ts";
 import type { Reflection } from "./node-access.ts";
 import type { BytesForm } from "./print/value.ts";
 import type { StateFiles } from "./state-files.ts";
+import { isInUse } from "./store-family.ts";
 import { storeHex, storeKey } from "./store-key.ts";
 import { describeMethods, type StoreMethod } from "./store-methods.ts";
 import { Subscriptions } from "./subscriptions.ts";
@@ -46,6 +47,7 @@ export class Session {
   #client: Promise<LatticeClient> | undefined;
   #current: daemon.Store | undefined;
   #isStoreSought = false;
+  #isGuess = false;
   #hasQuit = false;
   // A store type has the same methods in all stores of a node.
   readonly #methodsByType = new Map<string, ReadonlyMap<string, StoreMethod>>();
@@ -56,6 +58,11 @@ export class Session {
 
   get current(): daemon.Store | undefined {
     return this.#current;
+  }
+
+  /** Whether the selected store is the default only because the other root stores are not in use. */
+  get isGuess(): boolean {
+    return this.#isGuess;
   }
 
   get hasQuit(): boolean {
@@ -77,8 +84,9 @@ export class Session {
     }
   }
 
-  select(store: daemon.Store): void {
+  select(store: daemon.Store | undefined): void {
     this.#current = store;
+    this.#isGuess = false;
     this.#isStoreSought = true;
   }
 
@@ -128,7 +136,11 @@ export class Session {
     // Only the prompt shows the selected store, so only there the last one is selected again.
     const last = mode === "repl" ? files.readLastStore() : undefined;
     const roots = stores.filter((store) => store.parentId.length === 0);
-    return stores.find((store) => storeHex(store) === last) ?? (roots.length === 1 ? roots[0] : undefined);
+    const remembered = stores.find((store) => storeHex(store) === last && isInUse(store));
+    if (remembered !== undefined || roots.length === 1) return remembered ?? roots[0];
+    const inUse = roots.filter(isInUse);
+    this.#isGuess = inUse.length === 1;
+    return this.#isGuess ? inUse[0] : undefined;
   }
 
   #noStoreText(storeCount: number): string {

@@ -3,13 +3,14 @@ import { storeKey } from "../store-key.ts";
 import { explainOlderNode } from "../wait.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
+import { warnIfRemoved } from "./root-write.ts";
 
 export const peerCommands: readonly Command[] = [
   {
     path: ["peer", "list"],
     json: "ListPeersReply",
     group: "peer",
-    summary: "List the members of the store",
+    summary: "List the present and former members of the store",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       await refreshReceipts(context, request.store);
@@ -18,10 +19,15 @@ export const peerCommands: readonly Command[] = [
       if (output.json) return output.show("ListPeersReply", reply);
       output.show("ListPeersReply", {
         ...reply,
+        former: [],
         peers: reply.peers.map(({ problem: _, ...row }) =>
           output.verbose ? row : { ...row, addresses: [] },
         ),
       });
+      if (reply.former.length > 0) {
+        output.lines(["", output.paint("title", "former members:")]);
+        output.show("ListPeersReply", { peers: [], next: new Uint8Array(0), former: reply.former });
+      }
       const { about, labelOf } = await import("../doctor/steps.ts");
       for (const { check, text, remedy } of reply.peers.flatMap((peer) =>
         peer.problem ? about(labelOf(peer), peer.problem) : [],
@@ -72,6 +78,10 @@ export const peerCommands: readonly Command[] = [
       const role = args.value("role") ?? "";
       const request = { store: storeKey(await context.store()), role, expiresInMs };
       const reply = await (await context.client()).store.invite(request, { signal });
+      warnIfRemoved(
+        context,
+        await (await context.client()).store.resolve({ store: request.store }, { signal }),
+      );
       output.show("InviteReply", reply, () => [reply.token]);
       if (args.has("qr")) {
         const { qrLines } = await import("../print/qr-code.ts");

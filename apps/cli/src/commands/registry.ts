@@ -9,9 +9,11 @@ import { doctorCommand } from "./doctor.ts";
 import { explainCommand } from "./explain.ts";
 import { identityCommands } from "./identity.ts";
 import { joinCommand } from "./join.ts";
+import { lifecycleCommands } from "./lifecycle.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
+import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
 import { transferCommands } from "./transfer.ts";
@@ -22,10 +24,12 @@ export const COMMANDS: readonly Command[] = [
   ...identityCommands,
   doctorCommand,
   ...storeCommands,
+  ...lifecycleCommands,
   ...transferCommands,
   explainCommand,
   ...receiptCommands,
   ...peerCommands,
+  ...roleCommands,
   ...whyCommands,
   joinCommand,
   ...clusterCommands,

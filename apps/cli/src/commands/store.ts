@@ -1,6 +1,8 @@
-import { counted } from "@lattice/model";
+import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
+import { oneLine } from "../print/text.ts";
+import { ancestry, isInUse } from "../store-family.ts";
 import { storeHex, storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
 import { explainOlderNode, WAIT_FLAGS, writeAndWait } from "../wait.ts";
@@ -89,7 +91,12 @@ export const storeCommands: readonly Command[] = [
         async () => `store sync: ${counted((await status()).intentionCount, "intention")} here`,
       );
       const reply = await store.sync(request, { signal: context.signal });
-      const { output } = context;
+      const { output, signal } = context;
+      // The sync may have brought the news.
+      const { status: kind, statusText } = await store.resolve(request, { signal });
+      const isRefused = reply.peers.every(({ error }) => error !== "");
+      if (isRefused && (kind === "removed" || kind === "left"))
+        throw new LatticeError("permission-denied", statusText);
       for (const text of reply.warnings) output.warn(text);
       output.show("SyncReply", output.json ? reply : { ...reply, warnings: [] });
       const { syncProblem } = await import("../print/store-status.ts");
@@ -204,7 +211,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
   if (parent !== undefined && args.has("root"))
     throw new UsageError("use either --root or --parent, not both");
   const client = await context.client();
-  const selected = args.has("root") || parent !== undefined ? undefined : await session.seekStore(signal);
+  const selected = args.has("root") || parent !== undefined ? undefined : await defaultParent(context);
   const request = {
     name: args.maybeText("name") ?? "",
     type: args.value("type") ?? "",
@@ -220,6 +227,23 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     const isShown = session.options.mode === "one-shot" || output.verbose;
     output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
   });
+}
+
+/** Skips stores that are not in use, unless the user has named one. Undefined means a new root store. */
+async function defaultParent(context: Context): Promise<daemon.Store | undefined> {
+  const { output, session, signal, storeQuery } = context;
+  if (storeQuery !== undefined) return await context.store();
+  const selected = await session.seekStore(signal);
+  if (selected === undefined || session.options.store !== undefined) return selected;
+  const { stores } = await (await context.client()).store.list({}, { signal });
+  const present = stores.find((store) => storeHex(store) === storeHex(selected)) ?? selected;
+  const parent = ancestry(present, stores).find(isInUse);
+  if (parent !== present) {
+    const place =
+      parent === undefined ? "is a root store" : `goes below ${oneLine(parent.name) || storeKey(parent)}`;
+    output.note(`the selected store is not in use (${present.status}), so the new one ${place}`);
+  }
+  return parent;
 }
 
 /** Selects the store. Unless this is a script, also remembers it for the next prompt. */

@@ -18,7 +18,7 @@ export const whyCommands: readonly Command[] = [
     json: "WhyReply",
     group: "peer",
     summary: "Check each step of syncing with a member, and say what to do if one fails",
-    positionals: [{ name: "member" }],
+    positionals: [{ name: "member", completes: "member" }],
     async run(context, args) {
       if (args.text("member") === "") throw new UsageError('MEMBER is empty; "store why" checks all members');
       await why(context, args.text("member"));

@@ -70,6 +70,9 @@ async function examineStore(
       ),
     ];
   }
+  // The node's own warnings say that it was removed or is leaving. Its members are of no concern then.
+  if (store.status === "removed" || store.status === "leaving") return [];
+  if (store.status !== "") return [ok(name, oneLine(store.statusText))];
   const request = { store: storeKey(store) };
   const [status, { peers }, page] = await Promise.all([
     client.store.status(request, { signal }),
@@ -138,7 +141,7 @@ function ofOwners(name: string, { parentId }: daemon.Store, peers: readonly daem
     warning(
       name,
       `${who} is the only owner, and nobody can replace it if its identity is lost`,
-      `on ${who}, run "peer invite --role owner"; a member that joins with that invite becomes an owner`,
+      `on ${who}, run "peer role MEMBER owner"`,
     ),
   ];
 }

@@ -20,6 +20,7 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
           ["name", escapeText(store.name)],
           ["type", escapeText(store.type)],
           ["parent", store.parentId.length === 0 ? "" : storeKey({ id: store.parentId })],
+          ["status", store.status && `${store.status}: ${oneLine(store.statusText)}`],
           ["problem", oneLine(store.problem)],
         ]
           .filter((row) => row[1] !== "")
@@ -27,7 +28,7 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
   const type = daemon.StoreStatus as unknown as MessageType;
   const rest = blockRows(
     type.fields.filter((field) => field.name !== "store" && field.name !== "receipts"),
-    status,
+    { ...status, warnings: status.warnings.filter((text) => text !== store?.statusText) },
     options,
   );
   const copies = status.receipts === undefined ? [] : copiesRows(status.receipts, options);

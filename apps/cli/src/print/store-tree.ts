@@ -33,5 +33,12 @@ function rowOf(store: daemon.Store, place: { branch: string; isSelected: boolean
   const mark = place.isSelected ? "*" : " ";
   const name = store.name === "" ? "-" : escapeText(store.name);
   const problem = store.problem === "" ? [] : [`problem: ${escapeText(store.problem)}`];
-  return [`${mark} ${place.branch}${shortHex(store.id)}`, name, escapeText(store.type), ...problem];
+  const status = store.status === "" ? [] : [`(${store.status})`];
+  return [
+    `${mark} ${place.branch}${shortHex(store.id)}`,
+    name,
+    escapeText(store.type),
+    ...status,
+    ...problem,
+  ];
 }

@@ -1,0 +1,193 @@
+/** The commands that put a store away, or take it off this node. */
+import { counted, LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
+import type { Flag } from "../flags.ts";
+import { alignRows } from "../print/table.ts";
+import { oneLine } from "../print/text.ts";
+import { shortHex } from "../print/value.ts";
+import { ancestry, isInUse } from "../store-family.ts";
+import { storeHex, storeKey } from "../store-key.ts";
+import { explainOlderNode, WAIT_FLAGS } from "../wait.ts";
+import type { Command, CommandArguments, Positional } from "./command.ts";
+import { writeToRoot } from "./root-write.ts";
+
+const STORE: readonly Positional[] = [{ name: "store", optional: true, completes: "store" }];
+const YES: Flag = { name: "yes", help: "confirm it; this cannot be undone" };
+
+export const lifecycleCommands: readonly Command[] = [
+  {
+    path: ["store", "leave"],
+    json: "Store",
+    group: "store",
+    summary: "Leave a root store; this node keeps its copy for 30 days",
+    positionals: STORE,
+    flags: [YES],
+    run: leave,
+  },
+  {
+    path: ["store", "archive"],
+    json: "ArchiveReply",
+    group: "store",
+    summary: "Close the store and those below it for all members, and keep the data",
+    positionals: STORE,
+    flags: WAIT_FLAGS,
+    run: (context, args) => setStatus(context, args, "archive"),
+  },
+  {
+    path: ["store", "unarchive"],
+    json: "ArchiveReply",
+    group: "store",
+    summary: "Open an archived store again",
+    positionals: STORE,
+    flags: WAIT_FLAGS,
+    run: (context, args) => setStatus(context, args, "unarchive"),
+  },
+  {
+    path: ["store", "destroy"],
+    json: "ArchiveReply",
+    group: "store",
+    summary: "Close the store and those below it for good; each member then deletes its copy",
+    positionals: STORE,
+    flags: [YES, ...WAIT_FLAGS],
+    run: (context, args) => setStatus(context, args, "destroy"),
+  },
+  {
+    path: ["store", "delete"],
+    json: "DeleteStoreReply",
+    group: "store",
+    summary: "Delete this node's copy of a store that is destroyed, left or not wanted here",
+    positionals: STORE,
+    flags: [YES, { name: "force", help: "delete it even if some writes may exist only on this node" }],
+    run: deleteCopy,
+  },
+  {
+    path: ["store", "sync-children"],
+    json: "SyncChildrenReply",
+    group: "store",
+    summary: 'Show or choose the child stores that this node fetches: all, none, or "notes,photos-*"',
+    positionals: [{ name: "pattern", optional: true, completes: "children" }],
+    run: syncChildren,
+  },
+];
+
+async function leave(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const store = await namedStore(context, args);
+  // The node refuses a child store, and a second call only repeats the first.
+  if (store.parentId.length === 0 && store.status !== "leaving" && store.status !== "left")
+    await confirm(context, args, {
+      store,
+      effect: (name) => `this node will leave ${name}, and only an admin can let it back in`,
+    });
+  context.progress("telling the other members");
+  const left = await (
+    await context.client()
+  ).store
+    .leave({ store: storeKey(store) }, { signal })
+    .catch(explainOlderNode);
+  output.show("Store", left, () => [oneLine(left.statusText)]);
+}
+
+async function setStatus(
+  context: Context,
+  args: CommandArguments,
+  verb: "archive" | "unarchive" | "destroy",
+): Promise<void> {
+  const { output, signal } = context;
+  const store = await namedStore(context, args);
+  if (verb === "destroy")
+    await confirm(context, args, {
+      store,
+      effect: (name) => `no member will be able to read or write ${name} again, and this cannot be undone`,
+    });
+  await writeToRoot(context, { store, args }, async () => {
+    const reply = await (
+      await context.client()
+    ).store[verb]({ store: storeKey(store) }, { signal }).catch(explainOlderNode);
+    const was = store.status === reply.store!.status ? "was already" : "is";
+    output.show("ArchiveReply", reply, () => [`${labelOf(store)} ${was} ${reply.store!.status || "open"}`]);
+    if (verb === "destroy") output.note('each member removes its own copy with "store delete"');
+    const names = reply.outdated.map(({ name, peer }) => name || shortHex(peer)).join(", ");
+    if (verb !== "unarchive" && names !== "")
+      output.warn(`it stays open on ${names} until Lattice is updated there`);
+  });
+}
+
+async function deleteCopy(context: Context, args: CommandArguments): Promise<void> {
+  const { output, session, signal } = context;
+  const store = await namedStore(context, args);
+  if (store.parentId.length === 0 && isInUse(store))
+    throw new LatticeError(
+      "failed-precondition",
+      `${labelOf(store)} is in use: run "store leave" or "store destroy" first`,
+    );
+  await confirm(context, args, {
+    store,
+    effect: (name) => `this node's copy of ${name} will be deleted, and this cannot be undone`,
+  });
+  const client = await context.client();
+  const request = { store: storeKey(store), force: args.has("force") };
+  const reply = await client.store.delete(request, { signal }).catch(explainOlderNode);
+  const { stores } = await client.store.list({}, { signal });
+  const { current } = session;
+  if (current !== undefined && !stores.some((each) => storeHex(each) === storeHex(current)))
+    session.select(undefined);
+  output.show("DeleteStoreReply", reply, () => [`deleted this node's copy of ${labelOf(store)}`]);
+}
+
+async function syncChildren(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const pattern = args.maybeText("pattern");
+  if (pattern === "")
+    throw new UsageError('PATTERN is empty; use all, none, or names such as "notes,photos-*"');
+  const request = { store: storeKey(await context.store()), pattern: pattern ?? "" };
+  const reply = await (
+    await context.client()
+  ).store
+    .syncChildren(request, { signal })
+    .catch(explainOlderNode);
+  output.show("SyncChildrenReply", reply, () => [
+    `fetches: ${oneLine(reply.pattern)}`,
+    ...alignRows(reply.children.map((child) => [oneLine(child.name) || "-", choiceText(child)])),
+  ]);
+}
+
+function choiceText({ wanted, here }: daemon.ChildChoice): string {
+  if (wanted) return here ? "here" : "wanted, but not here";
+  return here ? 'not wanted; it syncs until you run "store delete"' : "not here";
+}
+
+/** Returns the store with its present status, which the selected one may lack. */
+async function namedStore(context: Context, args: CommandArguments): Promise<daemon.Store> {
+  const name = args.maybeText("store");
+  if (name === "") throw new UsageError("STORE is empty; see: store list");
+  const store = name ?? storeKey(await context.store());
+  // Otherwise a repeated command would hit the next store.
+  if (name === undefined && context.storeQuery === undefined && context.session.isGuess)
+    throw new UsageError("there are several stores; name the one that you mean (see: store list)");
+  return (await context.client()).store.resolve({ store }, { signal: context.signal });
+}
+
+/** Throws unless the user has confirmed the step. */
+async function confirm(
+  context: Context,
+  args: CommandArguments,
+  { store, effect }: { store: daemon.Store; effect: (name: string) => string },
+): Promise<void> {
+  const { signal } = context;
+  if (args.has("yes")) return;
+  const { stores } = await (await context.client()).store.list({}, { signal });
+  const below = stores.filter((each) =>
+    ancestry(each, stores)
+      .slice(1)
+      .some((above) => storeHex(above) === storeHex(store)),
+  );
+  const name = labelOf(store) + (below.length === 0 ? "" : ` and ${counted(below.length, "store")} below it`);
+  throw new LatticeError("failed-precondition", `${effect(name)}: --yes continues`);
+}
+
+function labelOf({ name, id }: daemon.Store): string {
+  return name === "" ? `store ${shortHex(id)}` : `"${oneLine(name)}"`;
+}

@@ -1,0 +1,79 @@
+/** Shows a change of a role, and what a revocation keeps and cuts. */
+import { daemon } from "@lattice/proto";
+import { labelOf } from "../doctor/steps.ts";
+import type { Paint } from "./paint.ts";
+import { alignRows } from "./table.ts";
+import { oneLine } from "./text.ts";
+import { shortHex } from "./value.ts";
+
+export interface RoleChangeOptions {
+  /** 0 for none. */
+  readonly sinceMs: number;
+  readonly keepAdmitted: boolean;
+  /** False for a dry run, after which the user can still act on advice. */
+  readonly isDone: boolean;
+  readonly paint: Paint;
+}
+
+export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOptions): string[] {
+  if (reply.cuts.length === 0) return [roleText(reply)];
+  const name = labelOf(reply);
+  const sections: Readonly<Record<string, readonly string[]>> = {
+    since: options.sinceMs === 0 ? [] : [new Date(options.sinceMs).toISOString()],
+    writes: writeTexts(reply, options),
+    "no cut": reply.uncutChildren.map(
+      (child) => `${oneLine(child)}: writes of ${name} count until an admin that holds this store has synced`,
+    ),
+    admitted: reply.admitted.map((member) => admittedText(member, options)),
+    invites:
+      reply.openInviteCount === 0
+        ? []
+        : [`${reply.openInviteCount} open; if ${name} may have seen one, withdraw it (see: peer invites)`],
+    software: softwareTexts(reply),
+  };
+  const rows = Object.entries(sections).flatMap(([label, texts]) =>
+    texts.map((text, index) => [index === 0 ? options.paint("faint", label) : "", text]),
+  );
+  return [roleText(reply), ...alignRows(rows)];
+}
+
+export function roleText(reply: daemon.RoleReply): string {
+  const [from, to] = [reply.roleFrom, reply.roleTo].map((role) => role || "not a member");
+  return `${labelOf(reply)}: ${from === to ? `${from}, as before` : `${from} -> ${to}`}`;
+}
+
+function writeTexts(reply: daemon.RoleReply, { isDone, sinceMs }: RoleChangeOptions): string[] {
+  const name = labelOf(reply);
+  const advice = isDone || sinceMs > 0 ? "" : '; "store sync" there first keeps them';
+  const texts = reply.cuts.flatMap((cut) =>
+    [
+      cut.keptCount > 0 && `${cut.keptCount} kept`,
+      cut.cutCount > 0 && `${cut.cutCount} cut`,
+      cut.elsewhereCount > 0 &&
+        `${cut.elsewhereCount} cut that other members hold but this node lacks${advice}`,
+      cut.onlyMemberCount > 0 && `${cut.onlyMemberCount} cut that only ${name} holds`,
+    ].flatMap((text) => (text === false ? [] : `${oneLine(cut.name) || shortHex(cut.storeId)}: ${text}`)),
+  );
+  const mayWrite = reply.roleTo !== "" && reply.roleTo !== "reader";
+  return [...texts, mayWrite ? `any others count with the role ${reply.roleTo}` : "any others are cut"];
+}
+
+function admittedText(member: daemon.AdmittedMember, { keepAdmitted, isDone }: RoleChangeOptions): string {
+  if (!member.cut || keepAdmitted) return `${labelOf(member)} stays ${member.role}`;
+  const remedy = isDone ? '"peer readmit" or "peer role" gives it back' : "--keep-admitted keeps it";
+  return `${labelOf(member)} loses the role ${member.role}; ${remedy}`;
+}
+
+function softwareTexts(reply: daemon.RoleReply): string[] {
+  const serves = reply.roleTo === "" ? `, and still syncs with ${labelOf(reply)},` : "";
+  return [
+    ...(reply.raisesFence
+      ? ["from then on, the store needs a newer Lattice than the first release; this cannot be undone"]
+      : []),
+    ...reply.outdated.map((member) =>
+      member.readiness === daemon.MemberReadiness_Readiness.WAITING
+        ? `${labelOf(member)} shows old values${serves} until it is updated`
+        : `${labelOf(member)} has an unknown version; the first release shows old values until it is updated`,
+    ),
+  ];
+}
