@@ -114,8 +114,8 @@ export class Lifecycle {
     const root = catalog.openRootAbove(entry.row);
     const isDestroyed = this.closureOf(entry)?.kind === "destroyed";
     const isRoot = entry.store === root;
-    const isLeaving = entry.row.leaving !== undefined;
-    if (!isDestroyed && isLeaving && !isOutside(root) && !force)
+    const isLeaving = entry.row.leaving !== undefined && entry.row.leaving.leftMs === undefined;
+    if (!isDestroyed && isLeaving && !force)
       throw new LatticeError(
         "failed-precondition",
         "no member has confirmed yet that this node leaves: let it sync first, or add --force",

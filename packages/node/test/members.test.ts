@@ -183,6 +183,31 @@ describe("leaving", () => {
     expect([roleOf(ben, ann), roleOf(ben, ben)]).toEqual([NONE, Role.OWNER]);
   });
 
+  it("ends with a readmission, even if the node was removed before it could announce it", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh, Role.READER);
+    await Promise.all([ben.close(), cat.close()]);
+    await change(ann, cat, NONE);
+    await ann.close();
+    const again = await mesh.node("cat");
+    await again.departures.leave(again.open("notes"));
+    const back = await mesh.node("ann");
+    await again.departures.leave(again.open("notes"));
+    expect(again.departures.stateOf(again.open("notes"))?.kind).toBe("left");
+    await back.roles.readmit(back.open("notes"), cat.self, undefined);
+    await eventually(() => again.departures.stateOf(again.open("notes")) === undefined);
+  });
+
+  it("lets the node delete its copy by force if no member answers", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    await Promise.all([ann.close(), ben.close()]);
+    await cat.departures.leave(cat.open("notes"));
+    await expect(cat.lifecycle.delete(cat.resolve("notes"), { force: false })).rejects.toThrow("--force");
+    await cat.lifecycle.delete(cat.resolve("notes"), { force: true });
+    expect(cat.entries()).toEqual([]);
+  });
+
   it("deletes the copy after 30 days", async () => {
     let aheadMs = 0;
     const clock: Clock = { now: () => Date.now() + aheadMs, after: (ms, run) => systemClock.after(ms, run) };
