@@ -7,7 +7,7 @@ import { decodeError, encodeError } from "../../packages/api/src/wire-error.ts";
 import { kvstoreV1 } from "../../packages/kvstore/src/index.ts";
 import { logstoreV1 } from "../../packages/logstore/src/index.ts";
 import { ERROR_CODES, LatticeError, utf8 } from "../../packages/model/src/index.ts";
-import { createRoot, Mesh, put } from "../../packages/node/test/mesh.ts";
+import { createRoot, join2, Mesh, put } from "../../packages/node/test/mesh.ts";
 import { daemon, reflection } from "../../packages/proto/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 import { outcomeLater, outcomeOf } from "./outcome.ts";
@@ -94,6 +94,13 @@ describe("a node", async () => {
   const node = await mesh.node("a");
   const store = await createRoot(node);
   await put(store, "k", "v");
+  // Methods that close a store get stores of their own, so that the others still find an open one.
+  const team = (await node.createStore({ name: "team", type: "", parent: undefined })).store!;
+  await node.createStore({ name: "old", type: "", parent: team });
+  const ben = await mesh.node("b");
+  await ben.setName("ben");
+  await join2(node, team, ben);
+  await ben.close();
   const handlers = nodeHandlers(node, { dataDirectory: "", version: "", pid: 1, warnings: [] });
   const { id } = store.log.at(1).intention;
   const cursor = new Uint8Array(8).fill(0, 0, 7).with(7, 1);
@@ -116,6 +123,15 @@ describe("a node", async () => {
     Why: { store: "notes" },
     ListInvites: { store: "notes" },
     Uninvite: { store: "notes", invite: "00" },
+    SetRole: { store: "team", member: "ben", role: "reader", sinceMs: 5n, keepAdmitted: true },
+    Revoke: { store: "team", member: "ben", sinceMs: 5n },
+    Readmit: { store: "team", member: "ben", role: "writer" },
+    Leave: { store: "team" },
+    Archive: { store: "team" },
+    Unarchive: { store: "team" },
+    Destroy: { store: "old" },
+    Delete: { store: "old", force: true },
+    SyncChildren: { store: "team", pattern: "a*,b" },
     Describe: { store: "notes" },
     Call: { store: "notes", method: "Get", message },
   };

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { makeContribution } from "../e2e/contributed-type.ts";
-import { digestOf, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
+import { digestOf, expectRefusal, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
+import { eventually } from "../e2e/shared-store.ts";
 import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 let released = "";
@@ -115,6 +116,46 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
       await node.answer("store", "sync");
       expect(await node.answer("--store", "notes", "list")).toBe(all);
     }
+  });
+
+  it("agree on a revocation after the older node is updated, which relays until then", async () => {
+    const [ann, ben, cara] = [newNode(), newNode(), newNode()];
+    const eve = newNode(undefined, {}, released);
+    await Promise.all([ann, ben, cara, eve].map((node) => node.start()));
+    await Promise.all([eve.answer("node", "set-name", "eve"), cara.answer("node", "set-name", "cara")]);
+    await ann.answer("store", "create", "--root");
+    for (const guest of [eve, ben, cara]) await join2(ann, guest);
+    await cara.answer("put", "kept", "1", "--wait", "3");
+    await ann.answer("store", "sync");
+    await ben.stop();
+
+    expect(await ann.answer("peer", "revoke", "cara", "--dry-run")).toContain(
+      "eve shows old values, and still syncs with cara, until it is updated",
+    );
+    expectRefusal(await ann.run(["peer", "revoke", "cara"]), /eve may show old values.*cannot be undone/);
+    // The older node applies this write before the fence arrives, and must take it back after its update.
+    await ann.stop();
+    await cara.answer("put", "cut", "1");
+    await cara.answer("store", "sync");
+    await cara.stop();
+    await eve.stop();
+    await ann.start();
+    await ann.answer("peer", "revoke", "cara", "--yes");
+    await ann.answer("put", "later", "1");
+    await eve.start();
+    await eventually(() => ann.answer("store", "sync").then((text) => expect(text).toContain("(same)")));
+    expect(await eve.answer("store", "status")).toMatch(/update (?:it to go on|this node)/);
+    expect(await eve.answer("list")).toBe("KEY   VALUE\ncut   1\nkept  1");
+
+    const right = "KEY    VALUE\nkept   1\nlater  1";
+    await ann.stop();
+    await ben.start();
+    await expect.poll(() => ben.answer("list"), { timeout: 120_000 }).toBe(right);
+    await eve.stop();
+    const updated = newNode(eve.dataDirectory);
+    await updated.start();
+    await eventually(async () => expect(await updated.answer("list")).toBe(right));
+    expect(await digestOf(updated)).toBe(await digestOf(ben));
   });
 
   it("show the same state if they use a data directory in turn", async () => {

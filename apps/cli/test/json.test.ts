@@ -16,18 +16,18 @@ const WORDS: Readonly<Record<string, string>> = {
   token: "good",
   address: "host:1",
   member: "alice",
+  role: "reader",
   prefix: "44",
 };
 
 const ofNode = COMMANDS.filter(({ group }) => group !== "cluster");
 const named = ofNode.filter(({ json }) => typeof json === "string");
 
-function wordsOf({ path, positionals = [] }: (typeof COMMANDS)[number]): string[] {
+function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[number]): string[] {
   return [
     ...path,
     ...positionals.filter(({ optional }) => optional !== true).map(({ name }) => WORDS[name]!),
-    // The upgrade itself may fail if members must update first.
-    ...(path.join(" ") === "store upgrade" ? ["--dry-run"] : []),
+    ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
   ];
 }
 
@@ -35,7 +35,7 @@ test.each(named.map((command) => [command.path.join(" "), command] as const))(
   "%s --json prints the documented message",
   async (_name, command) => {
     const node = new FakeNode();
-    node.create({ name: "notes" });
+    node.create({ name: "notes", status: command.path[1] === "delete" ? "left" : "" });
     const { code, out, err } = await run([...wordsOf(command), "--json"], { node });
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out.split("\n")).toHaveLength(2);

@@ -44,13 +44,12 @@ export function roleText(reply: daemon.RoleReply): string {
 
 function writeTexts(reply: daemon.RoleReply, { isDone, sinceMs }: RoleChangeOptions): string[] {
   const name = labelOf(reply);
-  const advice = isDone || sinceMs > 0 ? "" : '; "store sync" there first keeps them';
+  const advice = isDone || sinceMs > 0 ? "" : '; run "store sync" on that store first to keep them';
   const texts = reply.cuts.flatMap((cut) =>
     [
       cut.keptCount > 0 && `${cut.keptCount} kept`,
       cut.cutCount > 0 && `${cut.cutCount} cut`,
-      cut.elsewhereCount > 0 &&
-        `${cut.elsewhereCount} cut that other members hold but this node lacks${advice}`,
+      cut.elsewhereCount > 0 && `${cut.elsewhereCount} cut that only other members hold${advice}`,
       cut.onlyMemberCount > 0 && `${cut.onlyMemberCount} cut that only ${name} holds`,
     ].flatMap((text) => (text === false ? [] : `${oneLine(cut.name) || shortHex(cut.storeId)}: ${text}`)),
   );

@@ -1,0 +1,115 @@
+/** How the command line chooses stores and completes members, on real nodes in this process. */
+import { daemon } from "@lattice/proto";
+import { openRuntime, type Runtime } from "@lattice/runtime";
+import { expect, onTestFinished, test } from "vitest";
+import { parseMomentMs } from "../src/moment.ts";
+import { systemNodeAccess } from "../src/node-access.ts";
+import { plainPaint } from "../src/print/paint.ts";
+import { roleChangeLines } from "../src/print/role-change.ts";
+import { run, temporaryDirectory, type Result } from "./harness.ts";
+
+async function openNode(name: string): Promise<Runtime> {
+  const node = await openRuntime({ dataDirectory: temporaryDirectory(), listen: [{ host: "127.0.0.1" }] });
+  onTestFinished(() => node.close());
+  await node.client.node.setName({ name });
+  return node;
+}
+
+function lattice({ dataDirectory }: Runtime, line: string, input?: string): Promise<Result> {
+  const env = { LATTICE_DATA: dataDirectory };
+  return run(line.split(" "), { access: systemNodeAccess, env, ...(input !== undefined && { input }) });
+}
+
+async function answer(node: Runtime, line: string): Promise<string> {
+  const { code, out, err } = await lattice(node, line);
+  expect(code, err).toBe(0);
+  return out.trimEnd();
+}
+
+test("a store that is not in use is the default only if it is the only root", async () => {
+  const node = await openNode("ann");
+  await answer(node, "store create old");
+  expect(await answer(node, "store archive")).toBe('"old" is archived');
+  expect(await answer(node, "store status")).toMatch(/status +archived: ann has archived/);
+  expect((await lattice(node, "store create new")).err).toContain("the new one is a root store");
+  await answer(node, "put k v");
+  expect(await answer(node, "store list")).toMatch(/^ {2}\w+ +old .*\(archived\)$/m);
+  expect(await answer(node, "store list")).toMatch(/^\* \w+ +new /m);
+  expect((await lattice(node, "store destroy --yes")).err).toContain("name the one that you mean");
+  expect((await lattice(node, "--store old store create child")).err).toContain("store unarchive");
+
+  await answer(node, "store destroy old --yes");
+  await answer(node, "store create old --root");
+  await answer(node, "--store old put k v");
+});
+
+test("a script continues above a destroyed store, and has no store after deleting the selected one", async () => {
+  const node = await openNode("ann");
+  const script = [
+    "create top",
+    "create a",
+    "destroy --yes",
+    "create b",
+    "list",
+    "destroy --yes",
+    "delete --yes",
+    "status",
+  ];
+  const { out, err } = await lattice(node, "-", script.map((line) => `store ${line}\n`).join(""));
+  expect(err).toMatch(/the new one goes below top[^]*line 8: no store is selected/);
+  expect(out).toMatch(/^\* [├└]─ \w+ +b /m);
+});
+
+test("a revocation since a time offers to keep those that the member has admitted", async () => {
+  const [ann, ben, cara] = await Promise.all([openNode("ann"), openNode("ben"), openNode("cara")]);
+  await answer(ann, "store create team");
+  await answer(ann, "store sync-children none");
+  await answer(ben, `join ${await answer(ann, "peer invite --role admin")}`);
+  await answer(cara, `join ${await answer(ben, "peer invite")}`);
+  await answer(ben, "store create photos");
+  for (const node of [cara, ben, ann]) await answer(node, "store sync");
+  await answer(ann, "peer invite");
+
+  const plan = await answer(ann, "peer revoke ben --since 1h --dry-run");
+  expect(plan).toMatch(/^ben: admin -> not a member\nsince .*\nwrites +team: \d+ cut\n/);
+  expect(plan).toMatch(/no cut +photos: writes of ben count until/);
+  expect(plan).toMatch(/admitted +cara loses the role writer; --keep-admitted keeps it\ninvites +1 open/);
+  const done = await answer(ann, "peer revoke ben --since 1h --keep-admitted --yes --json");
+  expect(JSON.parse(done)).toMatchObject({ name: "ben", role_to: "", raises_fence: true });
+
+  const complete = (words: string): Promise<string> => answer(ann, `__complete fish ${words}`);
+  expect(await complete("peer revoke ")).toBe("ann\towner\ncara\twriter");
+  expect(await complete("peer readmit ")).toBe("ben\tremoved");
+  expect(await complete("peer role cara w")).toMatch(/^writer/);
+  expect(await complete("store sync-children n")).toMatch(/^none/);
+});
+
+test("a dry run names the writes that this node lacks, and members of unknown version", () => {
+  const plan = daemon.RoleReply.create({
+    name: "ben",
+    roleFrom: "writer",
+    cuts: [{ name: "team", keptCount: 4n, elsewhereCount: 2n, onlyMemberCount: 1n }],
+    outdated: [{ name: "eve" }],
+  });
+  expect(
+    roleChangeLines(plan, { sinceMs: 0, keepAdmitted: false, isDone: false, paint: plainPaint }),
+  ).toEqual([
+    "ben: writer -> not a member",
+    "writes    team: 4 kept",
+    '          team: 2 cut that only other members hold; run "store sync" on that store first to keep them',
+    "          team: 1 cut that only ben holds",
+    "          any others are cut",
+    "software  eve has an unknown version; the first release shows old values until it is updated",
+  ]);
+});
+
+test("a time is a duration before now, or a date in the past", () => {
+  const nowMs = Date.parse("2026-03-14T12:00Z");
+  expect(parseMomentMs("2h", nowMs)).toBe(Date.parse("2026-03-14T10:00Z"));
+  expect(parseMomentMs("2026-03-14T09:30+01:00", nowMs)).toBe(Date.parse("2026-03-14T08:30Z"));
+  expect(parseMomentMs("2026-03-01", nowMs)).toBe(new Date(2026, 2, 1).getTime());
+  expect(parseMomentMs("9999w", nowMs)).toBe(1);
+  for (const text of ["1", "2026", "March 1", "2026-02-31", "2026-13-01", "2026-03-01T25:00"])
+    expect(() => parseMomentMs(text, nowMs)).toThrow("is not a time");
+  expect(() => parseMomentMs("2026-03-16", nowMs)).toThrow("in the future");
+});

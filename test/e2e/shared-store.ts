@@ -1,0 +1,49 @@
+/** One node's copy of a root store with a child and a grandchild. */
+import { expect, vi } from "vitest";
+import type { Answer, NodeProcess } from "./daemon.ts";
+
+export class SharedStore {
+  readonly node: NodeProcess;
+  readonly name: string;
+
+  constructor(node: NodeProcess, name: string) {
+    this.node = node;
+    this.name = name;
+  }
+
+  get child(): SharedStore {
+    return new SharedStore(this.node, `${this.name}-child`);
+  }
+
+  get deep(): SharedStore {
+    return new SharedStore(this.node, `${this.name}-deep`);
+  }
+
+  async create(): Promise<void> {
+    await this.node.answer("store", "create", this.name, "--root");
+    await this.answer(`store create ${this.child.name}`);
+    await this.child.answer(`store create ${this.deep.name}`);
+  }
+
+  async admit(guest: SharedStore, role = "writer"): Promise<void> {
+    await guest.node.answer("join", await this.answer(`peer invite --role ${role}`));
+  }
+
+  run(line: string): Promise<Answer> {
+    return this.node.run(["--store", this.name, ...line.split(" ")]);
+  }
+
+  answer(line: string): Promise<string> {
+    return this.node.answer("--store", this.name, ...line.split(" "));
+  }
+
+  /** Repeats a command until its output matches. */
+  shows(line: string, pattern: RegExp): Promise<void> {
+    return eventually(async () => expect(await this.answer(line)).toMatch(pattern));
+  }
+}
+
+/** Repeats `attempt` until it does not throw. */
+export async function eventually(attempt: () => Promise<unknown>): Promise<void> {
+  await vi.waitFor(attempt, { timeout: 120_000, interval: 200 });
+}
