@@ -150,7 +150,7 @@ export class Departures {
     const refusal = this.#refusedBy(root);
     const why =
       membership.whyRemoved(root, root.author) ||
-      (refusal && `${membership.labelOf(root, refusal.peer)} says that ${refusal.message}`);
+      (refusal && quote(membership.labelOf(root, refusal.peer), refusal.message));
     return why
       ? { kind: "removed", text: `${why}: it keeps its copy, but its new writes do not count` }
       : undefined;
@@ -169,6 +169,11 @@ export class Departures {
     const { catalog, stores } = this.#options;
     return stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving });
   }
+}
+
+/** Names the source of a claim, unless the claim starts with that name. */
+function quote(source: string, claim: string): string {
+  return claim.startsWith(`${source} `) ? claim : `${source} says that ${claim}`;
 }
 
 /** Includes a step down that has no effect, because no other owner was left. */
