@@ -88,8 +88,11 @@ export async function writeRevocation(root: Store, { sinceMs, ...revocation }: N
   assertEffect(root, await root.submitSystem({ oneofKind: "revoke", revoke: op }, { cites: tips }));
 }
 
-export function writeCut(child: Store, revocation: Uint8Array, tips: IntentionId[]): Promise<Submitted> {
-  return child.submitSystem({ oneofKind: "cut", cut: { revocation, tips } }, { cites: tips });
+export function writeCut(
+  child: Store,
+  cut: { revocation: Uint8Array; member: PubKey; tips: IntentionId[] },
+): Promise<Submitted> {
+  return child.submitSystem({ oneofKind: "cut", cut }, { cites: cut.tips });
 }
 
 export async function writeStepDown(

@@ -76,3 +76,5 @@ export const IMPORT_STEP_BYTES = 16 << 10;
 export const LEAVE_WAIT_MS = 10_000;
 /** How long a node keeps its copy of a store that it has left. */
 export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
+/** How long a child store sends nothing to a member after a cut for it has arrived without its revocation. */
+export const REVOCATION_WAIT_MS = 5 * 60_000;

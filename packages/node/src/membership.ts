@@ -2,20 +2,23 @@
  * Knows the other members of each store: which peers to sync with, and whom to ask if the
  * store has lost its list of members.
  */
-import { bytesKey, equalBytes, type PubKey, toHex } from "@lattice/model";
+import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { Role, type SystemState } from "@lattice/systemstore";
+import { compareRanks, rankOf, Role, type SystemState } from "@lattice/systemstore";
+import { REVOCATION_WAIT_MS } from "./limits.ts";
 import { releaseWrites } from "./recovery.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
 
 export class Membership {
   readonly #self: PubKey;
+  readonly #clock: Clock;
   readonly #catalog: StoreCatalog;
   readonly #stores: Stores;
 
-  constructor(options: { self: PubKey; catalog: StoreCatalog; stores: Stores }) {
+  constructor(options: { self: PubKey; clock: Clock; catalog: StoreCatalog; stores: Stores }) {
     this.#self = options.self;
+    this.#clock = options.clock;
     this.#catalog = options.catalog;
     this.#stores = options.stores;
   }
@@ -44,10 +47,27 @@ export class Membership {
 
   /** Anybody can make a link, so being named in one is not enough. */
   mayRead(store: Store, peer: PubKey): boolean {
-    if (this.of(store).roleNow(peer) !== Role.UNSPECIFIED) return true;
+    if (this.of(store).roleNow(peer) !== Role.UNSPECIFIED) return !this.#isBeingRevoked(store, peer);
     if (this.of(store).isFormerMember(peer)) return false;
     const root = this.#catalog.rootOf(store)?.row;
     return root?.isRecovering === true && root.members.some((member) => equalBytes(member, peer));
+  }
+
+  /**
+   * Whether a child store has the cut of a revocation that its root has not received yet. The wait is limited, because the
+   * revocation may be lost with its author's disk.
+   */
+  #isBeingRevoked(store: Store, peer: PubKey): boolean {
+    if (store.parent === undefined || !store.system.hasLevelOps()) return false;
+    const members = this.of(store);
+    const standing = members.standingOf(peer)!;
+    return store.system.firstCuts().some(({ member, revocation, by, id }) => {
+      if (member === undefined || !equalBytes(member, peer)) return false;
+      if (standing.revocations.some((name) => equalBytes(name, revocation))) return false;
+      const author = members.standingOf(by);
+      const isRecent = Math.abs(this.#clock.now() - store.log.get(id)!.wallMs) < REVOCATION_WAIT_MS;
+      return isRecent && author !== undefined && compareRanks(rankOf(author), rankOf(standing)) > 0;
+    });
   }
 
   /** The peer through which this node returns, as long as the log does not show that it is a member. */

@@ -151,6 +151,7 @@ export class Node implements AsyncDisposable {
     });
     this.#membership = new Membership({
       self: this.self,
+      clock,
       catalog: this.#catalog,
       stores: this.#stores,
     });

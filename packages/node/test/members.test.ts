@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { verifyStore } from "@lattice/kernel";
+import { syncStores, verifyStore } from "@lattice/kernel";
 import { formatStoreId, systemClock, toHex, type Clock } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
@@ -76,6 +76,18 @@ describe("a revocation", () => {
     expect(cat.storeWarnings(cat.open("child"))).toEqual([
       expect.stringContaining("ben says that ann has removed this node"),
     ]);
+  });
+
+  it("keeps later writes from the member if a child store syncs before its root", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    for (const other of [ben, cat]) mesh.network.cut(ann.self, other.self);
+    await change(ann, cat, NONE);
+    await put(ann.open("child"), "k", "secret");
+    await syncStores(ann.open("child"), ben.open("child"));
+    expect([await get(ben.open("child"), "k"), roleOf(ben, cat)]).toEqual(["secret", Role.WRITER]);
+    await syncAll(cat);
+    expect(await get(cat.open("child"), "k")).toBeUndefined();
   });
 
   it("gets its cut in a child from an admin that holds the child", async () => {

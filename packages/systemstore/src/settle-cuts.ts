@@ -4,7 +4,7 @@
  * A cut counts if its author was an admin at that place, which can depend on other cuts. So present admins come first, and
  * then former ones by rank. Several cuts of one revocation add up: an admin whose copy is behind then erases nothing.
  */
-import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { isSoundCut, type Ancestry } from "./ancestry.ts";
 import type { SystemOpAt } from "./apply-op.ts";
@@ -38,7 +38,7 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
       const { revocation, tips } = op.cut;
       if (!isSoundCut(ancestry, id, tips) || isOwn(here, revocation)) continue;
       if (!mayAdminister(roleOfSystemOp(here, ancestry.placeOf(id)))) continue;
-      cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), tips, author));
+      cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), tips, { id, author }));
       verdicts.set(bytesKey(id), "");
     }
   }
@@ -59,8 +59,16 @@ function bestGrant({ terms }: Standing): Rank {
   return terms.reduce((best, term) => (compareRanks(term, best) > 0 ? term : best));
 }
 
-function extend(cut: weaver.CutRow | undefined, tips: readonly Uint8Array[], author: PubKey): weaver.CutRow {
-  return { tips: distinct([...(cut?.tips ?? []), ...tips]), by: distinct([...(cut?.by ?? []), author]) };
+function extend(
+  cut: weaver.CutRow | undefined,
+  tips: readonly Uint8Array[],
+  { id, author }: Omit<SystemOpAt, "op">,
+): weaver.CutRow {
+  return {
+    tips: distinct([...(cut?.tips ?? []), ...tips]),
+    by: distinct([...(cut?.by ?? []), author]),
+    id: cut?.id ?? id,
+  };
 }
 
 function distinct(items: readonly Uint8Array[]): Uint8Array[] {

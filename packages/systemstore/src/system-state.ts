@@ -52,6 +52,11 @@ export interface Child extends weaver.ChildRow {
   readonly genesisHash: Hash;
 }
 
+export interface FirstCut extends weaver.Cut {
+  readonly id: IntentionId;
+  readonly by: PubKey;
+}
+
 interface Known extends weaver.MemberRow {
   readonly standing: Standing;
   readonly role: Role;
@@ -67,6 +72,7 @@ export class SystemState implements RoleSource {
     keys?: readonly PubKey[];
     raises?: readonly weaver.SchemaRaise[];
     hasLevelOps?: boolean;
+    firstCuts?: readonly FirstCut[];
   };
 
   /** `version` must change whenever the table does. */
@@ -145,6 +151,15 @@ export class SystemState implements RoleSource {
   /** In a child store, the cut of a revocation; undefined if no admin has written one. */
   cutOf(revocation: Uint8Array): weaver.CutRow | undefined {
     return this.#row(concatBytes(CUT, revocation), weaver.CutRow);
+  }
+
+  /** In a child store, the first cut of each revocation. */
+  firstCuts(): readonly FirstCut[] {
+    return (this.#cache().firstCuts ??= this.#rows(CUT, weaver.CutRow).flatMap(({ row }) => {
+      const id = row.id!.slice() as IntentionId;
+      const { author, op } = parse(weaver.OpRow, this.#read.table("system-ops").get(id)!.slice());
+      return op?.op.oneofKind === "cut" ? { ...op.op.cut, id, by: author as PubKey } : [];
+    }));
   }
 
   /** In a root store, the last change of its own status or that of a store below; undefined if there was none. */

@@ -79,15 +79,19 @@ export class ChildCuts {
     if (equalBytes(member, child.author) || cut?.by.some(isAdmin) === true) return;
     // A former admin could still extend its cut, unless a present one repeats it.
     if (cut !== undefined)
-      return void (await writeCut(child, name, cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]));
+      return void (await writeCut(child, {
+        revocation: name,
+        member,
+        tips: cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[],
+      }));
     const isOnItsWay =
       !equalBytes(by, child.author) && isAdmin(by) && children.some((id) => equalBytes(id, child.id));
     if (isOnItsWay || this.#lacksWrites(child, member)) return;
-    await writeCut(
-      child,
-      name,
-      cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
-    );
+    await writeCut(child, {
+      revocation: name,
+      member,
+      tips: cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+    });
   }
 
   /** Whether another member has confirmed writes of `author` that are not here. */

@@ -136,11 +136,11 @@ export class RoleChanges {
       ...kept.map(({ key, role: granted }) => this.#confirm(root, key, granted)),
       writeRevocation(root, { member, role, nonce, sinceMs, children: children.map(({ id }) => id) }),
       ...children.map((child) =>
-        writeCut(
-          child,
-          name,
-          cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
-        ),
+        writeCut(child, {
+          revocation: name,
+          member,
+          tips: cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+        }),
       ),
     ]);
     // The cut may have taken the fence with it.

@@ -347,6 +347,12 @@ export interface Cut {
      * @generated from protobuf field: repeated bytes tips = 2
      */
     tips: Uint8Array[];
+    /**
+     * Lets a node stop serving the member before the revocation itself has arrived.
+     *
+     * @generated from protobuf field: optional bytes member = 3
+     */
+    member?: Uint8Array;
 }
 /**
  * Archives, restores or destroys the root store or a store below it. Only in a root store.
@@ -571,6 +577,12 @@ export interface CutRow {
      * @generated from protobuf field: repeated bytes by = 2
      */
     by: Uint8Array[];
+    /**
+     * In a child store, the first operation that counts.
+     *
+     * @generated from protobuf field: optional bytes id = 3
+     */
+    id?: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.StatusRow
@@ -1523,7 +1535,8 @@ class Cut$Type extends MessageType<Cut> {
     constructor() {
         super("lattice.weaver.v1.Cut", [
             { no: 1, name: "revocation", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "member", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Cut>): Cut {
@@ -1545,6 +1558,9 @@ class Cut$Type extends MessageType<Cut> {
                 case /* repeated bytes tips */ 2:
                     message.tips.push(reader.bytes());
                     break;
+                case /* optional bytes member */ 3:
+                    message.member = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1563,6 +1579,9 @@ class Cut$Type extends MessageType<Cut> {
         /* repeated bytes tips = 2; */
         for (let i = 0; i < message.tips.length; i++)
             writer.tag(2, WireType.LengthDelimited).bytes(message.tips[i]);
+        /* optional bytes member = 3; */
+        if (message.member !== undefined)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.member);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2183,7 +2202,8 @@ class CutRow$Type extends MessageType<CutRow> {
     constructor() {
         super("lattice.weaver.v1.CutRow", [
             { no: 1, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "id", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<CutRow>): CutRow {
@@ -2205,6 +2225,9 @@ class CutRow$Type extends MessageType<CutRow> {
                 case /* repeated bytes by */ 2:
                     message.by.push(reader.bytes());
                     break;
+                case /* optional bytes id */ 3:
+                    message.id = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2223,6 +2246,9 @@ class CutRow$Type extends MessageType<CutRow> {
         /* repeated bytes by = 2; */
         for (let i = 0; i < message.by.length; i++)
             writer.tag(2, WireType.LengthDelimited).bytes(message.by[i]);
+        /* optional bytes id = 3; */
+        if (message.id !== undefined)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.id);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
