@@ -52,3 +52,13 @@ it("uses known values, or unknown ids if there are none", () => {
   expect(bytesOf([Uint8Array.of(1, 2, 3)])).toContain("010203");
   expect(bytesOf([])).toContain(Buffer.from(PHANTOM_IDS[1]!).toString("hex"));
 });
+
+it("makes no negative number for an unsigned field with jstype = JS_NUMBER", () => {
+  const Size = new MessageType<{ size: number }>("test.Size", [
+    { no: 1, name: "size", kind: "scalar", T: ScalarType.UINT64, L: LongType.NUMBER },
+  ]);
+  const sizes = fc
+    .sample(anyMessage(Size), { numRuns: 100, seed: 1 })
+    .map((draft) => Size.create(draft([])).size);
+  expect([Math.min(...sizes), Math.max(...sizes)]).toEqual([0, Number.MAX_SAFE_INTEGER]);
+});

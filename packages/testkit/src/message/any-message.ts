@@ -131,10 +131,15 @@ function anyScalar(type: ScalarType, long?: LongType): fc.Arbitrary<Draft<unknow
 function anyLong(extremes: readonly bigint[], long: LongType | undefined): fc.Arbitrary<Draft<unknown>> {
   const formed = (value: bigint): unknown => {
     if (long === LongType.BIGINT) return value;
-    return long === LongType.NUMBER ? Number(BigInt.asIntN(53, value)) : String(value);
+    return long === LongType.NUMBER ? safeNumber(value) : String(value);
   };
   const values = fc.oneof(fc.constantFrom(...extremes), fc.bigInt(0n, 20n));
   return settled(values.map(formed));
+}
+
+/** Limits the value to what a number holds exactly, and keeps its sign. */
+function safeNumber(value: bigint): number {
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, Number(value)));
 }
 
 /** Longer than a key of a state table may be. */
