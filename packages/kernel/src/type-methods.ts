@@ -29,6 +29,7 @@ import type {
   Submitted,
 } from "@lattice/store";
 import { decodeOps, decodePayload } from "./decode-ops.ts";
+import { PoisonReason } from "./poison-reasons.ts";
 import type { Projected } from "./projection.ts";
 import type { Replica } from "./replica.ts";
 import { toMessage } from "./to-message.ts";
@@ -68,7 +69,11 @@ export class TypeMethods<Client> {
   constructor(options: TypeMethodsOptions<Client>) {
     this.#options = options;
     this.#replica = options.replica;
-    this.#queryContext = { read: this.#replica.projection.app, op: (id) => this.#op(id) };
+    this.#queryContext = {
+      read: this.#replica.projection.app,
+      op: (id) => this.#op(id),
+      cutOp: (id) => this.#op(id, PoisonReason.cut),
+    };
     const { roles, self } = this.#replica;
     this.#commandContext = {
       ...this.#queryContext,
@@ -182,12 +187,12 @@ export class TypeMethods<Client> {
     }
   }
 
-  #op(id: IntentionId): Op<unknown> | undefined {
+  /** Returns an op that has an effect, or else one that has none for this reason. */
+  #op(id: IntentionId, reason?: string): Op<unknown> | undefined {
     const witnessed = this.#replica.log.get(id);
     if (witnessed === undefined) return undefined;
     const ops = decodeOps(witnessed.intention);
-    if (ops?.op.oneofKind !== "app" || this.#replica.projection.poisonReason(id) !== undefined)
-      return undefined;
+    if (ops?.op.oneofKind !== "app" || this.#replica.projection.poisonReason(id) !== reason) return undefined;
     return decodePayload(this.#options.type, witnessed.intention, ops.op.app.payload);
   }
 

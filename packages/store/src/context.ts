@@ -7,10 +7,12 @@ import type { AuthorRole, Op, StateReader } from "./state.ts";
 export interface QueryContext<Payload> {
   readonly read: StateReader;
   /**
-   * Returns an operation of this store. Undefined if this node does not have it, if it was rejected, or if it
+   * Returns an operation of this store. Undefined if this node does not have it, if it was rejected or cut, or if it
    * does not belong to the store type.
    */
   readonly op: (id: IntentionId) => Op<Payload> | undefined;
+  /** Returns an operation only if it is cut, to follow its references. Absent in a cluster, which has no cuts. */
+  readonly cutOp?: (id: IntentionId) => Op<Payload> | undefined;
 }
 
 /** The intention that carries a submitted operation. */

@@ -19,6 +19,7 @@ import { checkCommands, checkDefinition, checkQueries } from "./method-checks.ts
 import { methodsOf } from "./method-call.ts";
 import { checkIndexes } from "./index-checks.ts";
 import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./order-checks.ts";
+import { checkRoles, checkUndo } from "./role-checks.ts";
 import type { StoreSuiteOptions, StoreUnderTest } from "./store-under-test.ts";
 import { checkStreams } from "./stream-checks.ts";
 
@@ -41,6 +42,10 @@ export function storeChecks(under: StoreUnderTest): Checks<StoreUnderTest> {
     "can be rebuilt from its log, even if that is interrupted": checkRebuild,
     "continues from a snapshot": checkSnapshot,
     "reaches the same state without a revoked author": checkRevocation,
+    "reaches the same state in every causal order with mixed roles and cut operations": checkRoles,
+    ...(under.type.undo !== undefined && {
+      "undoes operations as if they had never been applied": checkUndo,
+    }),
     ...(under.type.indexes !== undefined && {
       "can rebuild its indexes from its other tables": checkIndexes,
     }),

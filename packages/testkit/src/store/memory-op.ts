@@ -1,5 +1,8 @@
 import { concatBytes, makeId, sha256, u64be, type Hlc, type IntentionId, type PubKey } from "@lattice/model";
-import type { Op, StoreType } from "@lattice/store";
+import type { AuthorRole, Op, StoreType } from "@lattice/store";
+
+/** The role with which an operation counts, or `cut` if a revocation has taken its effect. */
+export type OpRole = AuthorRole | "cut";
 
 export interface MemoryOp {
   /** Its payload is undefined if `bytes` cannot be decoded. */
@@ -7,6 +10,8 @@ export interface MemoryOp {
   readonly bytes: Uint8Array;
   /** Ids of the heads that its author had seen. */
   readonly parents: readonly IntentionId[];
+  /** Default: writer. */
+  readonly role?: OpRole;
 }
 
 export interface OpFields {

@@ -22,6 +22,8 @@ import {
 import {
   allTables,
   Refusal,
+  type AppliedOp,
+  type AuthorRole,
   type Change,
   type CommandContext,
   type Gap,
@@ -36,7 +38,7 @@ import {
 import { authorNamed } from "../fakes/named-keys.ts";
 import { CHANGES_PENDING_MAX, CLOCK_START, PAYLOAD_BYTES_MAX } from "../limits.ts";
 import { assertEvents } from "./assert-events.ts";
-import { composeOp, readOp, type MemoryOp } from "./memory-op.ts";
+import { composeOp, readOp, type MemoryOp, type OpRole } from "./memory-op.ts";
 import { MemoryState } from "./memory-state.ts";
 
 export interface ReplicaOptions {
@@ -44,6 +46,13 @@ export interface ReplicaOptions {
   readonly author: string;
   /** The initial clock, an HLC. Each operation advances it by one. */
   readonly clock?: bigint;
+  /** The author's role. Default: writer. */
+  readonly role?: AuthorRole;
+}
+
+export interface RoleChange {
+  readonly id: IntentionId;
+  readonly role: OpRole;
 }
 
 /** Applies its own operations at once. */
@@ -99,10 +108,10 @@ export class MemoryReplica<Client = unknown> {
     return this.#byId.has(bytesKey(id));
   }
 
-  /** Returns undefined if the replica does not have the operation or cannot decode it. */
+  /** Returns undefined if the replica does not have the operation, if it is cut, or if it cannot be decoded. */
   op(id: IntentionId): Op<any> | undefined {
     const entry = this.#byId.get(bytesKey(id));
-    return entry && readOp(this.type, entry);
+    return entry === undefined || entry.role === "cut" ? undefined : readOp(this.type, entry);
   }
 
   /** Creates an operation that this replica would write now, without applying it. */
@@ -112,7 +121,9 @@ export class MemoryReplica<Client = unknown> {
     const seq = (this.#seqByAuthor.get(bytesKey(author)) ?? 0) + 1;
     const timestamp = (this.#clock + 1n) as Hlc;
     const parents = [...this.#heads.values()].sort(compareBytes);
-    return composeOp(this.type, { author, seq, timestamp, parents, bytes });
+    const composed = composeOp(this.type, { author, seq, timestamp, parents, bytes });
+    const { role } = this.#options;
+    return role === undefined ? composed : { ...composed, role };
   }
 
   /** Throws `too-large` if the payload does not fit into an intention. */
@@ -135,6 +146,29 @@ export class MemoryReplica<Client = unknown> {
     this.#note(entry);
     this.#publish({ kind: "change", events: this.#applyToState(entry), position: this.position() });
     return true;
+  }
+
+  /**
+   * Does what a node does when it learns of a revocation: undoes the operations in the given order, then applies them
+   * with their new roles. Rebuilds the state if the type has no `undo`. Each id may occur once.
+   */
+  reapply(changes: readonly RoleChange[]): void {
+    const undone = new Set<string>();
+    const applied = (id: IntentionId): AppliedOp<any> | undefined =>
+      undone.has(bytesKey(id)) ? undefined : this.#applied(id);
+    for (const { id } of changes) {
+      const op = applied(id);
+      if (op !== undefined) this.state.transaction((tx) => this.type.undo?.(tx, op, applied));
+      undone.add(bytesKey(id));
+    }
+    const entries = changes.map((change) => this.#changeRole(change));
+    if (this.type.undo === undefined) this.#state = new MemoryState(allTables(this.type));
+    for (const entry of this.type.undo === undefined ? this.log : entries) {
+      this.refused.delete(toHex(entry.op.id));
+      this.#applyToState(entry);
+    }
+    this.flush();
+    this.#changes.publish({ kind: "gap", position: this.position() });
   }
 
   /** Applies all operations that only the other replica has, in its order. */
@@ -168,18 +202,22 @@ export class MemoryReplica<Client = unknown> {
       (index) => compareBytes(concatBytes(u64be(0), u64be(index)), position) === 0,
     );
     if (count === undefined) return undefined;
-    return this.log.slice(count).flatMap((entry) => readOp(this.type, entry) ?? []);
+    return this.log.slice(count).flatMap(({ op }) => this.op(op.id) ?? []);
   }
 
   queryContext(): QueryContext<any> {
-    return { read: { table: (name) => this.state.reader.table(name) }, op: (id) => this.op(id) };
+    return {
+      read: { table: (name) => this.state.reader.table(name) },
+      op: (id) => this.op(id),
+      cutOp: (id) => this.#cutOp(id),
+    };
   }
 
   commandContext(): CommandContext<any> {
     return {
       ...this.queryContext(),
       author: this.author,
-      role: "writer",
+      role: this.#options.role ?? "writer",
       submit: (payload) => this.#submitted(payload),
     };
   }
@@ -213,12 +251,37 @@ export class MemoryReplica<Client = unknown> {
     if (op.timestamp > this.#clock) this.#clock = op.timestamp;
   }
 
+  #cutOp(id: IntentionId): Op<any> | undefined {
+    const entry = this.#byId.get(bytesKey(id));
+    return entry?.role === "cut" && !this.refused.has(toHex(id)) ? readOp(this.type, entry) : undefined;
+  }
+
+  #changeRole({ id, role }: RoleChange): MemoryOp {
+    const entry = this.#byId.get(bytesKey(id));
+    assert(entry !== undefined, "the replica has the operation");
+    const changed = { ...entry, role };
+    this.#byId.set(bytesKey(id), changed);
+    this.log[this.log.indexOf(entry)] = changed;
+    return changed;
+  }
+
+  /** Returns an operation that `apply` or `applyCut` has accepted. As in the kernel, it has no role. */
+  #applied(id: IntentionId): AppliedOp<any> | undefined {
+    const entry = this.#byId.get(bytesKey(id));
+    if (entry === undefined || this.refused.has(toHex(id))) return undefined;
+    const isCut = entry.role === "cut";
+    const op = isCut && this.type.applyCut === undefined ? undefined : readOp(this.type, entry);
+    return op && { ...op, isCut };
+  }
+
   #applyToState(entry: MemoryOp): readonly unknown[] {
+    const { role = "writer" } = entry;
     const op = readOp(this.type, entry);
     try {
       if (op === undefined) throw new Refusal("undecodable");
       return this.state.transaction((tx) => {
-        const events: unknown = this.type.apply(tx, op);
+        const events: unknown =
+          role === "cut" ? (this.type.applyCut?.(tx, op) ?? []) : this.type.apply(tx, { ...op, role });
         assertEvents(events);
         return events;
       });

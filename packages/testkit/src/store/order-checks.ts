@@ -15,7 +15,7 @@ import type { StoreUnderTest } from "./store-under-test.ts";
 export async function checkConvergence(under: StoreUnderTest): Promise<void> {
   const cases = opDag(under).map((nodes) => ({ nodes }));
   await holdForAll(under, cases, ({ nodes }) => {
-    assertConverges(under.type, nodes, writeOps(under.type, nodes));
+    assertConverges(under.type, { nodes, ops: writeOps(under.type, nodes) });
   });
 }
 
@@ -67,20 +67,27 @@ export async function checkRevocation(under: StoreUnderTest): Promise<void> {
     seq: fc.nat(3),
   });
   await holdForAll(under, cases, ({ nodes, author, seq }) => {
-    assertConverges(under.type, withoutAuthor(nodes, { author, seq }), writeOps(under.type, nodes));
+    assertConverges(under.type, {
+      nodes: withoutAuthor(nodes, { author, seq }),
+      ops: writeOps(under.type, nodes),
+    });
   });
 }
 
-function assertConverges(type: StoreType, nodes: readonly OpNode<any>[], ops: readonly MemoryOp[]): void {
+/** `note` describes the case in the report of a failure. */
+export function assertConverges(
+  type: StoreType,
+  { nodes, ops, note = "" }: { nodes: readonly OpNode<any>[]; ops: readonly MemoryOp[]; note?: string },
+): void {
   const [first, ...others] = deliveryOrders(nodes).map((order) => {
     const replica = new MemoryReplica(type, { author: "reader" });
     for (const { index } of order) for (const _ of ["first", "again"]) replica.apply(ops[index]!);
-    return pictureOf(replica, `in the order ${orderInWords(order)}`);
+    return pictureOf(replica, `in the order ${orderInWords(order)}${note}`);
   });
   for (const other of others) assertSamePicture(first!, other);
 }
 
-function deliver(type: StoreType, ops: readonly MemoryOp[]): MemoryReplica {
+export function deliver(type: StoreType, ops: readonly MemoryOp[]): MemoryReplica {
   const replica = new MemoryReplica(type, { author: "reader" });
   for (const entry of ops) replica.apply(entry);
   return replica;
