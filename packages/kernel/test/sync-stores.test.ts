@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
+import { utf8 } from "@lattice/model";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { admit, idText, openStore, revoke, syncStores, type Store } from "../src/index.ts";
 
@@ -75,6 +76,24 @@ describe("two copies of a store", () => {
     for (const store of [laptop, phone])
       for await (const { values } of mapOf(store.methods).conflicts())
         expect(values).toEqual(["blue", "red"]);
+  });
+
+  it("keep the history of a key from before a write that is cut", async () => {
+    await using owner = await open("owner");
+    await using revoked = await open("revoked", owner);
+    await using other = await open("other", owner);
+    for (const { author } of [revoked, other]) await admit(owner, author);
+    await mapOf(owner.methods).set("key", "v1");
+    await syncStores(owner, revoked);
+    await mapOf(revoked.methods).set("key", "cut");
+    await syncStores(revoked, other);
+    await mapOf(other.methods).set("key", "v2");
+    await revoke(owner, revoked.author);
+    await syncStores(owner, other);
+    for (const { methods } of [owner, other]) {
+      const { writes } = await methods.history({ key: utf8("key") });
+      expect(writes.map(({ value }) => Buffer.from(value!).toString())).toEqual(["v2", "v1"]);
+    }
   });
 
   it("can pass on writes from a copy to a third one", async () => {

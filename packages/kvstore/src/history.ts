@@ -1,7 +1,7 @@
 /**
  * The writes of a key, latest first. The walk starts at the key's heads and follows what each write
  * supersedes. Every other write was superseded by a later one, so the walk finds all that the DAG still
- * contains.
+ * contains. It passes through writes that are cut, and does not list them.
  *
  * A write is newer than everything it supersedes, so the walk never meets a write twice, and `pending` is its
  * whole state.
@@ -18,11 +18,16 @@ import {
   LatticeError,
   type IntentionId,
 } from "@lattice/model";
-import type { Op, QueryContext } from "@lattice/store";
+import type { QueryContext } from "@lattice/store";
 import { checkKey } from "./check-request.ts";
 import type { HistoryReply, HistoryRequest, KvOp, KvWrite } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS, refusalOfOp } from "./kv-op.ts";
-import { HEAD_COUNT_MAX, HISTORY_PENDING_COUNT_MAX, PAGE_BYTES_MAX } from "./limits.ts";
+import {
+  HEAD_COUNT_MAX,
+  HISTORY_CUT_COUNT_MAX,
+  HISTORY_PENDING_COUNT_MAX,
+  PAGE_BYTES_MAX,
+} from "./limits.ts";
 import { pageCount } from "./page.ts";
 import { headMessage } from "./queries.ts";
 
@@ -30,6 +35,7 @@ type Context = QueryContext<KvOp>;
 
 interface PastWrite extends Head {
   readonly supersedes: readonly IntentionId[];
+  readonly isCut: boolean;
 }
 
 export function history(context: Context, request: HistoryRequest): HistoryReply {
@@ -39,10 +45,12 @@ export function history(context: Context, request: HistoryRequest): HistoryReply
   walk.add(request.cursor.length === 0 ? headIds(context, request.key) : decodeCursor(request.cursor));
   const writes = [];
   let bytes = 0;
-  while (writes.length < countMax && bytes < PAGE_BYTES_MAX) {
+  let cutCount = 0;
+  while (writes.length < countMax && bytes < PAGE_BYTES_MAX && cutCount < HISTORY_CUT_COUNT_MAX) {
     const write = walk.next();
     if (write === undefined) break;
-    writes.push(headMessage(write));
+    if (write.isCut) cutCount += 1;
+    else writes.push(headMessage(write));
     bytes += write.value?.length ?? 0;
   }
   return { writes, next: concatBytes(...walk.pendingIds()) };
@@ -76,7 +84,7 @@ class Walk {
     for (const id of ids) {
       const name = bytesKey(id);
       if (this.#pending.has(name)) continue;
-      const write = pastWrite(this.#context.op(id), this.#key);
+      const write = pastWrite(this.#context, id, this.#key);
       if (write !== undefined) this.#pending.set(name, write);
     }
   }
@@ -100,10 +108,12 @@ class Walk {
 }
 
 /** Undefined if this node does not have the op, or if it is invalid or does not write the key. */
-function pastWrite(op: Op<KvOp> | undefined, key: Uint8Array): PastWrite | undefined {
+function pastWrite(context: Context, id: IntentionId, key: Uint8Array): PastWrite | undefined {
+  const counted = context.op(id);
+  const op = counted ?? context.cutOp?.(id);
   if (op === undefined || refusalOfOp(op) !== undefined) return undefined;
   const write: KvWrite | undefined = op.payload.writes.findLast((each) => equalBytes(each.key, key));
   if (write === undefined) return undefined;
   const supersedes = write.supersedes as IntentionId[];
-  return { id: op.id, author: op.author, value: write.value, supersedes };
+  return { id: op.id, author: op.author, value: write.value, supersedes, isCut: counted === undefined };
 }

@@ -32,3 +32,6 @@ export const RESUME_KEY_COUNT_MAX = 16_384;
 export const RESUME_OP_COUNT_MAX = 65_536;
 /** Keys of the initial state that a watch remembers, to avoid sending them twice. */
 export const TOLD_COUNT_MAX = 65_536;
+
+/** Cut writes that one page of history skips. A revoked member can leave any number of them. */
+export const HISTORY_CUT_COUNT_MAX = 10_000;
