@@ -17,7 +17,7 @@ import { shortHex } from "./print/value.ts";
 import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
 import { storeKey } from "./store-key.ts";
-import type { StoreMethod } from "./store-methods.ts";
+import { methodSummary, type StoreMethod } from "./store-methods.ts";
 import { waitFlagsOf } from "./wait.ts";
 import { quoteWord, splitWords } from "./tokenizer.ts";
 
@@ -122,11 +122,7 @@ class Completion {
 
   async #firstWords(): Promise<readonly Candidate[]> {
     if (this.#typed.last.startsWith("-")) return this.#flagCandidates();
-    const methods = await this.#methods();
-    return [
-      ...nextWords([]),
-      ...[...methods.values()].map(({ name, summary }) => ({ word: name, help: summary })),
-    ];
+    return [...nextWords([]), ...(await this.#methodCandidates())];
   }
 
   async #later(): Promise<readonly Candidate[]> {
@@ -179,10 +175,7 @@ class Completion {
         return types.map(({ type }) => ({ word: type, help: "" }));
       }
       case "method":
-        return [...(await this.#methods()).values()].map(({ name, summary }) => ({
-          word: name,
-          help: summary,
-        }));
+        return await this.#methodCandidates();
       case "command":
         return this.#firstWords();
       case "stream":
@@ -242,6 +235,18 @@ class Completion {
   async #currentStore(): Promise<daemon.Store | undefined> {
     if (this.#store !== undefined) return (await this.#client()).store.resolve({ store: this.#store });
     return this.#session.seekStore(new AbortController().signal);
+  }
+
+  /** Offers only the methods that this node may call. */
+  async #methodCandidates(): Promise<readonly Candidate[]> {
+    try {
+      const store = await this.#currentStore();
+      if (store === undefined) return [];
+      const { allowed } = await this.#session.methodsByPermission(store, new AbortController().signal);
+      return allowed.map((method) => ({ word: method.name, help: methodSummary(method) }));
+    } catch {
+      return [];
+    }
   }
 
   async #methods(): Promise<ReadonlyMap<string, StoreMethod>> {

@@ -5,7 +5,7 @@ import type { Flag } from "./flags.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "./invocation.ts";
 import { plainPaint, type Paint } from "./print/paint.ts";
 import { alignRows } from "./print/table.ts";
-import type { StoreMethod } from "./store-methods.ts";
+import { methodSummary, type MethodsByPermission, type StoreMethod } from "./store-methods.ts";
 import { waitFlagsOf } from "./wait.ts";
 
 export const GROUP_TITLES: Readonly<Record<Group, string>> = {
@@ -93,19 +93,26 @@ export function familyHelp(words: readonly string[]): string[] | undefined {
 
 export function methodListHelp(
   type: string,
-  methods: Iterable<StoreMethod>,
+  { allowed, denied }: MethodsByPermission,
   paint: Paint = plainPaint,
 ): string[] {
-  const rows = [...methods].map((method) => [`  ${method.name}`, method.summary]);
-  return ["", paint("title", `Methods of this store (${type}):`), ...alignRows(rows)];
+  const rows = allowed.map((method) => [`  ${method.name}`, methodSummary(method)]);
+  const names = denied.map(({ name }) => name).join(", ");
+  return [
+    "",
+    paint("title", `Methods of this store (${type}):`),
+    ...alignRows(rows),
+    ...(names === "" ? [] : ["", `These need a higher role than this node has: ${names}`]),
+  ];
 }
 
 export function methodHelp(method: StoreMethod): string[] {
+  const summary = methodSummary(method);
   const flags = waitFlagsOf(method);
   const fields = method.arguments.filter((argument) => argument.help !== "");
   const rows = fields.map(({ name, help }) => [`  ${name}`, help]);
   return [
-    ...(method.summary === "" ? [] : [method.summary]),
+    ...(summary === "" ? [] : [summary]),
     `  ${method.usage}`,
     ...(rows.length === 0 ? [] : ["", "Arguments:", ...alignRows(rows)]),
     ...(flags.length === 0 ? [] : ["", "Flags:", ...flagRows(flags)]),

@@ -292,9 +292,10 @@ async function helpLines(
 ): Promise<readonly string[]> {
   if (words.length === 0) {
     const store = await context.store().catch(() => undefined);
-    const methods = store === undefined ? undefined : await session.methodsOf(store, context.signal);
+    const methods =
+      store === undefined ? undefined : await session.methodsByPermission(store, context.signal);
     const { paint } = context.output;
-    const own = methods === undefined ? [] : methodListHelp(store!.type, methods.values(), paint);
+    const own = methods === undefined ? [] : methodListHelp(store!.type, methods, paint);
     return [...overview(paint), ...own];
   }
   const command = findCommand(words);

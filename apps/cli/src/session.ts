@@ -10,7 +10,12 @@ import type { BytesForm } from "./print/value.ts";
 import type { StateFiles } from "./state-files.ts";
 import { isInUse } from "./store-family.ts";
 import { storeHex, storeKey } from "./store-key.ts";
-import { describeMethods, type StoreMethod } from "./store-methods.ts";
+import {
+  deniedMethods,
+  describeMethods,
+  type MethodsByPermission,
+  type StoreMethod,
+} from "./store-methods.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import type { Environment, World } from "./world.ts";
 
@@ -119,6 +124,16 @@ export class Session {
     const methods = await describeMethods(await this.client(), storeKey(store), { reflect, signal });
     this.#methodsByType.set(store.type, methods);
     return methods;
+  }
+
+  /** Splits the methods of a store by whether this node's present role allows them. */
+  async methodsByPermission(store: daemon.Store, signal: AbortSignal): Promise<MethodsByPermission> {
+    const all = [...(await this.methodsOf(store, signal)).values()];
+    const denied = await deniedMethods(await this.client(), storeKey(store), signal);
+    return {
+      allowed: all.filter(({ rpc }) => !denied.has(rpc)),
+      denied: all.filter(({ rpc }) => denied.has(rpc)),
+    };
   }
 
   /** Stops the streams and closes the connection, but not the node. */

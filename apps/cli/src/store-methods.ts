@@ -19,10 +19,17 @@ export interface StoreMethod {
   readonly rpc: string;
   readonly kind: "command" | "query" | "stream";
   readonly summary: string;
+  /** The role that it needs; empty if that is the default for its kind. */
+  readonly role: string;
   readonly request: MessageType;
   readonly reply: MessageType;
   readonly usage: string;
   readonly arguments: readonly { readonly name: string; readonly help: string }[];
+}
+
+export interface MethodsByPermission {
+  readonly allowed: readonly StoreMethod[];
+  readonly denied: readonly StoreMethod[];
 }
 
 const KINDS = {
@@ -40,7 +47,7 @@ export async function describeMethods(
   const description = await client.dynamic.describe({ store }, { signal: options.signal });
   const service = (await options.reflect(description.descriptors)).service(description.service);
   const methods = new Map<string, StoreMethod>();
-  for (const { name: rpc, kind, summary } of description.methods) {
+  for (const { name: rpc, kind, summary, role } of description.methods) {
     const info = service.methods.find((method) => method.name === rpc || method.localName === rpc);
     if (info === undefined) {
       throw new LatticeError(
@@ -50,9 +57,32 @@ export async function describeMethods(
     }
     const shape: MethodShape = { name: kebabCase(info.name), kind: KINDS[kind] ?? "query", request: info.I };
     const described = { usage: usageOf(shape), arguments: argumentsOf(shape.request) };
-    methods.set(shape.name, { ...shape, ...described, rpc, summary, reply: info.O });
+    const isDefault = role === (shape.kind === "command" ? "writer" : "reader");
+    methods.set(shape.name, {
+      ...shape,
+      ...described,
+      rpc,
+      summary,
+      role: isDefault ? "" : role,
+      reply: info.O,
+    });
   }
   return methods;
+}
+
+/** Returns the `rpc` names of the methods that this node's role does not allow. Roles change, so do not cache them. */
+export async function deniedMethods(
+  client: LatticeClient,
+  store: string,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const { methods } = await client.dynamic.describe({ store }, { signal });
+  return new Set(methods.filter(({ denied }) => denied).map(({ name }) => name));
+}
+
+/** Returns the summary and, if it is unusual, the role that the method needs. */
+export function methodSummary({ summary, role }: StoreMethod): string {
+  return role === "" ? summary : `${summary} (needs the role ${role})`.trimStart();
 }
 
 /** Returns the encoded request for the given arguments. */

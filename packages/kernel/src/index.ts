@@ -23,6 +23,7 @@ export { openStore, openStoreAt, type OpenStoreAtOptions, type OpenStoreOptions 
 export { toBatches, type Batch } from "./outgoing.ts";
 export type { DraftState, StorePlace } from "./place.ts";
 export type { Pipelined, PipelinedCall } from "./pipeline.ts";
+export { ownRole } from "./call-permission.ts";
 export { decodeOps } from "./decode-ops.ts";
 export type { Projected, TableSum } from "./projection.ts";
 export { rebuildStore, type RebuildOptions, type RebuiltLog } from "./rebuild.ts";

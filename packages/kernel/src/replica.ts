@@ -243,6 +243,14 @@ export class Replica {
     });
   }
 
+  /** Throws `unavailable` while writes are paused, and `permission-denied` if this node is not a writer. */
+  assertMayWrite(): void {
+    const pause = this.whyWritesPause?.() ?? "";
+    if (pause !== "") throw new LatticeError("unavailable", pause);
+    if (!mayWrite(this.roles.roleNow(this.self)))
+      throw new LatticeError("permission-denied", whyNotWriter(this, this.#options.clock.now()));
+  }
+
   /**
    * Writes an op of this node. Without `sign`, the intention stays unsigned until `seal` signs the last one
    * before a flush. Throws `permission-denied`, `too-large` or `unavailable`, and then changes nothing.
@@ -259,10 +267,7 @@ export class Replica {
         `a write of ${bytes.length} bytes is over the limit of ${OPS_BYTES_MAX}`,
       );
     }
-    const pause = this.whyWritesPause?.() ?? "";
-    if (pause !== "") throw new LatticeError("unavailable", pause);
-    if (!mayWrite(this.roles.roleNow(this.self)))
-      throw new LatticeError("permission-denied", whyNotWriter(this, this.#options.clock.now()));
+    this.assertMayWrite();
     if (this.isBehindItself) {
       throw new LatticeError(
         "unavailable",

@@ -12,9 +12,7 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { checkingRequests } from "@lattice/store";
-import { roleName } from "@lattice/systemstore";
 import type {
-  AuthorRole,
   CallOptions,
   Change,
   CommandContext,
@@ -28,6 +26,7 @@ import type {
   StreamContext,
   Submitted,
 } from "@lattice/store";
+import { assertMayCall, ownRole } from "./call-permission.ts";
 import { decodeOps, decodePayload } from "./decode-ops.ts";
 import { PoisonReason } from "./poison-reasons.ts";
 import type { Projected } from "./projection.ts";
@@ -74,12 +73,11 @@ export class TypeMethods<Client> {
       op: (id) => this.#op(id),
       cutOp: (id) => this.#op(id, PoisonReason.cut),
     };
-    const { roles, self } = this.#replica;
     this.#commandContext = {
       ...this.#queryContext,
-      author: self,
+      author: this.#replica.self,
       get role() {
-        return (roleName(roles.roleNow(self)) || "reader") as AuthorRole | "reader";
+        return ownRole(options.replica);
       },
       submit: (payload) => options.submit(payload as object),
     };
@@ -96,6 +94,7 @@ export class TypeMethods<Client> {
     this.#options.assertOpen();
     const waiting = this.#options.whenReadable(method.kind === "command" ? withoutStale(options) : options);
     if (waiting !== undefined) await waiting;
+    assertMayCall(this.#replica, method);
     const message = toMessage(method.info.I, request);
     const reply =
       method.kind === "command"
@@ -170,7 +169,12 @@ export class TypeMethods<Client> {
     };
     try {
       await this.#options.whenReadable(watched);
-      for await (const message of method.run(context, request, signal)) yield method.info.O.create(message);
+      assertMayCall(this.#replica, method);
+      for await (const message of method.run(context, request, signal)) {
+        // The role can be lowered while the stream runs.
+        assertMayCall(this.#replica, method);
+        yield method.info.O.create(message);
+      }
     } finally {
       ended.abort();
     }

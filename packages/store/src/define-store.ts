@@ -18,6 +18,7 @@ import {
   type UnaryRequest,
 } from "./methods.ts";
 import type { StoreIndexes } from "./indexes.ts";
+import { roleProblem } from "./method-role.ts";
 import type { AppliedOp, AuthorRole, Op, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
@@ -241,5 +242,8 @@ function methodOf<Client, Payload extends object, Event>(
       `${definition.type}: method ${info.name} is not a ${handler.kind}`,
     );
   }
-  return { ...handler, info } as StoreMethod;
+  const method = { ...handler, info } as StoreMethod;
+  const problem = roleProblem(method);
+  if (problem !== undefined) throw new LatticeError("invalid-argument", `${definition.type}: ${problem}`);
+  return method;
 }

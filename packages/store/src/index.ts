@@ -19,6 +19,7 @@ export {
   type StoreType,
 } from "./define-store.ts";
 export { allTables, type StoreIndexes } from "./indexes.ts";
+export { mayCall, neededRole, type MemberRole } from "./method-role.ts";
 export {
   checkingRequests,
   serviceInfoOf,

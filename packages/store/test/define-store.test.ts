@@ -95,3 +95,21 @@ it("names the method that lacks a handler if a definition has no streams", () =>
     "test:lists: method Watch needs exactly one handler",
   );
 });
+
+it.each([
+  ["Add", "boss", 'the role of the command Add must be one of writer, admin, owner, not "boss"'],
+  ["Add", "reader", 'the role of the command Add must be one of writer, admin, owner, not "reader"'],
+  ["List", "Admin", 'the role of the query List must be one of reader, writer, admin, owner, not "Admin"'],
+])("refuses the method %s with the role %s", (name, role, message) => {
+  class Guarded extends ListsClient {
+    override readonly methods = service.methods.map((method) =>
+      method.name === name ? { ...method, options: { "lattice.options.v1.role": role } } : method,
+    );
+  }
+  const handlers = {
+    commands: { add: () => ({}) },
+    queries: { list: () => ({}) },
+    streams: { watch: () => [] },
+  };
+  expect(() => defineStore({ ...lists, service: Guarded, ...handlers })).toThrow(`test:lists: ${message}`);
+});

@@ -11,6 +11,7 @@ import {
 } from "@protobuf-ts/runtime";
 
 export const SUMMARY_OPTION = "lattice.options.v1.summary";
+const ROLE_OPTION = "lattice.options.v1.role";
 export const HELP_OPTION = "lattice.options.v1.help";
 export const NAMED_OPTION = "lattice.options.v1.named";
 export const VALUES_OPTION = "lattice.options.v1.values";
@@ -22,7 +23,10 @@ interface CustomOption {
 }
 
 /** Extensions of `google.protobuf.MethodOptions`. */
-export const METHOD_OPTIONS: readonly CustomOption[] = [{ no: 50001, name: SUMMARY_OPTION, type: "string" }];
+export const METHOD_OPTIONS: readonly CustomOption[] = [
+  { no: 50001, name: SUMMARY_OPTION, type: "string" },
+  { no: 50002, name: ROLE_OPTION, type: "string" },
+];
 /** Extensions of `google.protobuf.FieldOptions`. */
 export const FIELD_OPTIONS: readonly CustomOption[] = [
   { no: 50001, name: HELP_OPTION, type: "string" },

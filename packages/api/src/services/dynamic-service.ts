@@ -1,9 +1,9 @@
 /** Implements `DynamicStoreService`, which calls the methods of any store type by reflection. */
 import { LatticeError } from "@lattice/model";
-import type { Store } from "@lattice/kernel";
+import { ownRole, type Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import { daemon, DynamicStoreServiceClient } from "@lattice/proto";
-import type { StoreMethod } from "@lattice/store";
+import { mayCall, neededRole, type StoreMethod } from "@lattice/store";
 import { SUMMARY_OPTION } from "../descriptors/custom-options.ts";
 import { positionOf, setPosition } from "../position.ts";
 import { describeService } from "../descriptors/describe-service.ts";
@@ -16,14 +16,17 @@ const KINDS = { command: Kind.COMMAND, query: Kind.QUERY, stream: Kind.STREAM } 
 export function dynamicStoreService(node: Node): ServiceHandlers<DynamicStoreServiceClient> {
   return implementService(DynamicStoreServiceClient, {
     describe: async ({ store }) => {
-      const { type } = node.open(store);
+      const opened = node.open(store);
+      const { type } = opened;
       return {
         descriptors: describeService(type.service),
         service: type.service.typeName,
-        methods: [...type.methods.values()].map(({ kind, info }) => ({
-          name: info.name,
-          kind: KINDS[kind],
-          summary: String(info.options[SUMMARY_OPTION] ?? ""),
+        methods: [...type.methods.values()].map((method) => ({
+          name: method.info.name,
+          kind: KINDS[method.kind],
+          summary: String(method.info.options[SUMMARY_OPTION] ?? ""),
+          role: neededRole(method),
+          denied: !mayCall(ownRole(opened.replica), method),
         })),
         explains: type.explain !== undefined,
       };

@@ -46,7 +46,7 @@ export interface ReplicaOptions {
   readonly author: string;
   /** The initial clock, an HLC. Each operation advances it by one. */
   readonly clock?: bigint;
-  /** The author's role. Default: writer. */
+  /** The role with which its operations count. Default: writer. The option `role` of methods is not enforced. */
   readonly role?: AuthorRole;
 }
 

@@ -2376,6 +2376,8 @@ export interface Method {
      */
     name: string;
     /**
+     * Only commands write.
+     *
      * @generated from protobuf field: lattice.daemon.v1.Method.Kind kind = 2
      */
     kind: Method_Kind;
@@ -2383,6 +2385,18 @@ export interface Method {
      * @generated from protobuf field: string summary = 3
      */
     summary: string;
+    /**
+     * The lowest role that may call it. Empty in a cluster and in the first release.
+     *
+     * @generated from protobuf field: string role = 4
+     */
+    role: string;
+    /**
+     * The present role of this node in the store is too low to call it.
+     *
+     * @generated from protobuf field: bool denied = 5
+     */
+    denied: boolean;
 }
 /**
  * @generated from protobuf enum lattice.daemon.v1.Method.Kind
@@ -9081,7 +9095,9 @@ class Method$Type extends MessageType<Method> {
         super("lattice.daemon.v1.Method", [
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "kind", kind: "enum", T: () => ["lattice.daemon.v1.Method.Kind", Method_Kind, "KIND_"] },
-            { no: 3, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "denied", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Method>): Method {
@@ -9089,6 +9105,8 @@ class Method$Type extends MessageType<Method> {
         message.name = "";
         message.kind = 0;
         message.summary = "";
+        message.role = "";
+        message.denied = false;
         if (value !== undefined)
             reflectionMergePartial<Method>(this, message, value);
         return message;
@@ -9106,6 +9124,12 @@ class Method$Type extends MessageType<Method> {
                     break;
                 case /* string summary */ 3:
                     message.summary = reader.string();
+                    break;
+                case /* string role */ 4:
+                    message.role = reader.string();
+                    break;
+                case /* bool denied */ 5:
+                    message.denied = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -9128,6 +9152,12 @@ class Method$Type extends MessageType<Method> {
         /* string summary = 3; */
         if (message.summary !== "")
             writer.tag(3, WireType.LengthDelimited).string(message.summary);
+        /* string role = 4; */
+        if (message.role !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.role);
+        /* bool denied = 5; */
+        if (message.denied !== false)
+            writer.tag(5, WireType.Varint).bool(message.denied);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
