@@ -5,7 +5,7 @@
  * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their last
  * writes are not lost.
  */
-import { decodeIntention, equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import { decodeIntention, equalBytes, LatticeError, type Hash, type PubKey } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import { mayAdminister, Role, VoidReason } from "@lattice/systemstore";
@@ -28,6 +28,7 @@ export interface Closure {
 }
 
 export interface ChildChoice {
+  readonly genesisHash: Hash;
   readonly name: string;
   readonly isWanted: boolean;
   readonly isHere: boolean;
@@ -159,6 +160,7 @@ export class Lifecycle {
     const { catalog } = this.#options;
     const { children } = catalog.entryOf(store)!.row;
     return store.system.children().map(({ alias, genesisHash }) => ({
+      genesisHash,
       name: alias,
       isWanted: isWanted(children, alias),
       isHere: catalog.byGenesis(genesisHash) !== undefined,

@@ -1,4 +1,5 @@
 /** Implements the methods of `StoreService` that put a store away, or take it off this node. */
+import { storeIdOf } from "@lattice/model";
 import type { Node, StoreStatus } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { toStore } from "./store-message.ts";
@@ -37,7 +38,12 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
       const children = node.lifecycle.childrenOf(opened);
       return {
         pattern: node.entryOf(opened).row.children ?? "all",
-        children: children.map(({ name, isWanted, isHere }) => ({ name, wanted: isWanted, here: isHere })),
+        children: children.map(({ name, isWanted, isHere, genesisHash }) => ({
+          name,
+          wanted: isWanted,
+          here: isHere,
+          storeId: storeIdOf(genesisHash),
+        })),
       };
     },
   };

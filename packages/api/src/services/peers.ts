@@ -12,7 +12,14 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import { roleName, type Member, type SystemState } from "@lattice/systemstore";
+import {
+  compareRanks,
+  mayAdminister,
+  rankOf,
+  roleName,
+  type Member,
+  type SystemState,
+} from "@lattice/systemstore";
 import { findMember } from "./find-member.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { memberSummary } from "./receipts-reply.ts";
@@ -34,6 +41,7 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
       ...grantOf(node.membersOf(store), key),
       software: node.softwareOf(key),
       self,
+      outranked: outranks(node.membersOf(store), { admin: node.self, member: key }),
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
       seenMs: BigInt(node.seenMs(key)),
@@ -45,6 +53,12 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
   });
   const former = wish.cursor.length > 0 ? [] : node.membersOf(store).formerMembers();
   return { peers, next, former: former.map((member) => toFormer(node.membersOf(store), member)) };
+}
+
+function outranks(members: SystemState, { admin, member }: { admin: PubKey; member: PubKey }): boolean {
+  if (!mayAdminister(members.roleNow(admin))) return false;
+  const [own, other] = [members.standingOf(admin), members.standingOf(member)];
+  return own !== undefined && other !== undefined && compareRanks(rankOf(own), rankOf(other)) > 0;
 }
 
 function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMember {

@@ -9,10 +9,10 @@ import {
   type Intention,
   type IntentionId,
 } from "@lattice/model";
-import { decodeOps, describePoison, type Store, type Witnessed } from "@lattice/kernel";
+import { decodeOps, describePoison, PoisonReason, type Store, type Witnessed } from "@lattice/kernel";
 import type { Entry, Node } from "@lattice/node";
 import type { daemon, weaver } from "@lattice/proto";
-import { describeVoid, roleName } from "@lattice/systemstore";
+import { describeVoid, roleName, VoidReason } from "@lattice/systemstore";
 
 const NONE = new Uint8Array(0);
 
@@ -58,9 +58,14 @@ export function toIntentionInfo(
     witnessSeq: BigInt(witnessed?.wseq ?? 0),
     witnessedMs: BigInt(witnessed?.wallMs ?? 0),
     note: noteOf(store, intention.id) || waitOf(store, intention),
+    cut: isCut(store, intention.id),
     bodyBytes: intention.body.length,
     payload: ops?.oneofKind === "app" ? ops.app.payload : NONE,
   };
+}
+
+function isCut({ system, replica }: Store, id: IntentionId): boolean {
+  return system.voidReason(id) === VoidReason.cut || replica.projection.poisonReason(id) === PoisonReason.cut;
 }
 
 /** Returns why the intention has no effect; empty if it has one. */

@@ -1275,6 +1275,12 @@ export interface IntentionInfo {
      * @generated from protobuf field: bytes payload = 14
      */
     payload: Uint8Array;
+    /**
+     * It has no effect, because its author's role was revoked.
+     *
+     * @generated from protobuf field: bool cut = 15
+     */
+    cut: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.TipsReply
@@ -1631,6 +1637,12 @@ export interface Peer {
      * @generated from protobuf field: string software = 16
      */
     software: string;
+    /**
+     * This node may lower or revoke its role.
+     *
+     * @generated from protobuf field: bool outranked = 17
+     */
+    outranked: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RoleRequest
@@ -1921,6 +1933,10 @@ export interface ChildChoice {
      * @generated from protobuf field: bool here = 3
      */
     here: boolean;
+    /**
+     * @generated from protobuf field: bytes store_id = 4
+     */
+    storeId: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.FormerMember
@@ -5768,7 +5784,8 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
             { no: 11, name: "witnessed_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 12, name: "note", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 13, name: "body_bytes", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 14, name: "payload", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 14, name: "payload", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 15, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<IntentionInfo>): IntentionInfo {
@@ -5787,6 +5804,7 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
         message.note = "";
         message.bodyBytes = 0;
         message.payload = new Uint8Array(0);
+        message.cut = false;
         if (value !== undefined)
             reflectionMergePartial<IntentionInfo>(this, message, value);
         return message;
@@ -5837,6 +5855,9 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
                     break;
                 case /* bytes payload */ 14:
                     message.payload = reader.bytes();
+                    break;
+                case /* bool cut */ 15:
+                    message.cut = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -5892,6 +5913,9 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
         /* bytes payload = 14; */
         if (message.payload.length)
             writer.tag(14, WireType.LengthDelimited).bytes(message.payload);
+        /* bool cut = 15; */
+        if (message.cut !== false)
+            writer.tag(15, WireType.Varint).bool(message.cut);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -6779,7 +6803,8 @@ class Peer$Type extends MessageType<Peer> {
             { no: 13, name: "problem", kind: "message", T: () => WhyStep },
             { no: 14, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 15, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Peer>): Peer {
@@ -6799,6 +6824,7 @@ class Peer$Type extends MessageType<Peer> {
         message.sinceMs = 0n;
         message.by = "";
         message.software = "";
+        message.outranked = false;
         if (value !== undefined)
             reflectionMergePartial<Peer>(this, message, value);
         return message;
@@ -6855,6 +6881,9 @@ class Peer$Type extends MessageType<Peer> {
                     break;
                 case /* string software */ 16:
                     message.software = reader.string();
+                    break;
+                case /* bool outranked */ 17:
+                    message.outranked = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -6916,6 +6945,9 @@ class Peer$Type extends MessageType<Peer> {
         /* string software = 16; */
         if (message.software !== "")
             writer.tag(16, WireType.LengthDelimited).string(message.software);
+        /* bool outranked = 17; */
+        if (message.outranked !== false)
+            writer.tag(17, WireType.Varint).bool(message.outranked);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -7695,7 +7727,8 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
         super("lattice.daemon.v1.ChildChoice", [
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "wanted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 3, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<ChildChoice>): ChildChoice {
@@ -7703,6 +7736,7 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
         message.name = "";
         message.wanted = false;
         message.here = false;
+        message.storeId = new Uint8Array(0);
         if (value !== undefined)
             reflectionMergePartial<ChildChoice>(this, message, value);
         return message;
@@ -7720,6 +7754,9 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
                     break;
                 case /* bool here */ 3:
                     message.here = reader.bool();
+                    break;
+                case /* bytes store_id */ 4:
+                    message.storeId = reader.bytes();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -7742,6 +7779,9 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
         /* bool here = 3; */
         if (message.here !== false)
             writer.tag(3, WireType.Varint).bool(message.here);
+        /* bytes store_id = 4; */
+        if (message.storeId.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.storeId);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
