@@ -12,7 +12,7 @@ import {
 import { decodeOps, describePoison, PoisonReason, type Store, type Witnessed } from "@lattice/kernel";
 import type { Entry, Node } from "@lattice/node";
 import type { daemon, weaver } from "@lattice/proto";
-import { describeVoid, roleName, VoidReason } from "@lattice/systemstore";
+import { describeVoid, isLevel, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
 
 const NONE = new Uint8Array(0);
 
@@ -95,7 +95,9 @@ function summaryOf(store: Store, ops: weaver.Ops["op"] | undefined): string {
     case "system":
       return systemSummary(ops.system);
     case "app":
-      return payloadSummary(store, ops.app.payload);
+      return isLevel(ops.app.schema)
+        ? "pause nodes with older software"
+        : payloadSummary(store, ops.app.payload);
     default:
       return "";
   }
@@ -116,7 +118,9 @@ function systemSummary({ op }: weaver.SystemOp): string {
     case "setMemberName":
       return `rename itself to "${op.setMemberName.name}"`;
     case "setSchema":
-      return `raise the schema to ${op.setSchema.schema}`;
+      return isLevel(op.setSchema.schema)
+        ? `raise the level to ${op.setSchema.schema - LEVEL_BASE}`
+        : `raise the schema to ${op.setSchema.schema}`;
     case "revoke":
       return op.revoke.role > 0
         ? `lower ${short(op.revoke.member)} to ${roleName(op.revoke.role)}`
