@@ -45,6 +45,7 @@ describeInBrowser("the web page", () => {
         ["convergence", () => `/stores/${stores.notes}/convergence`, "Known by"],
         ["members", () => `/stores/${stores.notes}/members`, "in 6 days"],
         ["the state of a store", () => `/stores/${stores.notes}/state`, "app/keys"],
+        ["the settings of a store", () => `/stores/${stores.notes}/settings`, "Fetch"],
       ])("shows %s without accessibility violations", async (_, path, sign) => {
         await seen.goTo(path());
         await expectShown(seen.page.getByText(sign).first());

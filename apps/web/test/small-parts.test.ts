@@ -11,6 +11,7 @@ import { tabsOf } from "../src/stores/store-views.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
+import { withoutCommands } from "../src/text/without-commands.ts";
 
 describe("routes", () => {
   it("are restored from their own paths", () => {
@@ -144,4 +145,19 @@ describe("functions for text", () => {
     expect(linkCodeIn(" http://localhost:8123/?token=ab_-c#x ")).toBe("ab_-c");
     expect(linkCodeIn(" ab_-c\n")).toBeUndefined();
   });
+});
+
+it.each([
+  ['ann has archived the store: an admin can run "store unarchive"', "ann has archived the store"],
+  [
+    'ann has destroyed the store "a: b" above this one: "store delete" removes this node\'s copy',
+    'ann has destroyed the store "a: b" above this one',
+  ],
+  [
+    "no other member knows yet: let it sync first, or add --force",
+    "no other member knows yet: let it sync first",
+  ],
+  ["ann has removed this node: it keeps its copy", "ann has removed this node: it keeps its copy"],
+])("the page shows a message without advice for the command line: %s", (text, shown) => {
+  expect(withoutCommands(text)).toBe(shown);
 });

@@ -4,6 +4,7 @@ import type { daemon } from "@lattice/proto";
 import { isOfOlderVersion } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { toHex } from "../text/hex.ts";
+import { queryClient } from "./query-client.ts";
 import type { StoreMethods } from "./store-methods.ts";
 
 const STATUS_POLL_MS = 2_000;
@@ -24,6 +25,13 @@ export const keys = {
   link: (store: string) => ["link", store],
   methods: (store: string) => ["methods", store],
 } as const;
+
+/** Reloads the data of all stores, because a change of members or status also concerns the child stores. */
+export async function reloadStores(): Promise<void> {
+  await queryClient.invalidateQueries({
+    predicate: ({ queryKey }) => queryKey[0] === "stores" || queryKey[0] === "store",
+  });
+}
 
 /** Polls permanently, because this also shows whether the node is reachable. */
 export function useNodeStatus(): UseQueryResult<daemon.NodeStatus> {
@@ -69,9 +77,31 @@ export function useStoreStatus(store: string, storeCount = 1): UseQueryResult<da
 }
 
 export function usePeers(store: string): UseQueryResult<daemon.Peer[]> {
+  return useMemberList(store, ({ peers }) => peers);
+}
+
+export function useFormerMembers(store: string): readonly daemon.FormerMember[] {
+  return useMemberList(store, ({ former }) => former).data ?? [];
+}
+
+function useMemberList<Part>(
+  store: string,
+  select: (reply: daemon.ListPeersReply) => Part,
+): UseQueryResult<Part> {
   return useQuery({
     queryKey: keys.peers(store),
-    queryFn: async ({ signal }) => (await lattice.store.listPeers({ store }, { signal })).peers,
+    queryFn: ({ signal }) => lattice.store.listPeers({ store }, { signal }),
+    select,
+    refetchInterval: PEERS_POLL_MS,
+  });
+}
+
+/** The child stores, and which of them this node fetches. Loads nothing for an empty id. */
+export function useChildren(store: string): UseQueryResult<daemon.SyncChildrenReply> {
+  return useQuery({
+    queryKey: [...keys.store(store), "children"],
+    queryFn: ({ signal }) => lattice.store.syncChildren({ store }, { signal }),
+    enabled: store !== "",
     refetchInterval: PEERS_POLL_MS,
   });
 }
@@ -99,8 +129,9 @@ export function useStoreMethods(store: string): UseQueryResult<StoreMethods> {
   });
 }
 
-/** Returns the names of a store's members by public key in hex. */
+/** Returns the names of a store's present and former members by public key in hex. */
 export function useMemberNames(store: string): ReadonlyMap<string, string> {
   const { data = [] } = usePeers(store);
-  return new Map(data.map(({ peer, name }) => [toHex(peer), name]));
+  const former = useFormerMembers(store);
+  return new Map([...data, ...former].map(({ peer, name }) => [toHex(peer), name]));
 }

@@ -12,6 +12,8 @@ export interface StoreMethod {
   readonly name: string;
   readonly kind: "command" | "query" | "stream";
   readonly summary: string;
+  /** The lowest role that may call it. */
+  readonly role: string;
   readonly request: MessageType;
   readonly reply: MessageType;
 }
@@ -44,12 +46,12 @@ export async function describeMethods(
   const description = await client.dynamic.describe({ store }, { signal });
   const service = messageTypesOf(description.descriptors).service(description.service);
   const byName = new Map<string, StoreMethod>();
-  for (const { name, kind, summary } of description.methods) {
+  for (const { name, kind, summary, role } of description.methods) {
     const info = service.methods.find((method) => method.name === name);
     if (info === undefined) {
       throw new LatticeError("internal", `the node does not describe ${description.service}.${name}`);
     }
-    byName.set(name, { name, kind: KINDS[kind] ?? "query", summary, request: info.I, reply: info.O });
+    byName.set(name, { name, kind: KINDS[kind] ?? "query", summary, role, request: info.I, reply: info.O });
   }
   return callable(client, store, { service: description.service, byName });
 }

@@ -15,6 +15,7 @@ export interface BytesFieldProps {
   readonly draft: BytesDraft;
   readonly onChange: (draft: BytesDraft) => void;
   readonly isLabelHidden?: boolean;
+  readonly isReadOnly?: boolean;
   readonly isSearch?: boolean;
   readonly placeholder?: string;
   /** More than 1 allows several lines. */
@@ -39,6 +40,7 @@ export function BytesField(props: BytesFieldProps): ReactNode {
     spellCheck: false,
     autoComplete: "off",
     autoFocus: props.autoFocus,
+    readOnly: props.isReadOnly,
     placeholder,
     value: draft.text,
     "aria-invalid": mistake !== undefined,

@@ -58,17 +58,23 @@ export function HistoryList({ layout, selected, onSelect, onOlderWanted }: Histo
               id={`${listId}-${index}`}
               role="option"
               aria-selected={index === active}
-              className="key-line history-line"
+              className={intention.cut ? "key-line history-line history-cut" : "key-line history-line"}
               style={{ transform: `translateY(${start}px)` }}
               onClick={() => onSelect(lineOf(index))}
             >
               <code>{shortHex(intention.id)}</code>
               <time>{timeText(hlcToMs(intention.timestamp))}</time>
               <Identity publicKey={intention.author} name={intention.authorName} />
-              <span className="badge badge-plain">{intention.kind}</span>
+              {intention.cut ? (
+                <span className="badge badge-bad">cut</span>
+              ) : (
+                <span className="badge badge-plain">{intention.kind}</span>
+              )}
               <span className="key-preview">
                 {shownText(
-                  intention.note === "" ? intention.summary : `${intention.note}: ${intention.summary}`,
+                  intention.note === "" || intention.cut
+                    ? intention.summary
+                    : `${intention.note}: ${intention.summary}`,
                 )}
               </span>
             </div>

@@ -70,7 +70,12 @@ function Facts({ intention }: { readonly intention: daemon.IntentionInfo }): Rea
   return (
     <>
       <p className="detail-summary break">{shownText(intention.summary || intention.kind)}</p>
-      {intention.note === "" ? null : <Notice kind="warning">{shownText(intention.note)}</Notice>}
+      {intention.note === "" ? null : (
+        <Notice kind="warning">
+          {intention.cut ? "Cut, so it has no effect: " : ""}
+          {shownText(intention.note)}
+        </Notice>
+      )}
       <dl className="facts">
         <div>
           <dt>Author</dt>

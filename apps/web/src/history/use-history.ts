@@ -51,9 +51,10 @@ export function useHistory(id: string): History {
     return () => own.close();
   }, [id, readAll]);
   const total = status === undefined ? undefined : Number(status.intentionCount);
+  const poisonCount = status?.poisonCount ?? 0;
   useEffect(() => {
-    if (total !== undefined) void readAll((current) => current.readNewer(total));
-  }, [total, readAll, isReading]);
+    if (total !== undefined) void readAll((current) => current.readNewer({ total, poisonCount }));
+  }, [total, poisonCount, readAll, isReading]);
   const readOlder = useCallback(
     (count = 0) =>
       void readAll((current) => current.readOlder(Math.max(count, current.intentions.length + 1))),
@@ -68,6 +69,7 @@ class HistoryReader {
   readonly #calling = new AbortController();
   #older: Uint8Array = NOTHING;
   #limit = PAGE_COUNT;
+  #poisonCount: number | undefined;
   intentions: readonly daemon.IntentionInfo[] = [];
   hasOlder = true;
   isReading = false;
@@ -94,21 +96,34 @@ class HistoryReader {
     });
   }
 
-  /** Loads the intentions after the latest known one, if the log has grown to `total`. */
-  async readNewer(total: number): Promise<void> {
+  /**
+   * Loads the intentions after the latest known one, if the log has grown to `total`. Loads the known ones again if a
+   * revocation may have cut them.
+   */
+  async readNewer({ total, poisonCount }: { total: number; poisonCount: number }): Promise<void> {
     const latest = this.intentions.at(-1)?.witnessSeq ?? 0n;
-    if (latest === 0n || BigInt(total) <= latest) return;
+    const hasOtherEffects = (this.#poisonCount ?? poisonCount) !== poisonCount;
+    this.#poisonCount = poisonCount;
+    if (latest === 0n || (BigInt(total) <= latest && !hasOtherEffects)) return;
     await this.#alone(async () => {
-      let newer: readonly daemon.IntentionInfo[] = [];
-      let cursor: Uint8Array = NOTHING;
-      do {
-        const { intentions, next } = await this.#page(cursor);
-        newer = [...intentions.filter(({ witnessSeq }) => witnessSeq > latest).toReversed(), ...newer];
-        cursor = intentions.every(({ witnessSeq }) => witnessSeq > latest) ? next : NOTHING;
-      } while (cursor.length > 0);
-      this.intentions = [...this.intentions, ...newer];
+      const newer = await this.#readAfter(latest);
+      const isStale = hasOtherEffects || newer.some(({ kind }) => kind === "system");
+      this.intentions = isStale
+        ? await this.#readAfter(this.intentions[0]!.witnessSeq - 1n)
+        : [...this.intentions, ...newer];
       this.#onChange();
     });
+  }
+
+  async #readAfter(seq: bigint): Promise<readonly daemon.IntentionInfo[]> {
+    let newer: readonly daemon.IntentionInfo[] = [];
+    let cursor: Uint8Array = NOTHING;
+    do {
+      const { intentions, next } = await this.#page(cursor);
+      newer = [...intentions.filter(({ witnessSeq }) => witnessSeq > seq).toReversed(), ...newer];
+      cursor = intentions.every(({ witnessSeq }) => witnessSeq > seq) ? next : NOTHING;
+    } while (cursor.length > 0);
+    return newer;
   }
 
   async #alone(read: () => Promise<void>): Promise<void> {

@@ -12,6 +12,7 @@ import { Identity } from "../parts/identity.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { useKept } from "../parts/use-kept.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
 import { naturalForm, readBytes, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
@@ -29,6 +30,7 @@ type Resolution = { readonly head: string } | { readonly value: Uint8Array };
 
 export function ConflictView({ id, methods, entryKey, heads }: ConflictViewProps): ReactNode {
   const [isMerging, setIsMerging] = useState(false);
+  const { mayWrite } = useStoreAccess(id);
   const resolve = useMutation({
     mutationFn: (resolution: Resolution) => methods.call("Resolve", { key: entryKey, ...resolution }),
     onSettled: () => queryClient.invalidateQueries({ queryKey: keys.store(id) }),
@@ -50,11 +52,11 @@ export function ConflictView({ id, methods, entryKey, heads }: ConflictViewProps
             head={head}
             isWinner={at === 0}
             isBusy={resolve.isPending}
-            onKeep={() => resolve.mutate({ head: toHex(head.hash) })}
+            onKeep={mayWrite ? () => resolve.mutate({ head: toHex(head.hash) }) : undefined}
           />
         ))}
       </ol>
-      {isMerging ? (
+      {!mayWrite ? null : isMerging ? (
         <MergeForm
           id={id}
           entryKey={entryKey}
@@ -78,7 +80,8 @@ interface ConflictHeadProps {
   readonly head: Head;
   readonly isWinner: boolean;
   readonly isBusy: boolean;
-  readonly onKeep: () => void;
+  /** Undefined if this node may not write. */
+  readonly onKeep: (() => void) | undefined;
 }
 
 function ConflictHead({ id, head, isWinner, isBusy, onKeep }: ConflictHeadProps): ReactNode {
@@ -92,9 +95,11 @@ function ConflictHead({ id, head, isWinner, isBusy, onKeep }: ConflictHeadProps)
         {isWinner ? <span className="badge badge-plain">shown for now</span> : null}
       </div>
       <HeadValue head={head} />
-      <button type="button" className="button button-primary" disabled={isBusy} onClick={onKeep}>
-        {head.value === undefined ? "Keep it deleted" : "Keep this"}
-      </button>
+      {onKeep === undefined ? null : (
+        <button type="button" className="button button-primary" disabled={isBusy} onClick={onKeep}>
+          {head.value === undefined ? "Keep it deleted" : "Keep this"}
+        </button>
+      )}
     </li>
   );
 }

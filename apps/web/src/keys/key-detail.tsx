@@ -11,6 +11,7 @@ import { Identity } from "../parts/identity.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
 import { bytesLine, naturalForm, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
@@ -40,6 +41,7 @@ export function KeyDetail(props: KeyDetailProps): ReactNode {
   const { id, methods, entryKey, onClose } = props;
   const { data, error, refetch } = useHeads(props);
   const names = useMemberNames(id);
+  const { mayWrite } = useStoreAccess(id);
   const heads = data?.heads ?? [];
   const winner = heads[0];
   return (
@@ -66,7 +68,7 @@ export function KeyDetail(props: KeyDetailProps): ReactNode {
       {data === undefined ? null : (
         <ValueEditor id={id} methods={methods} entryKey={entryKey} heads={heads} />
       )}
-      {winner?.value === undefined ? null : (
+      {winner?.value === undefined || !mayWrite ? null : (
         <RemoveKey {...props} hashes={heads.map(({ hash }) => toHex(hash))} />
       )}
       <KeyHistory id={id} methods={methods} entryKey={entryKey} />

@@ -10,6 +10,7 @@ import { useKept } from "../parts/use-kept.ts";
 import { useThrottled } from "../parts/use-throttled.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { readBytes, type BytesForm } from "../text/bytes-text.ts";
 import { fromHex, toHex } from "../text/hex.ts";
@@ -35,6 +36,7 @@ export function KeysTab({ id, methods, item }: StoreTabProps): ReactNode {
   const [search, setSearch] = useKept<Search>(`keys.${id}`, NO_SEARCH);
   const [isCreating, setIsCreating] = useState(false);
   const [isForConflicts, setIsForConflicts] = useState(false);
+  const { mayWrite } = useStoreAccess(id);
   const typed = readBytes(search.text, search.form);
   const prefix = useDeferredValue(typed ?? NO_BYTES);
   const prefixHex = toHex(prefix);
@@ -75,9 +77,11 @@ export function KeysTab({ id, methods, item }: StoreTabProps): ReactNode {
               <span className="badge badge-conflict">{conflictsText(conflicts)}</span>
             )}
           </button>
-          <button type="button" className="button button-primary" onClick={() => setIsCreating(true)}>
-            <Icon name="plus" /> New key
-          </button>
+          {mayWrite ? (
+            <button type="button" className="button button-primary" onClick={() => setIsCreating(true)}>
+              <Icon name="plus" /> New key
+            </button>
+          ) : null}
         </div>
         <p className="list-note muted" role="status">
           {count.data === undefined ? "" : countOf(count.data.count, "key")}

@@ -7,7 +7,7 @@
  *     ones.
  */
 import { useMutation } from "@tanstack/react-query";
-import { useRef, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -16,6 +16,7 @@ import { BytesField } from "../fields/bytes-field.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { useKept } from "../parts/use-kept.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
 import { bytesLine, naturalForm, readBytes, writeBytes, type BytesForm } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import type { Head } from "./kv-messages.ts";
@@ -36,7 +37,33 @@ interface Draft {
 
 const NO_VALUE: Uint8Array = new Uint8Array(0);
 
-export function ValueEditor({ id, methods, entryKey, heads }: ValueEditorProps): ReactNode {
+export function ValueEditor(props: ValueEditorProps): ReactNode {
+  return useStoreAccess(props.id).mayWrite ? <ValueForm {...props} /> : <ReadOnlyValue heads={props.heads} />;
+}
+
+function ReadOnlyValue({ heads }: Pick<ValueEditorProps, "heads">): ReactNode {
+  const [chosen, setChosen] = useState<BytesForm>();
+  const value = heads[0]?.value;
+  if (value === undefined) return null;
+  const form = chosen !== undefined && writeBytes(value, chosen) !== undefined ? chosen : naturalForm(value);
+  const text = writeBytes(value, form) ?? "";
+  return (
+    <div className="value-editor">
+      <BytesField
+        label={heads.length > 1 ? "Value shown for now" : "Value"}
+        rows={rowsOf(text)}
+        draft={{ text, form }}
+        onChange={(next) => setChosen(next.form)}
+        isReadOnly
+      />
+      <div className="form-end">
+        <CopyButton text={text} what="the value" withText />
+      </div>
+    </div>
+  );
+}
+
+function ValueForm({ id, methods, entryKey, heads }: ValueEditorProps): ReactNode {
   const [draft, setDraft, forget] = useKept<Draft | null>(`value.${id}.${toHex(entryKey)}`, null);
   const present = heads[0]?.value;
   const hashes = heads.map(({ hash }) => toHex(hash));
@@ -75,7 +102,7 @@ export function ValueEditor({ id, methods, entryKey, heads }: ValueEditorProps):
     >
       <BytesField
         label={heads.length > 1 ? "Value shown for now" : "Value"}
-        rows={Math.min(18, Math.max(4, text.split("\n").length))}
+        rows={rowsOf(text)}
         draft={{ text, form }}
         onChange={edit}
         mistake={bytes === undefined ? `this is not ${form}` : undefined}
@@ -115,6 +142,10 @@ export function ValueEditor({ id, methods, entryKey, heads }: ValueEditorProps):
       </div>
     </form>
   );
+}
+
+function rowsOf(text: string): number {
+  return Math.min(18, Math.max(4, text.split("\n").length));
 }
 
 function sameBytes(draft: { readonly text: string; readonly form: BytesForm }, value: Uint8Array): boolean {

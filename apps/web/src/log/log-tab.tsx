@@ -13,6 +13,7 @@ import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { TextField } from "../parts/text-field.tsx";
 import { useKept } from "../parts/use-kept.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { printableText, readBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
@@ -27,6 +28,7 @@ const END_PX = 24;
 
 export function LogTab({ id, methods }: StoreTabProps): ReactNode {
   const tail = useLogTail(id, methods);
+  const { mayWrite } = useStoreAccess(id);
   const [filter, setFilter] = useKept(`log.${id}.filter`, "");
   const count = useQuery({
     queryKey: [...keys.store(id), "count"],
@@ -49,7 +51,7 @@ export function LogTab({ id, methods }: StoreTabProps): ReactNode {
       <Problem what="The log could not be read" error={tail.error} />
       {tail.live.kind === "failed" ? <Problem what="The log is not live" error={tail.live.error} /> : null}
       {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} /> : <Loading what="the log" />}
-      <AppendForm id={id} methods={methods} />
+      {mayWrite ? <AppendForm id={id} methods={methods} /> : null}
     </div>
   );
 }

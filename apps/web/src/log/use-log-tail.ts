@@ -60,6 +60,9 @@ export function useLogTail(id: string, methods: StoreMethods): LogTail {
     }
   };
   const readTail = async (): Promise<void> => {
+    // A revocation may have cut some of the entries that are shown.
+    setEntries([]);
+    setHasOlder(true);
     const reply = await read({ reverse: true, limit: TAIL_COUNT });
     if (reply !== undefined) setEntries((run) => withEntries(run, reply.entries.toReversed()));
   };

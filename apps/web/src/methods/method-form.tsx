@@ -48,6 +48,7 @@ export function MethodForm({ id, methods, method }: MethodFormProps): ReactNode 
     <section className="method" aria-labelledby="method-name">
       <h2 id="method-name">{method.name}</h2>
       {method.summary === "" ? null : <p>{method.summary}</p>}
+      {method.role === "reader" ? null : <p className="muted">Needs the role {method.role}.</p>}
       <form onSubmit={onSubmit} className="method-form">
         <MessageForm
           type={method.request}

@@ -1,14 +1,24 @@
 /** Shows a form for each method of a store, whatever its type. */
 import type { ReactNode } from "react";
+import { useStoreStatus } from "../data/queries.ts";
 import type { StoreMethod } from "../data/store-methods.ts";
+import { Loading } from "../parts/loading.tsx";
+import { isAtLeast } from "../peers/roles.ts";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { accessOf } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { MethodForm } from "./method-form.tsx";
 
 export function MethodsTab({ id, methods, item }: StoreTabProps): ReactNode {
   const all = [...methods.byName.values()];
-  const chosen = all.find(({ name }) => name === item) ?? all[0];
+  const status = useStoreStatus(id);
+  // A node that is not a member can still read its copy.
+  const role = accessOf(status.data).role || "reader";
+  const allowed = all.filter((method) => isAtLeast(role, method.role));
+  const denied = all.filter((method) => !allowed.includes(method));
+  const chosen = allowed.find(({ name }) => name === item) ?? allowed[0];
+  if (status.isPending) return <Loading what="the methods" />;
   return (
     <div className="methods">
       <nav aria-label="Methods" className="method-list">
@@ -16,13 +26,18 @@ export function MethodsTab({ id, methods, item }: StoreTabProps): ReactNode {
           <code>{methods.service}</code>
         </p>
         <ul>
-          {all.map((method) => (
+          {allowed.map((method) => (
             <MethodLink key={method.name} id={id} method={method} isChosen={method === chosen} />
           ))}
         </ul>
+        {denied.length === 0 ? null : (
+          <p className="field-help">
+            Need a higher role: {denied.map((method) => `${method.name} (${method.role})`).join(", ")}
+          </p>
+        )}
       </nav>
       {chosen === undefined ? (
-        <p className="empty">This type has no methods.</p>
+        <p className="empty">This type has no methods that this node may call.</p>
       ) : (
         <MethodForm key={chosen.name} id={id} methods={methods} method={chosen} />
       )}

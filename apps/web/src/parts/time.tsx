@@ -2,13 +2,19 @@ import type { ReactNode } from "react";
 import { agoText, timeText } from "../text/times.ts";
 import { useNow } from "./use-now.ts";
 
+interface AgoProps {
+  readonly ms: number;
+  /** It has happened, even if it is dated slightly ahead, as a revocation can be. */
+  readonly isPast?: boolean;
+}
+
 /** Shows how long ago something was, with the exact time as a tooltip. */
-export function Ago({ ms }: { readonly ms: number }): ReactNode {
+export function Ago({ ms, isPast = false }: AgoProps): ReactNode {
   const now = useNow();
   if (ms === 0) return <span className="muted">never</span>;
   return (
     <time dateTime={isoText(ms)} title={timeText(ms)}>
-      {agoText(ms, now)}
+      {agoText(isPast ? Math.min(ms, now) : ms, now)}
     </time>
   );
 }

@@ -9,18 +9,13 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { SelectField } from "../parts/select-field.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
 import { timeText } from "../text/times.ts";
 import { QrCode } from "./qr-code.tsx";
+import { rolesUpTo } from "./roles.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-
-const ROLES = [
-  { value: "reader", label: "reader: may read" },
-  { value: "writer", label: "writer: may read and write" },
-  { value: "admin", label: "admin: may also invite" },
-  { value: "owner", label: "owner: may do everything" },
-] as const;
 
 const PERIODS = [
   { value: String(HOUR_MS), label: "an hour" },
@@ -36,7 +31,8 @@ interface InviteDialogProps {
 }
 
 export function InviteDialog({ id, title, onClose }: InviteDialogProps): ReactNode {
-  const [role, setRole] = useState<(typeof ROLES)[number]["value"]>("writer");
+  const [role, setRole] = useState<string>("writer");
+  const access = useStoreAccess(id);
   const [period, setPeriod] = useState<string>(PERIODS[2].value);
   const invite = useMutation({
     mutationFn: () => lattice.store.invite({ store: id, role, expiresInMs: BigInt(period) }),
@@ -50,7 +46,7 @@ export function InviteDialog({ id, title, onClose }: InviteDialogProps): ReactNo
     <Dialog title={`Invite to ${title}`} onClose={onClose}>
       {invite.data === undefined ? (
         <form onSubmit={onSubmit}>
-          <SelectField label="Role" value={role} options={ROLES} onChange={setRole} />
+          <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />
           <SelectField
             label="Expires after"
             value={period}

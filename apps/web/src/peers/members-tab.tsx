@@ -11,49 +11,105 @@ import { Identity } from "../parts/identity.tsx";
 import { Empty, Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
+import { storeTitle } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";
+import { FormerMembers } from "./former-members.tsx";
 import { InviteDialog } from "./invite-dialog.tsx";
+import { LeaveDialog } from "./leave-dialog.tsx";
 import { LinkDialog } from "./link-dialog.tsx";
+import { RoleDialog } from "./role-dialog.tsx";
+import { isAtLeast, isOnlyOwner } from "./roles.ts";
 import { WhyDialog } from "./why-dialog.tsx";
 
-export function MembersTab({ id, title }: { readonly id: string; readonly title: string }): ReactNode {
-  const [isInviting, setIsInviting] = useState(false);
-  const [isLinking, setIsLinking] = useState(false);
-  const [checked, setChecked] = useState<daemon.Peer>();
+type OpenDialog =
+  | { readonly kind: "invite" | "link" | "leave" }
+  | { readonly kind: "check" | "role" | "revoke"; readonly peer: daemon.Peer };
+
+const ACTION_LABELS = { check: "Check", role: "Change role", revoke: "Revoke" } as const;
+
+export function MembersTab({ id, store }: { readonly id: string; readonly store: daemon.Store }): ReactNode {
+  const [dialog, setDialog] = useState<OpenDialog>();
+  const { role, isAdmin } = useStoreAccess(id);
+  const isRoot = store.parentId.length === 0;
   return (
-    <div className="stack">
+    <div className="stack members-tab">
       <div className="section-head">
         <h2>Members</h2>
         <div className="page-actions">
-          <button type="button" className="button" onClick={() => setIsLinking(true)}>
+          {isRoot && role !== "" ? (
+            <button type="button" className="button" onClick={() => setDialog({ kind: "leave" })}>
+              Leave
+            </button>
+          ) : null}
+          <button type="button" className="button" onClick={() => setDialog({ kind: "link" })}>
             Link for members
           </button>
-          <button type="button" className="button button-primary" onClick={() => setIsInviting(true)}>
-            <Icon name="plus" /> Invite
-          </button>
+          {isAdmin ? (
+            <button
+              type="button"
+              className="button button-primary"
+              onClick={() => setDialog({ kind: "invite" })}
+            >
+              <Icon name="plus" /> Invite
+            </button>
+          ) : null}
         </div>
       </div>
-      <Members id={id} onCheck={setChecked} />
+      {isRoot ? null : (
+        <p className="muted">A child store has the same members as its root. Changes apply to both.</p>
+      )}
+      <Members id={id} onOpen={setDialog} />
+      <FormerMembers id={id} />
       <div className="section-head">
         <h2>Invites</h2>
       </div>
       <Invites id={id} />
-      {checked === undefined ? null : (
-        <WhyDialog id={id} peer={checked} onClose={() => setChecked(undefined)} />
+      {dialog === undefined ? null : (
+        <MembersDialog
+          dialog={dialog}
+          id={id}
+          title={storeTitle(store)}
+          onClose={() => setDialog(undefined)}
+        />
       )}
-      {isLinking ? <LinkDialog id={id} onClose={() => setIsLinking(false)} /> : null}
-      {isInviting ? <InviteDialog id={id} title={title} onClose={() => setIsInviting(false)} /> : null}
     </div>
   );
 }
 
+interface MembersDialogProps {
+  readonly dialog: OpenDialog;
+  readonly id: string;
+  readonly title: string;
+  readonly onClose: () => void;
+}
+
+function MembersDialog({ dialog, id, title, onClose }: MembersDialogProps): ReactNode {
+  switch (dialog.kind) {
+    case "invite":
+      return <InviteDialog id={id} title={title} onClose={onClose} />;
+    case "link":
+      return <LinkDialog id={id} onClose={onClose} />;
+    case "leave":
+      return <LeaveDialog id={id} title={title} onClose={onClose} />;
+    case "check":
+      return <WhyDialog id={id} peer={dialog.peer} onClose={onClose} />;
+    case "role":
+    case "revoke":
+      return (
+        <RoleDialog id={id} peer={dialog.peer} isRevocation={dialog.kind === "revoke"} onClose={onClose} />
+      );
+  }
+}
+
 function Members({
   id,
-  onCheck,
+  onOpen,
 }: {
   readonly id: string;
-  readonly onCheck: (peer: daemon.Peer) => void;
+  readonly onOpen: (dialog: OpenDialog) => void;
 }): ReactNode {
+  const { role } = useStoreAccess(id);
   const { data: peers, error, refetch } = usePeers(id);
   if (peers === undefined) {
     return error === null ? (
@@ -62,6 +118,11 @@ function Members({
       <Problem error={error} onRetry={() => void refetch()} />
     );
   }
+  const mayStepDown = isAtLeast(role, "writer") && !isOnlyOwner(peers);
+  const actionsOf = (peer: daemon.Peer): readonly (keyof typeof ACTION_LABELS)[] => {
+    if (peer.self) return mayStepDown ? ["role"] : [];
+    return peer.outranked && role !== "" ? ["check", "role", "revoke"] : ["check"];
+  };
   return (
     <div className="table-scroll" tabIndex={0} role="region" aria-label="Members">
       <table className="table members">
@@ -104,16 +165,23 @@ function Members({
               <td>{peer.copy}</td>
               <td>{peer.self ? "" : <Ago ms={Number(peer.seenMs)} />}</td>
               <td>
-                <Ago ms={Number(peer.sinceMs)} />
+                <Ago ms={Number(peer.sinceMs)} isPast />
                 <p className="field-help">{peer.by === "" ? "creator" : `by ${peer.by}`}</p>
               </td>
               <td>{peer.software}</td>
               <td className="row-actions">
-                {peer.self ? null : (
-                  <button type="button" className="button" onClick={() => onCheck(peer)}>
-                    Check
-                  </button>
-                )}
+                <div className="member-actions">
+                  {actionsOf(peer).map((kind) => (
+                    <button
+                      key={kind}
+                      type="button"
+                      className="button"
+                      onClick={() => onOpen({ kind, peer })}
+                    >
+                      {ACTION_LABELS[kind]}
+                    </button>
+                  ))}
+                </div>
               </td>
             </tr>
           ))}
@@ -168,6 +236,7 @@ interface InviteRowProps {
 }
 
 function InviteRow({ id, invite, nameOf }: InviteRowProps): ReactNode {
+  const { isAdmin } = useStoreAccess(id);
   const uninvite = useMutation({
     mutationFn: () => lattice.store.uninvite({ store: id, invite: toHex(invite.invite) }),
     onSettled: () => queryClient.invalidateQueries({ queryKey: keys.invites(id) }),
@@ -193,7 +262,7 @@ function InviteRow({ id, invite, nameOf }: InviteRowProps): ReactNode {
         )}
       </td>
       <td className="row-actions">
-        {invite.state === "open" ? (
+        {invite.state === "open" && isAdmin ? (
           <ConfirmButton
             question="Withdraw it?"
             verb="Withdraw"

@@ -1,6 +1,14 @@
 /** The routes of the page and their paths. */
 
-export type StoreTab = "keys" | "log" | "methods" | "history" | "convergence" | "members" | "state";
+export type StoreTab =
+  | "keys"
+  | "log"
+  | "methods"
+  | "history"
+  | "convergence"
+  | "members"
+  | "state"
+  | "settings";
 
 export const STORE_TABS: readonly StoreTab[] = [
   "keys",
@@ -10,6 +18,7 @@ export const STORE_TABS: readonly StoreTab[] = [
   "convergence",
   "members",
   "state",
+  "settings",
 ];
 
 export type Route =

@@ -108,6 +108,7 @@ function StoreLinks({ route, onMove }: { readonly route: Route; readonly onMove:
               title={`${store.type} ${id}`}
             >
               <span className="store-link-name">{storeTitle(store)}</span>
+              {store.status === "" ? null : <span className="badge badge-plain">{store.status}</span>}
               {store.problem === "" ? null : (
                 <span className="store-problem" title={store.problem}>
                   <Icon name="warning" />

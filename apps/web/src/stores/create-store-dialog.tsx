@@ -11,6 +11,8 @@ import { useKept } from "../parts/use-kept.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
+import { accessOf } from "./store-access.ts";
+import { useStoreStatuses } from "./store-statuses.ts";
 import { storeTitle, storeTree } from "./store-tree.ts";
 
 interface CreateStoreDialogProps {
@@ -42,7 +44,10 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
     event.preventDefault();
     create.mutate();
   };
-  const parents = storeTree(stores).filter(({ store }) => store.problem === "");
+  const statuses = useStoreStatuses(stores);
+  const parents = storeTree(stores).filter(
+    ({ id }) => id === draft.parent || accessOf(statuses.get(id)).mayArrange,
+  );
   return (
     <Dialog title="Create a store" onClose={onClose}>
       <form onSubmit={onSubmit}>

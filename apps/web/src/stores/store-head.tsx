@@ -12,6 +12,7 @@ import { usePageTitle } from "../parts/page-head.tsx";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
 import { toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
+import { accessOf, isOutside } from "./store-access.ts";
 import { storeTitle } from "./store-tree.ts";
 
 interface StoreHeadProps {
@@ -22,6 +23,7 @@ interface StoreHeadProps {
 export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
   const id = toHex(store.id);
   const openDialog = useOpenDialog();
+  const { role, mayArrange } = accessOf(status);
   const [isRenaming, setIsRenaming] = useState(false);
   const sync = useMutation({
     mutationFn: () => lattice.store.sync({ store: id }),
@@ -37,15 +39,17 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
           ) : (
             <h1 tabIndex={-1}>
               {storeTitle(store)}
-              <button
-                type="button"
-                className="button button-quiet button-icon"
-                aria-label="Rename the store"
-                title="Rename the store"
-                onClick={() => setIsRenaming(true)}
-              >
-                <Icon name="edit" />
-              </button>
+              {mayArrange ? (
+                <button
+                  type="button"
+                  className="button button-quiet button-icon"
+                  aria-label="Rename the store"
+                  title="Rename the store"
+                  onClick={() => setIsRenaming(true)}
+                >
+                  <Icon name="edit" />
+                </button>
+              ) : null}
             </h1>
           )}
           <p className="store-facts">
@@ -56,19 +60,27 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
             </span>
             {status === undefined ? null : (
               <>
-                <span>{status.role}</span>
+                <span>{role || "not a member"}</span>
                 <span>{countOf(status.intentionCount, "intention")}</span>
                 <span>{countOf(status.livePeers.length, "live peer")}</span>
                 {status.headCount > 1 ? <span>{countText(status.headCount)} heads</span> : null}
               </>
             )}
           </p>
-          <p className="store-copies">{status?.receipts && <Copies receipts={status.receipts} />}</p>
+          <p className="store-copies">
+            {status?.receipts && !isOutside(store) && <Copies receipts={status.receipts} />}
+          </p>
         </div>
         <div className="page-actions">
-          <button type="button" className="button" onClick={() => openDialog({ kind: "create", parent: id })}>
-            <Icon name="plus" /> Child store
-          </button>
+          {mayArrange ? (
+            <button
+              type="button"
+              className="button"
+              onClick={() => openDialog({ kind: "create", parent: id })}
+            >
+              <Icon name="plus" /> Child store
+            </button>
+          ) : null}
           <button type="button" className="button" disabled={sync.isPending} onClick={() => sync.mutate()}>
             <Icon name="sync" /> {sync.isPending ? "Syncing…" : "Sync now"}
           </button>

@@ -1,5 +1,5 @@
 /** Shows a store with its tabs. */
-import { lazy, Suspense, type ReactNode } from "react";
+import { lazy, Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { useStoreMethods, useStores, useStoreStatus } from "../data/queries.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
@@ -14,9 +14,13 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath, type Route, type StoreTab } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
 import { PausedWrites } from "./paused-writes.tsx";
+import { SettingsTab } from "./settings-tab.tsx";
 import { StateTab } from "./state-tab.tsx";
+import { StatusNotice } from "./status-notice.tsx";
+import { isClosed } from "./store-access.ts";
+import { StoreActionDialog } from "./store-action-dialog.tsx";
+import type { StoreAction } from "./store-actions.ts";
 import { StoreHead } from "./store-head.tsx";
-import { storeTitle } from "./store-tree.ts";
 import { tabsOf } from "./store-views.ts";
 
 const HistoryTab = lazy(async () => ({ default: (await import("../history/history-tab.tsx")).HistoryTab }));
@@ -68,6 +72,7 @@ function OpenStore({
 }): ReactNode {
   const { data: methods, error, refetch } = useStoreMethods(route.store);
   const status = useStoreStatus(route.store);
+  const [action, setAction] = useState<StoreAction>();
   const tabs = tabsOf(methods?.service);
   // The default tab depends on the store's methods.
   const tab = route.tab ?? (methods === undefined ? undefined : tabs[0]!);
@@ -78,10 +83,16 @@ function OpenStore({
       {status.data === undefined || status.data.projectionPaused === "" ? null : (
         <Notice kind="warning">The data shown may be outdated: {status.data.projectionPaused}</Notice>
       )}
+      {store.status === "" ? null : <StatusNotice store={store} onAction={setAction} />}
+      {action === undefined ? null : (
+        <StoreActionDialog action={action} store={store} onClose={() => setAction(undefined)} />
+      )}
       <PausedWrites id={route.store} reason={status.data?.writesPaused ?? ""} />
       <TabLinks store={route.store} tabs={tabs} current={tab} />
       <div className="tab-body">
-        {tab === undefined ? null : <OpenTab store={store} route={{ ...route, tab }} methods={methods} />}
+        {tab === undefined ? null : (
+          <OpenTab store={store} route={{ ...route, tab }} methods={methods} onAction={setAction} />
+        )}
         {methods === undefined && store.problem === "" ? (
           <Problem
             what="The methods of this store could not be loaded"
@@ -103,6 +114,7 @@ const TAB_LABELS: Readonly<Record<StoreTab, string>> = {
   convergence: "Convergence",
   members: "Members",
   state: "State",
+  settings: "Settings",
 };
 
 interface TabLinksProps {
@@ -131,15 +143,22 @@ interface OpenTabProps {
   readonly store: daemon.Store;
   readonly route: StoreRoute & { readonly tab: StoreTab };
   readonly methods: StoreMethods | undefined;
+  readonly onAction: (action: StoreAction) => void;
 }
 
-function OpenTab({ store, route, methods }: OpenTabProps): ReactNode {
+function OpenTab({ store, route, methods, onAction }: OpenTabProps): ReactNode {
   const { store: id, tab, item } = route;
   switch (tab) {
     case "keys":
     case "log":
     case "methods": {
       if (methods === undefined) return null;
+      if (isClosed(store))
+        return (
+          <Empty>
+            This store is {store.status}, so its data is closed. You can still see its history and members.
+          </Empty>
+        );
       const View = { keys: KeysTab, log: LogTab, methods: MethodsTab }[tab];
       return <View store={store} id={id} methods={methods} item={item} />;
     }
@@ -156,8 +175,10 @@ function OpenTab({ store, route, methods }: OpenTabProps): ReactNode {
         </Suspense>
       );
     case "members":
-      return <MembersTab id={id} title={storeTitle(store)} />;
+      return <MembersTab id={id} store={store} />;
     case "state":
       return <StateTab id={id} />;
+    case "settings":
+      return <SettingsTab store={store} onAction={onAction} />;
   }
 }

@@ -4,6 +4,7 @@ import { Icon } from "../parts/icon.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { countText, sizeText } from "../text/numbers.ts";
+import { accessOf } from "./store-access.ts";
 import { useStoreStatuses } from "./store-statuses.ts";
 import { storeTitle, storeTree, type StoreBranch } from "./store-tree.ts";
 
@@ -61,7 +62,7 @@ function StoreRow({ branch: { store, id, depth }, status }: StoreRowProps): Reac
       <td>
         <code>{store.type}</code>
       </td>
-      <td>{status?.role}</td>
+      <td>{accessOf(status).role}</td>
       <td className="number">{status === undefined ? "" : countText(status.intentionCount)}</td>
       <td className="number">{status?.headCount}</td>
       <td className="number">{status?.memberCount}</td>
@@ -82,12 +83,13 @@ function StoreHealth({
   readonly store: daemon.Store;
   readonly status: daemon.StoreStatus | undefined;
 }): ReactNode {
+  if (store.status !== "") return <span className="badge badge-plain">{store.status}</span>;
   const worries = [
     store.problem,
     status?.projectionPaused ?? "",
     status !== undefined && status.forkCount > 0 ? `${status.forkCount} forked` : "",
     status !== undefined && status.floatingCount > 0 ? `${status.floatingCount} floating` : "",
-    status !== undefined && status.poisonCount > 0 ? `${status.poisonCount} rejected` : "",
+    status !== undefined && status.poisonCount > 0 ? `${status.poisonCount} rejected or cut` : "",
   ].filter((worry) => worry !== "");
   if (worries.length === 0) return <span className="muted">{status === undefined ? "" : "OK"}</span>;
   return (

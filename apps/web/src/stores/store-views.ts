@@ -9,7 +9,14 @@ const VIEW_OF_SERVICE: ReadonlyMap<string, StoreTab> = new Map([
   ["lattice.logstore.v1.LogStore", "log"],
 ]);
 
-const GENERAL_TABS: readonly StoreTab[] = ["methods", "history", "convergence", "members", "state"];
+const GENERAL_TABS: readonly StoreTab[] = [
+  "methods",
+  "history",
+  "convergence",
+  "members",
+  "state",
+  "settings",
+];
 
 /** Returns the tabs of a store. The first one is the default. */
 export function tabsOf(service: string | undefined): readonly StoreTab[] {

@@ -1,0 +1,49 @@
+/** A dialog that explains an action, runs it on request, and stays open if it fails. */
+import { useMutation } from "@tanstack/react-query";
+import type { FormEvent, ReactNode } from "react";
+import { problemText } from "../connection/call-problem.ts";
+import { withoutCommands } from "../text/without-commands.ts";
+import { Dialog } from "./dialog.tsx";
+import { Notice } from "./notice.tsx";
+
+export interface ConfirmDialogProps {
+  readonly title: string;
+  /** Label of the confirming button. */
+  readonly verb: string;
+  readonly isDangerous?: boolean;
+  readonly isReady?: boolean;
+  readonly onConfirm: () => Promise<unknown>;
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}
+
+export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
+  const { title, verb, isDangerous = false, isReady = true, onConfirm, onClose, children } = props;
+  const action = useMutation({ mutationFn: onConfirm, onSuccess: onClose });
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    action.mutate();
+  };
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <form onSubmit={onSubmit}>
+        {children}
+        {action.error === null ? null : (
+          <Notice kind="problem">{withoutCommands(problemText(action.error))}</Notice>
+        )}
+        <div className="form-end">
+          <button type="button" className="button" onClick={onClose}>
+            Cancel
+          </button>
+          <button
+            type="submit"
+            className={isDangerous ? "button button-danger" : "button button-primary"}
+            disabled={!isReady || action.isPending}
+          >
+            {verb}
+          </button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,148 @@
+/** Shows what a revocation or a lower role would do, from the node's dry run. */
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { reloadStores } from "../data/queries.ts";
+import { CheckField } from "../parts/check-field.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
+import { shortHex, toHex } from "../text/hex.ts";
+import { countOf, countText } from "../text/numbers.ts";
+import { shownText } from "../text/shown-text.ts";
+import { memberName, memberNames } from "./member-name.ts";
+
+export interface CutPreviewProps {
+  readonly reply: daemon.RoleReply;
+  readonly keepAdmitted: boolean;
+  readonly onKeepAdmitted: (keepAdmitted: boolean) => void;
+}
+
+export function CutPreview(props: CutPreviewProps): ReactNode {
+  const { reply } = props;
+  const name = memberName(reply);
+  const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
+  return (
+    <div className="stack">
+      <h3>Writes of {name}</h3>
+      <CutTable cuts={reply.cuts} />
+      <p className="field-help">
+        Kept writes count as before. All others, and all later ones,{" "}
+        {stillWrites ? `count only with the role ${reply.roleTo}` : "have no effect"}.
+      </p>
+      <MissingWrites cuts={reply.cuts} />
+      <Admitted {...props} />
+      {reply.uncutChildren.length === 0 ? null : (
+        <Notice kind="warning">
+          This node cannot cut writes in these child stores: {shownText(reply.uncutChildren.join(", "))}.
+          Writes of {name} count there until an admin that has them is online.
+        </Notice>
+      )}
+      {reply.openInviteCount === 0 || reply.roleTo !== "" ? null : (
+        <Notice kind="warning">
+          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that {name} may have
+          seen.
+        </Notice>
+      )}
+      <Fence reply={reply} />
+    </div>
+  );
+}
+
+function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): ReactNode {
+  return (
+    <div className="table-scroll" tabIndex={0} role="region" aria-label="Writes by store">
+      <table className="table cut-table">
+        <thead>
+          <tr>
+            <th scope="col">Store</th>
+            {["Kept", "Cut", "On other members", "Only on the member"].map((title) => (
+              <th key={title} scope="col" className="number">
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {cuts.map((cut) => (
+            <tr key={toHex(cut.storeId)}>
+              <th scope="row">{shownText(cut.name) || shortHex(cut.storeId)}</th>
+              {[cut.keptCount, cut.cutCount, cut.elsewhereCount, cut.onlyMemberCount].map((count, at) => (
+                <td key={at} className="number">
+                  {countText(count)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function MissingWrites({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): ReactNode {
+  const behind = cuts.filter((cut) => cut.elsewhereCount + cut.onlyMemberCount > 0n);
+  const sync = useMutation({
+    mutationFn: () => Promise.all(behind.map(({ storeId }) => lattice.store.sync({ store: toHex(storeId) }))),
+    onSettled: reloadStores,
+  });
+  if (behind.length === 0) return null;
+  const count = behind.reduce((sum, cut) => sum + cut.elsewhereCount + cut.onlyMemberCount, 0n);
+  const button = (
+    <button type="button" className="button" disabled={sync.isPending} onClick={() => sync.mutate()}>
+      {sync.isPending ? "Syncing…" : "Sync now"}
+    </button>
+  );
+  return (
+    <>
+      <Notice kind="warning" actions={button}>
+        This node lacks {countOf(count, "write")}. It can keep only those that it has, so sync first.
+      </Notice>
+      <Problem what="Could not sync" error={sync.error} />
+    </>
+  );
+}
+
+function Admitted({ reply, keepAdmitted, onKeepAdmitted }: CutPreviewProps): ReactNode {
+  const staying = reply.admitted.filter(({ cut }) => !cut);
+  const losing = reply.admitted.filter(({ cut }) => cut);
+  if (reply.admitted.length === 0) return null;
+  return (
+    <>
+      <h3>Members that {memberName(reply)} admitted</h3>
+      {staying.length === 0 ? null : <p>These keep their role: {memberNames(staying)}.</p>}
+      {losing.length === 0 ? null : (
+        <CheckField isChecked={keepAdmitted} onChange={onKeepAdmitted}>
+          Keep those admitted since then, who otherwise lose their role:{" "}
+          {losing.map((member) => `${memberName(member)} (${member.role})`).join(", ")}
+        </CheckField>
+      )}
+    </>
+  );
+}
+
+function Fence({ reply: { raisesFence, outdated } }: { readonly reply: daemon.RoleReply }): ReactNode {
+  const { WAITING } = daemon.MemberReadiness_Readiness;
+  const paused = outdated.filter(({ readiness }) => readiness === WAITING);
+  const unknown = outdated.filter(({ readiness }) => readiness !== WAITING);
+  if (!raisesFence && outdated.length === 0) return null;
+  return (
+    <Notice kind={outdated.length === 0 ? "note" : "warning"}>
+      {raisesFence ? (
+        <p>All members will need a newer Lattice than the first release. This cannot be undone.</p>
+      ) : null}
+      {paused.length === 0 ? null : (
+        <p>
+          Paused until they update: <strong>{memberNames(paused)}</strong>.
+        </p>
+      )}
+      {unknown.length === 0 ? null : (
+        <p>
+          Version unknown, so they may be paused: <strong>{memberNames(unknown)}</strong>.
+        </p>
+      )}
+      {outdated.length === 0 ? null : (
+        <p>A paused node shows old values, and still syncs with removed members.</p>
+      )}
+    </Notice>
+  );
+}

@@ -1,0 +1,39 @@
+/** Lets this node leave a root store, unless it is the only owner. */
+import type { ReactNode } from "react";
+import { lattice } from "../connection/lattice.ts";
+import { reloadStores, usePeers } from "../data/queries.ts";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { Notice } from "../parts/notice.tsx";
+import { isOnlyOwner } from "./roles.ts";
+
+export interface LeaveDialogProps {
+  readonly id: string;
+  readonly title: string;
+  readonly onClose: () => void;
+}
+
+export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode {
+  const { data: peers = [] } = usePeers(id);
+  const isNeeded = isOnlyOwner(peers);
+  return (
+    <ConfirmDialog
+      title={`Leave ${title}`}
+      verb="Leave"
+      isDangerous
+      isReady={!isNeeded}
+      onConfirm={() => lattice.store.leave({ store: id }).then(reloadStores)}
+      onClose={onClose}
+    >
+      <p>
+        This node sends its last writes, and then stops syncing the store and its child stores. It deletes its
+        copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
+      </p>
+      {isNeeded ? (
+        <Notice kind="warning">
+          This node is the only owner. Make another member an owner first, or destroy the store under
+          Settings.
+        </Notice>
+      ) : null}
+    </ConfirmDialog>
+  );
+}

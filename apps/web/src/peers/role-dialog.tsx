@@ -1,0 +1,124 @@
+/** Changes or revokes the role of a member. It shows the node's dry run before anything is written. */
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useState, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { keys, reloadStores } from "../data/queries.ts";
+import { CheckField } from "../parts/check-field.tsx";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { Loading } from "../parts/loading.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
+import { SelectField } from "../parts/select-field.tsx";
+import { TextField } from "../parts/text-field.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
+import { toHex } from "../text/hex.ts";
+import { CutPreview } from "./cut-preview.tsx";
+import { memberName } from "./member-name.ts";
+import { isAtLeast, rolesUpTo } from "./roles.ts";
+
+/** The member can still write while the dialog is open. */
+const PREVIEW_POLL_MS = 3_000;
+
+export interface RoleDialogProps {
+  readonly id: string;
+  readonly peer: daemon.Peer;
+  /** Removes the member, instead of asking for a role. */
+  readonly isRevocation: boolean;
+  readonly onClose: () => void;
+}
+
+export function RoleDialog({ id, peer, isRevocation, onClose }: RoleDialogProps): ReactNode {
+  const access = useStoreAccess(id);
+  const [role, setRole] = useState(isRevocation ? "" : peer.role);
+  const [since, setSince] = useState<string>();
+  const [keepAdmitted, setKeepAdmitted] = useState(false);
+  const isLower = !isAtLeast(role, peer.role);
+  const hasCut = isLower && !peer.self;
+  const sinceMs = hasCut && since !== undefined ? msOf(since) : 0;
+  const send = (dryRun: boolean): Promise<daemon.RoleReply> => {
+    const request = {
+      store: id,
+      member: toHex(peer.peer),
+      sinceMs: BigInt(sinceMs ?? 0),
+      keepAdmitted,
+      dryRun,
+    };
+    return isRevocation ? lattice.store.revoke(request) : lattice.store.setRole({ ...request, role });
+  };
+  const preview = useQuery({
+    queryKey: [...keys.store(id), "dry run", toHex(peer.peer), role, sinceMs],
+    queryFn: () => send(true),
+    enabled: hasCut && sinceMs !== undefined,
+    refetchInterval: PREVIEW_POLL_MS,
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+  const isPreviewed = preview.isSuccess && !preview.isPlaceholderData;
+  const name = memberName(peer);
+  return (
+    <ConfirmDialog
+      title={isRevocation ? `Revoke ${name}` : `Change the role of ${peer.self ? "this node" : name}`}
+      verb={isRevocation ? "Revoke" : "Change the role"}
+      isDangerous={isLower}
+      isReady={role !== peer.role && (!hasCut || isPreviewed)}
+      onConfirm={() => send(false).then(reloadStores)}
+      onClose={onClose}
+    >
+      {isRevocation ? (
+        <p>
+          {name} stops syncing this store and all stores with the same root. It keeps the data that it has.
+        </p>
+      ) : (
+        <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />
+      )}
+      {isLower && peer.self ? (
+        <Notice kind="warning">Only another member can raise your role again.</Notice>
+      ) : null}
+      {hasCut ? (
+        <>
+          <SinceField since={since} onChange={setSince} />
+          <Problem what="Could not check what would happen" error={preview.error} />
+          {preview.isLoading ? <Loading what="what would happen" /> : null}
+          {preview.data === undefined ? null : (
+            <CutPreview reply={preview.data} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
+          )}
+        </>
+      ) : null}
+    </ConfirmDialog>
+  );
+}
+
+interface SinceFieldProps {
+  /** Local time as the input has it. Undefined if no earlier writes are cut. */
+  readonly since: string | undefined;
+  readonly onChange: (since: string | undefined) => void;
+}
+
+function SinceField({ since, onChange }: SinceFieldProps): ReactNode {
+  return (
+    <>
+      <CheckField isChecked={since !== undefined} onChange={(isOn) => onChange(isOn ? "" : undefined)}>
+        Also cut earlier writes, for example after a theft
+      </CheckField>
+      {since === undefined ? null : (
+        <TextField
+          label="Cut writes since"
+          type="datetime-local"
+          step={1}
+          value={since}
+          onChange={onChange}
+          help="In your local time. An author can backdate its writes, so check the history afterwards."
+          mistake={
+            since !== "" && msOf(since) === undefined ? "enter a time in the past, after 1970" : undefined
+          }
+        />
+      )}
+    </>
+  );
+}
+
+/** Undefined unless the time is complete and in the past. The node would read 0 as no time. */
+function msOf(localTime: string): number | undefined {
+  const ms = new Date(localTime).getTime();
+  return ms > 0 && ms <= Date.now() ? ms : undefined;
+}

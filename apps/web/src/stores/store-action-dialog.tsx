@@ -1,0 +1,101 @@
+/** Asks before it archives, unarchives or destroys a store, or deletes this node's copy. */
+import { useState, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { keys, reloadStores, usePeers } from "../data/queries.ts";
+import { queryClient } from "../data/query-client.ts";
+import { CheckField } from "../parts/check-field.tsx";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { Notice } from "../parts/notice.tsx";
+import { TextField } from "../parts/text-field.tsx";
+import { memberNames } from "../peers/member-name.ts";
+import { navigate } from "../routing/navigation.tsx";
+import { toHex } from "../text/hex.ts";
+import type { StoreAction } from "./store-actions.ts";
+import { storeTitle } from "./store-tree.ts";
+
+export const ACTION_TEXTS: Readonly<Record<StoreAction, { readonly verb: string; readonly effect: string }>> =
+  {
+    archive: {
+      verb: "Archive",
+      effect:
+        "Closes this store and its child stores for all members. The data stays, and an admin can open it again.",
+    },
+    unarchive: { verb: "Unarchive", effect: "Opens this store again for all members." },
+    destroy: {
+      verb: "Destroy",
+      effect:
+        "Closes this store and its child stores for all members. This cannot be undone. Each member then deletes its own copy.",
+    },
+    delete: {
+      verb: "Delete this copy",
+      effect:
+        "Deletes this store and its child stores from this node's disk. Other members keep their copies.",
+    },
+  };
+
+interface DialogProps {
+  readonly store: daemon.Store;
+  readonly onClose: () => void;
+}
+
+export function StoreActionDialog({
+  action,
+  ...props
+}: DialogProps & { readonly action: StoreAction }): ReactNode {
+  return action === "delete" ? <DeleteDialog {...props} /> : <StatusDialog action={action} {...props} />;
+}
+
+function StatusDialog({
+  action,
+  store,
+  onClose,
+}: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode {
+  const [id, title] = [toHex(store.id), storeTitle(store)];
+  const { verb, effect } = ACTION_TEXTS[action];
+  const [typed, setTyped] = useState("");
+  const outdated = (usePeers(id).data ?? []).filter(({ software }) => software === "first release");
+  const isFinal = action === "destroy";
+  return (
+    <ConfirmDialog
+      title={`${verb} ${title}`}
+      verb={verb}
+      isDangerous={isFinal}
+      isReady={!isFinal || typed.trim() === title.trim()}
+      onConfirm={() => lattice.store[action]({ store: id }).then(reloadStores)}
+      onClose={onClose}
+    >
+      <p>{effect}</p>
+      {outdated.length === 0 || action === "unarchive" ? null : (
+        <Notice kind="warning">
+          The store stays open on these members until they update: <strong>{memberNames(outdated)}</strong>.
+        </Notice>
+      )}
+      {isFinal ? <TextField label={`Type "${title}" to confirm`} value={typed} onChange={setTyped} /> : null}
+    </ConfirmDialog>
+  );
+}
+
+function DeleteDialog({ store, onClose }: DialogProps): ReactNode {
+  const [force, setForce] = useState(false);
+  const { verb, effect } = ACTION_TEXTS.delete;
+  const remove = async (): Promise<void> => {
+    await lattice.store.delete({ store: toHex(store.id), force });
+    navigate("/stores");
+    await queryClient.invalidateQueries({ queryKey: keys.stores });
+  };
+  return (
+    <ConfirmDialog
+      title={`Delete this copy of ${storeTitle(store)}`}
+      verb={verb}
+      isDangerous
+      onConfirm={remove}
+      onClose={onClose}
+    >
+      <p>{effect}</p>
+      <CheckField isChecked={force} onChange={setForce}>
+        Delete it even if some writes exist only on this node
+      </CheckField>
+    </ConfirmDialog>
+  );
+}

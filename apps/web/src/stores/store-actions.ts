@@ -1,0 +1,26 @@
+/** Decides which changes of a store's status the page offers. The node checks again. */
+import type { daemon } from "@lattice/proto";
+import { useChildren, useStores, useStoreStatus } from "../data/queries.ts";
+import { toHex } from "../text/hex.ts";
+import { accessOf, isClosed } from "./store-access.ts";
+
+export type StoreAction = "archive" | "unarchive" | "destroy" | "delete";
+
+export function useStoreActions(store: daemon.Store): Readonly<Record<StoreAction, boolean>> {
+  const [id, parentId] = [toHex(store.id), toHex(store.parentId)];
+  const { data: status } = useStoreStatus(id);
+  const { role, isAdmin } = accessOf(status);
+  const parent = useStores().data?.find((each) => toHex(each.id) === parentId);
+  const siblings = useChildren(parentId).data?.children;
+  const isDestroyed = store.status === "destroyed";
+  const isUnwanted =
+    parentId === ""
+      ? status !== undefined && role === "" && store.status !== "" && store.status !== "leaving"
+      : siblings?.some(({ storeId, wanted }) => wanted && toHex(storeId) === id) === false;
+  return {
+    archive: isAdmin && !isClosed(store),
+    unarchive: isAdmin && store.status === "archived" && (parent === undefined || !isClosed(parent)),
+    destroy: role === "owner" && !isDestroyed,
+    delete: isDestroyed || isUnwanted,
+  };
+}
