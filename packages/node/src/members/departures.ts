@@ -59,7 +59,7 @@ export class Departures {
         'a child store has the same members as its root: leave the root, or use "store sync-children" there',
       );
     if (this.#leaving(root) === undefined) {
-      if (root.system.roleNow(root.author) === Role.UNSPECIFIED || this.#refusedBy(root) !== undefined)
+      if (root.system.roleNow(root.author) === Role.UNSPECIFIED || this.#isShutOut(root))
         throw new LatticeError(
           "failed-precondition",
           'this node is not a member: "store delete" removes its copy',
@@ -106,7 +106,8 @@ export class Departures {
         clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => !holdings.isOnlyHere(each));
       return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: true }) : undefined;
     }
-    if (this.#refusedBy(root) !== undefined || (isAnnounced && sessions.some(({ isSame }) => isSame)))
+    const isTold = isAnnounced ? this.#refusedBy(root) !== undefined : this.#isShutOut(root);
+    if (isTold || (isAnnounced && sessions.some(({ isSame }) => isSame)))
       return await this.#save(root, { nonce, leftMs: clock.now() });
     if (role === Role.UNSPECIFIED || stores.some((each) => holdings.hasUnsentWrites(each))) return;
     if (mayWrite(role)) return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
@@ -125,7 +126,7 @@ export class Departures {
   /** Whether this node has left a root store, or was removed from it. */
   isOutside(root: Store): boolean {
     const isLeft = this.#leaving(root)?.leftMs !== undefined;
-    return isLeft || root.system.isFormerMember(root.author) || this.#refusedBy(root) !== undefined;
+    return isLeft || root.system.isFormerMember(root.author) || this.#isShutOut(root);
   }
 
   /** Undefined while this node is an ordinary member. */
@@ -154,6 +155,11 @@ export class Departures {
     return why
       ? { kind: "removed", text: `${why}: it keeps its copy, but its new writes do not count` }
       : undefined;
+  }
+
+  /** A refusal comes without proof, so it decides nothing while another member still syncs with this node. */
+  #isShutOut(root: Store): boolean {
+    return this.#refusedBy(root) !== undefined && !this.#options.connector.sessions(root).some(({ isLive }) => isLive);
   }
 
   /** A member whose last answer was that this node no longer belongs to the store, and its words. */
