@@ -60,6 +60,7 @@ import {
   appTable,
   assertDeclared,
   clearTable,
+  CUT_SUM,
   digestedTables,
   indexTables,
   META_TABLE,
@@ -432,9 +433,14 @@ export class Projection {
     return row === undefined ? undefined : new TextDecoder().decode(row);
   }
 
-  /** Changes whenever the set of cut writes does. Undefined in a store without revocations. */
+  /** Changes whenever the set of cut writes does. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
-    return this.#hasLevelOps ? this.#sums.get(POISON_TABLE)!.sum() : undefined;
+    return this.cutCount() === 0 ? undefined : this.#sums.get(CUT_SUM)!.sum();
+  }
+
+  /** They are part of `poisonCount`. */
+  cutCount(): number {
+    return this.#sums.get(CUT_SUM)!.count;
   }
 
   get #hasLevelOps(): boolean {
@@ -518,7 +524,7 @@ export class Projection {
   #readSums(): Map<string, SetSum> {
     const meta = this.#storage.table(META_TABLE);
     const sums = new Map<string, SetSum>();
-    for (const name of [...digestedTables(this.#type), ...indexTables(this.#type)]) {
+    for (const name of [...digestedTables(this.#type), ...indexTables(this.#type), CUT_SUM]) {
       const row = meta.get(sumKey(name));
       sums.set(name, (row && SetSum.decode(row)) ?? new SetSum());
     }
@@ -540,5 +546,5 @@ function codeOf({ schema, layout = 1 }: StoreType): Code {
 
 /** Resets the sums of the store type's tables and of the poison table. Their rows are removed later, in steps. */
 function forgetApp(sums: PendingSums, type: StoreType): void {
-  for (const name of [POISON_TABLE, ...allTables(type).map(appTable)]) sums.reset(name);
+  for (const name of [POISON_TABLE, CUT_SUM, ...allTables(type).map(appTable)]) sums.reset(name);
 }

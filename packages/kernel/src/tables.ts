@@ -22,6 +22,8 @@ export const LOG_TABLES = [
 /** Holds the cursor of the state and the digests of its tables. */
 export const META_TABLE = "meta";
 export const POISON_TABLE = "poison";
+/** Not a table: the sum over the hashes of those writes in `poison` that are cut. */
+export const CUT_SUM = "cut";
 
 /** The prefix separates a store type's tables from the kernel's. */
 export function appTable(name: string): string {

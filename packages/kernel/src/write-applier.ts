@@ -10,7 +10,7 @@ import type { WitnessLog } from "./log.ts";
 import type { PendingSums } from "./pending-sums.ts";
 import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
 import type { Witnessed } from "./records.ts";
-import { POISON_TABLE } from "./tables.ts";
+import { CUT_SUM, POISON_TABLE } from "./tables.ts";
 
 export interface WriteApplierOptions {
   readonly table: (name: string) => Table;
@@ -54,7 +54,9 @@ export class WriteApplier {
         error instanceof Refusal ? refusedBecause(error.message) : PoisonReason.refused,
       );
     }
-    if (isCut) this.poison(op.id, PoisonReason.cut);
+    if (!isCut) return;
+    this.poison(op.id, PoisonReason.cut);
+    this.#options.sums.of(CUT_SUM).add(op.hash);
   }
 
   /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
@@ -72,6 +74,8 @@ export class WriteApplier {
       // A rebuild gives the right state without the faulty `undo`.
       return "impossible";
     }
+    if (this.#reason(intention.id) === PoisonReason.cut)
+      this.#options.sums.of(CUT_SUM).remove(intention.hash);
     this.#poison.delete(intention.id);
     this.apply(intention, ops.app.payload, role);
     return "changed";

@@ -112,7 +112,10 @@ class History {
         return replica;
       },
     );
-    for (const other of others) expect(picture(other)).toEqual(picture(first!));
+    for (const other of others) {
+      expect(picture(other)).toEqual(picture(first!));
+      expect(other.projection.cuts()).toEqual(first!.projection.cuts());
+    }
     return first!;
   }
 
@@ -323,7 +326,7 @@ it("many cut writes are undone in steps, which continue after a restart, and tou
   replica.ingest(history.all.slice(-1));
   expect([replica.projection.isRebuilding, touched.size < 1000]).toEqual([true, true]);
   const reopened = history.world.replica(parts);
-  expect([shown(reopened)[0], touched.size, reopened.projection.poisonCount()]).toEqual(["kept", 1000, 1000]);
+  expect([shown(reopened)[0], touched.size, reopened.projection.cutCount()]).toEqual(["kept", 1000, 1000]);
 });
 
 it("any history ends alike in every order, and has an owner", () => {

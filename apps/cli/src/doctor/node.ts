@@ -94,7 +94,9 @@ async function examineStore(
 }
 
 function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {
-  const { projectionPaused, floatingCount, poisonCount } = status;
+  const { projectionPaused, floatingCount } = status;
+  // An admin has decided on the cut ones.
+  const poisonCount = status.poisonCount - status.cutCount;
   return [
     ...(projectionPaused === ""
       ? []

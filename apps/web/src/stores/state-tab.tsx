@@ -51,7 +51,8 @@ function Figures({ status }: { readonly status: daemon.StoreStatus }): ReactNode
         <Fact name="Members">{countText(status.memberCount)}</Fact>
         <Fact name="Floating">{countText(status.floatingCount)}</Fact>
         <Fact name="Forks">{countText(status.forkCount)}</Fact>
-        <Fact name="Rejected operations">{countText(status.poisonCount)}</Fact>
+        <Fact name="Rejected operations">{countText(status.poisonCount - status.cutCount)}</Fact>
+        <Fact name="Cut writes">{countText(status.cutCount)}</Fact>
         <Fact name="Schema">{status.schema}</Fact>
         <Fact name="On disk">{sizeText(status.diskBytes)}</Fact>
         <Fact name="Set">

@@ -191,6 +191,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
     floatingCount: replica.floating.count,
     forkCount: log.forkCount(),
     poisonCount: replica.projection.poisonCount(),
+    cutCount: replica.projection.cutCount(),
     projectedCount: BigInt(replica.projection.cursor.wseq),
     projectionPaused: replica.projection.paused,
     memberCount: members.memberKeys().length,

@@ -159,7 +159,10 @@ export class Departures {
 
   /** A refusal comes without proof, so it decides nothing while another member still syncs with this node. */
   #isShutOut(root: Store): boolean {
-    return this.#refusedBy(root) !== undefined && !this.#options.connector.sessions(root).some(({ isLive }) => isLive);
+    return (
+      this.#refusedBy(root) !== undefined &&
+      !this.#options.connector.sessions(root).some(({ isLive }) => isLive)
+    );
   }
 
   /** A member whose last answer was that this node no longer belongs to the store, and its words. */

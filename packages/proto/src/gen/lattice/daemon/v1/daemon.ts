@@ -870,6 +870,12 @@ export interface StoreStatus {
      */
     writesPaused: string;
     /**
+     * The part of poison_count that revocations have cut.
+     *
+     * @generated from protobuf field: uint32 cut_count = 22
+     */
+    cutCount: number;
+    /**
      * The writes that each member holds. Absent if the node runs the first release.
      *
      * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
@@ -4644,6 +4650,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 19, name: "rebuilding", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 20, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 21, name: "writes_paused", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 22, name: "cut_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
@@ -4669,6 +4676,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
         message.rebuilding = false;
         message.warnings = [];
         message.writesPaused = "";
+        message.cutCount = 0;
         if (value !== undefined)
             reflectionMergePartial<StoreStatus>(this, message, value);
         return message;
@@ -4740,6 +4748,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
                     break;
                 case /* string writes_paused */ 21:
                     message.writesPaused = reader.string();
+                    break;
+                case /* uint32 cut_count */ 22:
+                    message.cutCount = reader.uint32();
                     break;
                 case /* lattice.daemon.v1.ReceiptsReply receipts */ 30:
                     message.receipts = ReceiptsReply.internalBinaryRead(reader, reader.uint32(), options, message.receipts);
@@ -4835,6 +4846,9 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
         /* string writes_paused = 21; */
         if (message.writesPaused !== "")
             writer.tag(21, WireType.LengthDelimited).string(message.writesPaused);
+        /* uint32 cut_count = 22; */
+        if (message.cutCount !== 0)
+            writer.tag(22, WireType.Varint).uint32(message.cutCount);
         /* lattice.daemon.v1.ReceiptsReply receipts = 30; */
         if (message.receipts)
             ReceiptsReply.internalBinaryWrite(message.receipts, writer.tag(30, WireType.LengthDelimited).fork(), options).join();
