@@ -8,9 +8,11 @@ import type { daemon } from "@lattice/proto";
 export function receiptsReply(node: Node, store: Store, awayMs = 0): daemon.ReceiptsReply {
   const holdings = node.holdings.of(store, { awayMs: awayMs || undefined });
   const members = node.membersOf(store);
+  // Members end their sessions before they confirm a step down.
+  const hasLeft = node.departures.stateOf(store)?.kind === "left" && !node.holdings.isOnlyHere(store);
   return {
-    summary: storeSummary(holdings, store),
-    unconfirmedCount: BigInt(holdings.unconfirmedCount),
+    summary: hasLeft ? "the members have all your writes" : storeSummary(holdings, store),
+    unconfirmedCount: BigInt(hasLeft ? 0 : holdings.unconfirmedCount),
     members: holdings.members.map(toMemberReceipt),
     stableFrontier: holdings.stableFrontier.map(({ author, seq, id }) => ({
       author,
