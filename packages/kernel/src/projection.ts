@@ -13,18 +13,7 @@
  *  6. Each write counts with its author's role at that place. If that changes, the write is undone and applied
  *     again, or the store type's part is rebuilt.
  */
-import {
-  equalBytes,
-  LatticeError,
-  SetSum,
-  sha256Parts,
-  utf8,
-  versioned,
-  ZERO_ID,
-  type Hash,
-  type Intention,
-  type IntentionId,
-} from "@lattice/model";
+import { equalBytes, LatticeError, type Hash, type Intention, type IntentionId } from "@lattice/model";
 import type { Row, Storage, Table } from "@lattice/storage";
 import { allTables, type StateReader, type StateTx, type StoreType } from "@lattice/store";
 import {
@@ -32,7 +21,6 @@ import {
   foldLateSystemOps,
   hasSkippedOps,
   refold,
-  SYSTEM_LAYOUT,
   SystemState,
   withCuts,
   type FoldContext,
@@ -41,19 +29,19 @@ import {
 } from "@lattice/systemstore";
 import { AppliedStandings } from "./applied-standings.ts";
 import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
-import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts";
+import type { Cursor } from "./cursor.ts";
 import { decodeOps } from "./decode-ops.ts";
 import { parseGenesis } from "./genesis.ts";
-import { IndexKeeper } from "./index-keeper.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "./limits.ts";
 import { Lineage } from "./lineage.ts";
 import type { WitnessLog } from "./log.ts";
-import { PendingSums, sumKey } from "./pending-sums.ts";
+import type { PendingSums } from "./pending-sums.ts";
 import { genesisAt, ProjectionStep } from "./projection-step.ts";
 import type { Witnessed } from "./records.ts";
 import type { Replaced } from "./replace-in-log.ts";
 import { RowRemover } from "./row-remover.ts";
+import { codeOf, StateLedger, type TableSum } from "./state-ledger.ts";
 import { StepBudget } from "./step-budget.ts";
 import { systemTx } from "./system-tx.ts";
 import {
@@ -61,14 +49,11 @@ import {
   assertDeclared,
   clearTable,
   CUT_SUM,
-  digestedTables,
   indexTables,
   META_TABLE,
   POISON_TABLE,
   stateTables,
 } from "./tables.ts";
-
-const CURSOR_KEY = utf8("cursor");
 
 /** The changes made by one step of the projection. */
 export interface Projected {
@@ -83,12 +68,6 @@ export interface Projected {
   readonly systemChanged: boolean;
   /** Whether the store type's part has changed in ways that the events do not show, as when it is rebuilt. */
   readonly restarted: boolean;
-}
-
-/** The digest of one table. */
-export interface TableSum {
-  readonly table: string;
-  readonly sum: SetSum;
 }
 
 export interface ProjectionOptions {
@@ -111,18 +90,11 @@ export class Projection {
   readonly #standings: AppliedStandings;
   readonly system: SystemState;
   readonly lineage: Lineage;
-  #sums: Map<string, SetSum>;
-  #cursor: Cursor;
-  #indexes: IndexKeeper;
+  #ledger: StateLedger;
   #paused = "";
   #refoldCount = 0;
   /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
   #sharedWseq = Infinity;
-  /** Every change of a sum comes with a new cursor. */
-  readonly #digest = versioned(
-    () => this.#cursor,
-    () => sha256Parts(...this.tableSums().flatMap(({ table, sum }) => [utf8(`${table}\0`), sum.encode()])),
-  );
 
   constructor(options: ProjectionOptions) {
     this.#storage = new AuditedStorage(options.storage);
@@ -142,13 +114,11 @@ export class Projection {
         return standing && options.roles ? withCuts(standing, (name) => this.system.cutOf(name)) : standing;
       },
     });
-    this.#cursor = this.#readCursor();
-    this.#indexes = this.#readIndexes();
-    this.#sums = this.#readSums();
+    this.#ledger = this.#readLedger();
   }
 
   get cursor(): Cursor {
-    return this.#cursor;
+    return this.#ledger.cursor;
   }
 
   /** Why the projection waits, in one line; empty if it does not. */
@@ -175,18 +145,19 @@ export class Projection {
 
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
-    if (this.#indexes.isBehind || this.#standings.isRejudging || !this.#standings.isReviewed) return true;
-    return this.#paused === "" ? this.#cursor.wseq < this.#endWseq : this.isSystemBehind;
+    if (this.#ledger.indexes.isBehind || this.#standings.isRejudging || !this.#standings.isReviewed)
+      return true;
+    return this.#paused === "" ? this.cursor.wseq < this.#endWseq : this.isSystemBehind;
   }
 
   get isSystemBehind(): boolean {
-    return this.#cursor.systemWseq < this.#endWseq;
+    return this.cursor.systemWseq < this.#endWseq;
   }
 
   /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
   get isRebuilding(): boolean {
-    if (this.#indexes.isBehind || this.#standings.isRejudging) return true;
-    return this.#paused === "" && this.#cursor.wseq < this.#cursor.systemWseq;
+    if (this.#ledger.indexes.isBehind || this.#standings.isRejudging) return true;
+    return this.#paused === "" && this.cursor.wseq < this.cursor.systemWseq;
   }
 
   /**
@@ -195,18 +166,18 @@ export class Projection {
    */
   adopt(): void {
     if (!this.belongsToLog() || !this.#foldSkippedOps()) return this.clear();
-    const { schema, typeLayout, systemLayout } = this.#cursor.code;
+    const { schema, typeLayout, systemLayout } = this.cursor.code;
     const code = codeOf(this.#type);
     if (schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout)
       return;
-    const sums = new PendingSums(this.#sums);
-    this.#indexes.startOver();
+    const sums = this.#ledger.pendingSums();
+    this.#ledger.indexes.startOver();
     const cursor = this.#storage.transaction((table) => {
       if (systemLayout !== code.systemLayout) this.#foldSystemAgain(systemTx(table, sums));
       forgetApp(sums, this.#type);
-      return this.#write(table, sums, { ...this.#cursor, wseq: 0 });
+      return this.#ledger.write(table, sums, { ...this.cursor, wseq: 0 });
     });
-    this.#keep(cursor, sums);
+    this.#ledger.keep(cursor, sums);
   }
 
   /** Folds the ops that the first release has skipped. Returns false if it has kept one that this code cannot decode. */
@@ -233,12 +204,12 @@ export class Projection {
    */
   rewind(): void {
     if (this.belongsToLog()) return;
-    const systemWseq = Math.min(this.#sharedWseq, this.#endWseq, this.#cursor.systemWseq);
+    const systemWseq = Math.min(this.#sharedWseq, this.#endWseq, this.cursor.systemWseq);
     this.#sharedWseq = systemWseq;
     // A short log is projected again at once, so that it stays readable on a full disk.
     if (systemWseq <= PROJECT_COUNT_MAX) return;
-    const sums = new PendingSums(this.#sums);
-    this.#indexes.startOver();
+    const sums = this.#ledger.pendingSums();
+    this.#ledger.indexes.startOver();
     const cursor = this.#storage.transaction((table) => {
       const tx = systemTx(table, sums);
       const ops = tx.table("system-ops");
@@ -246,15 +217,15 @@ export class Projection {
         if ((this.#log.wseqOf(id) ?? Infinity) > systemWseq) ops.delete(id);
       this.#foldSystemAgain(tx);
       forgetApp(sums, this.#type);
-      return this.#write(table, sums, { ...this.#cursor, wseq: 0, systemWseq });
+      return this.#ledger.write(table, sums, { ...this.cursor, wseq: 0, systemWseq });
     });
-    this.#keep(cursor, sums);
+    this.#ledger.keep(cursor, sums);
   }
 
   /** Whether the state is the fold of a part of this log. */
   belongsToLog(): boolean {
-    const { wseq, systemWseq, chainHash } = this.#cursor;
-    if (systemWseq === 0) return this.#sums.values().every((sum) => sum.count === 0);
+    const { wseq, systemWseq, chainHash } = this.cursor;
+    if (systemWseq === 0) return this.#ledger.isEmpty;
     if (wseq > systemWseq || systemWseq > this.#log.head.wseq) return false;
     return equalBytes(this.#log.chainHashAt(systemWseq), chainHash);
   }
@@ -270,9 +241,9 @@ export class Projection {
    */
   advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
     if (!this.isBehind) return this.#outcome(NOTHING);
-    if (limit > 0 && (this.#removeOldRows() || this.#fillIndexes())) return this.#outcome(NOTHING);
+    if (limit > 0 && (this.#removeOldRows() || this.#ledger.fillIndexes())) return this.#outcome(NOTHING);
     const head = this.#endWseq;
-    const sums = new PendingSums(this.#sums);
+    const sums = this.#ledger.pendingSums();
     const done = this.#transaction((table) => {
       const step = new ProjectionStep({
         table,
@@ -282,7 +253,7 @@ export class Projection {
         context: this.#context,
         standings: this.#standings,
         system: this.system,
-        cursor: this.#cursor,
+        cursor: this.cursor,
       });
       step.paused = this.#paused;
       if (!this.#standings.isReviewed) this.#standings.reviewAll(table(META_TABLE), step.wseq);
@@ -299,9 +270,9 @@ export class Projection {
       if (step.restart) forgetApp(sums, this.#type);
       const { systemWseq, latestOp } = step;
       const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
-      return { step, cursor: this.#write(table, sums, cursor) };
+      return { step, cursor: this.#ledger.write(table, sums, cursor) };
     });
-    this.#keep(done.cursor, sums);
+    this.#ledger.keep(done.cursor, sums);
     const { events, systemChanged, restart, hasRejudged, paused } = done.step;
     this.#paused = restart ? "" : paused;
     return this.#outcome({ events, systemChanged, restarted: restart || hasRejudged });
@@ -324,7 +295,7 @@ export class Projection {
 
   /** Removes some of the store type's rows before a rebuild. Returns false if there are none left. */
   #removeOldRows(): boolean {
-    if (this.#cursor.wseq > 0 || this.#cursor.systemWseq === 0) return false;
+    if (this.cursor.wseq > 0 || this.cursor.systemWseq === 0) return false;
     return this.#storage.transaction((table) => this.#oldRows.step(table));
   }
 
@@ -343,9 +314,7 @@ export class Projection {
     this.#oldRows.reset();
     this.lineage.reload();
     this.#standings.reload();
-    this.#cursor = this.#readCursor();
-    this.#indexes = this.#readIndexes();
-    this.#sums = this.#readSums();
+    this.#ledger = this.#readLedger();
     this.#paused = "";
   }
 
@@ -353,7 +322,7 @@ export class Projection {
   replace(replaced: readonly Replaced[]): Projected {
     this.lineage.reload();
     this.#standings.isReviewed = false;
-    const sums = new PendingSums(this.#sums);
+    const sums = this.#ledger.pendingSums();
     const done = this.#storage.transaction((table) => {
       const tx = systemTx(table, sums);
       const ops = tx.table("system-ops");
@@ -362,10 +331,10 @@ export class Projection {
       const renamed = folded.flatMap(({ after }) => systemOpOf(after) ?? []);
       if (renamed.length > 0) foldLateSystemOps(tx, renamed, this.#context);
       forgetApp(sums, this.#type);
-      const cursor = this.#write(table, sums, { ...this.#cursor, wseq: 0 });
+      const cursor = this.#ledger.write(table, sums, { ...this.cursor, wseq: 0 });
       return { cursor, systemChanged: renamed.length > 0 };
     });
-    this.#keep(done.cursor, sums);
+    this.#ledger.keep(done.cursor, sums);
     this.#paused = "";
     if (done.systemChanged) this.#sharedWseq = 0;
     return this.#outcome({ events: [], systemChanged: done.systemChanged, restarted: true });
@@ -374,13 +343,13 @@ export class Projection {
   /** To be called on a child store after the members of its root changed. */
   refoldSystem(): Projected {
     this.#refoldCount += 1;
-    if (this.#cursor.systemWseq === 0) return this.#outcome(NOTHING);
+    if (this.cursor.systemWseq === 0) return this.#outcome(NOTHING);
     return this.#refold((tx) => refold(tx, this.#context));
   }
 
   #refold(fold: (tx: StateTx) => void): Projected {
     this.#standings.isReviewed = false;
-    const sums = new PendingSums(this.#sums);
+    const sums = this.#ledger.pendingSums();
     const done = this.#storage.transaction((table) => {
       const tx = systemTx(table, sums);
       const before = this.system.raises();
@@ -388,34 +357,34 @@ export class Projection {
       const projected = {
         log: this.#log,
         poison: table(POISON_TABLE),
-        latestOp: this.#cursor.latestOp,
+        latestOp: this.cursor.latestOp,
       };
       const restarted = isJudgedOtherwise(before, new SystemState(tx).raises(), projected);
       if (restarted) forgetApp(sums, this.#type);
-      const { wseq } = this.#cursor;
+      const { wseq } = this.cursor;
       return {
-        cursor: this.#write(table, sums, { ...this.#cursor, wseq: restarted ? 0 : wseq }),
+        cursor: this.#ledger.write(table, sums, { ...this.cursor, wseq: restarted ? 0 : wseq }),
         restarted,
       };
     });
-    this.#keep(done.cursor, sums);
+    this.#ledger.keep(done.cursor, sums);
     if (done.restarted) this.#paused = "";
     return this.#outcome({ events: [], systemChanged: true, restarted: done.restarted });
   }
 
   /** The sums of all tables that the digest covers. */
   tableSums(): TableSum[] {
-    return this.#sumsOf(digestedTables(this.#type));
+    return this.#ledger.tableSums();
   }
 
   /** The sums of the indexes. They may differ between nodes, because some programs do not know the indexes. */
   indexSums(): TableSum[] {
-    return this.#sumsOf(indexTables(this.#type));
+    return this.#ledger.tableSums(indexTables(this.#type));
   }
 
   /** A hash of the digests of all tables (weaver.md §8). */
   digest(): Hash {
-    return this.#digest().slice() as Hash;
+    return this.#ledger.digest().slice() as Hash;
   }
 
   /** Returns at most `limit` stored rows with keys greater than `after`. */
@@ -435,38 +404,16 @@ export class Projection {
 
   /** Changes whenever the set of cut writes does. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
-    return this.cutCount() === 0 ? undefined : this.#sums.get(CUT_SUM)!.sum();
+    return this.cutCount() === 0 ? undefined : this.#ledger.sumOf(CUT_SUM).sum();
   }
 
   /** They are part of `poisonCount`. */
   cutCount(): number {
-    return this.#sums.get(CUT_SUM)!.count;
-  }
-
-  get #hasLevelOps(): boolean {
-    return this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
+    return this.#ledger.sumOf(CUT_SUM).count;
   }
 
   poisonCount(): number {
-    return this.#sums.get(POISON_TABLE)?.count ?? 0;
-  }
-
-  #sumsOf(tables: readonly string[]): TableSum[] {
-    return tables.toSorted().map((table) => ({ table, sum: this.#sums.get(table)! }));
-  }
-
-  /** Runs a step of the index rebuild. Returns false if the indexes are up to date. */
-  #fillIndexes(): boolean {
-    if (!this.#indexes.isBehind) return false;
-    const sums = new PendingSums(this.#sums);
-    const filling = this.#storage.transaction((table) => {
-      const next = this.#indexes.fill(table, sums, encodeCursor(this.#cursor));
-      sums.write(table(META_TABLE));
-      return next;
-    });
-    this.#keep({ ...this.#cursor }, sums);
-    this.#indexes.noteFilled(filling);
-    return true;
+    return this.#ledger.sumOf(POISON_TABLE).count;
   }
 
   #outcome({
@@ -474,7 +421,7 @@ export class Projection {
     systemChanged,
     restarted,
   }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
-    const { wseq } = this.#cursor;
+    const { wseq } = this.cursor;
     return {
       events,
       systemChanged,
@@ -485,50 +432,10 @@ export class Projection {
     };
   }
 
-  #write(
-    table: (name: string) => Table,
-    sums: PendingSums,
-    at: Pick<Cursor, "wseq" | "systemWseq" | "latestOp">,
-  ): Cursor {
-    const cursor = this.#cursorAt(at.wseq, at.systemWseq, at.wseq === 0 ? ZERO_ID : at.latestOp);
-    const meta = table(META_TABLE);
-    const row = encodeCursor(cursor);
-    meta.put(CURSOR_KEY, row);
-    this.#indexes.mark(meta, row);
-    sums.write(meta);
-    return cursor;
-  }
-
-  #keep(cursor: Cursor, sums: PendingSums): void {
-    this.#cursor = cursor;
-    sums.keep();
-  }
-
-  #cursorAt(wseq: number, systemWseq: number, latestOp: IntentionId): Cursor {
-    const chainHash = this.#log.chainHashAt(systemWseq);
-    return { wseq, systemWseq, chainHash, latestOp, code: codeOf(this.#type), isGuarded: this.#hasLevelOps };
-  }
-
-  #readIndexes(): IndexKeeper {
-    const meta = this.#storage.table(META_TABLE);
-    return new IndexKeeper(this.#type, meta, meta.get(CURSOR_KEY));
-  }
-
-  #readCursor(): Cursor {
-    const row = this.#storage.table(META_TABLE).get(CURSOR_KEY);
-    if (row === undefined) return this.#cursorAt(0, 0, ZERO_ID);
-    // A damaged cursor must not match any log.
-    return decodeCursor(row) ?? { ...this.#cursorAt(0, 0, ZERO_ID), systemWseq: Number.MAX_SAFE_INTEGER };
-  }
-
-  #readSums(): Map<string, SetSum> {
-    const meta = this.#storage.table(META_TABLE);
-    const sums = new Map<string, SetSum>();
-    for (const name of [...digestedTables(this.#type), ...indexTables(this.#type), CUT_SUM]) {
-      const row = meta.get(sumKey(name));
-      sums.set(name, (row && SetSum.decode(row)) ?? new SetSum());
-    }
-    return sums;
+  #readLedger(): StateLedger {
+    const isGuarded = (): boolean =>
+      this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
+    return new StateLedger({ storage: this.#storage, log: this.#log, type: this.#type, isGuarded });
   }
 }
 
@@ -539,10 +446,6 @@ function systemOpOf(intention: Intention): SystemOpAt | undefined {
 }
 
 const NOTHING = { events: [], systemChanged: false, restarted: false };
-
-function codeOf({ schema, layout = 1 }: StoreType): Code {
-  return { schema, typeLayout: layout, systemLayout: SYSTEM_LAYOUT };
-}
 
 /** Resets the sums of the store type's tables and of the poison table. Their rows are removed later, in steps. */
 function forgetApp(sums: PendingSums, type: StoreType): void {

@@ -15,8 +15,9 @@ import {
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import { LogCheck } from "./log-check.ts";
 import type { Pacer } from "./pacer.ts";
-import { Projection, type TableSum } from "./projection.ts";
+import { Projection } from "./projection.ts";
 import type { LogHead } from "./records.ts";
+import type { TableSum } from "./state-ledger.ts";
 import { StepBudget } from "./step-budget.ts";
 import type { Store } from "./store.ts";
 import { stateTables } from "./tables.ts";
