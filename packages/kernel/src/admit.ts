@@ -1,5 +1,5 @@
 /** Makes the author of another copy a member of a store, without an invite. It may have been removed before. */
-import { concatBytes, idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
+import { idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
 import { describeVoid, roleFromName, type Role } from "@lattice/systemstore";
 import type { Store } from "./store.ts";
 
@@ -23,13 +23,13 @@ export async function admit(
       "a child store has the same members as its root: admit the author there",
     );
   if (store.system.roleNow(member) >= wanted) return;
-  const after = concatBytes(...(store.system.standingOf(member)?.revocations ?? []));
+  const after = store.system.revocationsOf(member);
   const granted = {
     member,
     role: wanted,
     secretHash: new Uint8Array(0),
     name: "",
-    ...(after.length > 0 && { after }),
+    ...(after && { after }),
   };
   const { id } = await store.submitSystem({ oneofKind: "admit", admit: granted });
   if (store.system.roleNow(member) < wanted)

@@ -1,6 +1,5 @@
 /** Writes the ops that take a role away: revocations, their cuts in child stores, and steps down (weaver.md §7). */
 import {
-  concatBytes,
   equalBytes,
   hlcFromMs,
   idBytes,
@@ -22,7 +21,6 @@ import {
   Role,
   roleName,
   STORE_LEVEL,
-  type SystemState,
 } from "@lattice/systemstore";
 import { parseRole, type RoleName } from "./admit.ts";
 import type { Witnessed } from "./records.ts";
@@ -83,7 +81,7 @@ export interface NewRevocation {
 /** The op is in the log when this returns, and on disk when it resolves. */
 export async function writeRevocation(root: Store, { sinceMs, ...revocation }: NewRevocation): Promise<void> {
   const tips = cutTips(root, revocation.member, sinceMs).map(({ intention }) => intention.id);
-  const after = seenRevocations(root.system, revocation.member);
+  const after = root.system.revocationsOf(revocation.member) ?? new Uint8Array(0);
   const op = { ...revocation, tips, after, sinceMs: BigInt(sinceMs ?? 0) };
   assertEffect(root, await root.submitSystem({ oneofKind: "revoke", revoke: op }, { cites: tips }));
 }
@@ -107,11 +105,6 @@ export async function writeStepDown(
 export function cutTips({ replica }: Store, member: PubKey, sinceMs: number | undefined): Witnessed[] {
   const before = sinceMs === undefined ? undefined : makeId(hlcFromMs(sinceMs), new Uint8Array(32) as Hash);
   return replica.projection.lineage.tipsBefore(member, before);
-}
-
-/** The field `after` for an op about a member. */
-function seenRevocations(system: SystemState, member: PubKey): Uint8Array {
-  return concatBytes(...(system.standingOf(member)?.revocations ?? []));
 }
 
 /** Nodes write system ops before they judge them, so that all judge alike. This reports a rejection to the caller. */

@@ -3,7 +3,6 @@ import {
   bytesKey,
   type Clock,
   compareBytes,
-  concatBytes,
   durationText,
   equalBytes,
   type Hash,
@@ -183,8 +182,9 @@ export async function grantJoin(
   if (store.replica.whyArchived !== "")
     throw new LatticeError("permission-denied", store.replica.whyArchived);
   if (!isRetry) assertAllowed(condition);
-  const after = liftedBy(store, { secretHash, member: peer });
-  if (store.system.isFormerMember(peer) && (isRetry || after === undefined))
+  const isStale = isRevokedSince(store, { secretHash, member: peer });
+  const after = isStale ? undefined : store.system.revocationsOf(peer);
+  if (store.system.isFormerMember(peer) && (isRetry || isStale))
     throw new LatticeError(
       "permission-denied",
       "this node was removed after the invite was made: ask for a new one",
@@ -196,7 +196,7 @@ export async function grantJoin(
       role: invite.role,
       secretHash,
       name,
-      ...(after !== undefined && after.length > 0 && { after }),
+      ...(after && { after }),
     };
     await store.submitSystem({ oneofKind: "admit", admit });
   } else if (!isRetry && proof !== undefined) {
@@ -214,21 +214,15 @@ export async function grantJoin(
   return { genesis: { body: intention.body, signature }, peers: ports.peers(), wasMember };
 }
 
-/** Returns the names of the member's revocations; undefined if one is later than the invite, which must not lift it. */
-function liftedBy(
+/** An invite must not lift such a revocation, or a removed member could return with a token that it has kept. */
+function isRevokedSince(
   { system }: Store,
   { secretHash, member }: { secretHash: Hash; member: PubKey },
-): Uint8Array | undefined {
-  const { terms = [], revocations = [] } = system.standingOf(member) ?? {};
-  const ids = terms.flatMap((term) => term.revocations.map(({ id }) => id));
-  for (const {
-    id,
-    op: { op },
-  } of ids.length === 0 ? [] : system.ops()) {
-    const isInvite = op.oneofKind === "invite" && equalBytes(op.invite.secretHash, secretHash);
-    if (isInvite && ids.some((each) => compareBytes(each, id) > 0)) return undefined;
-  }
-  return concatBytes(...revocations);
+): boolean {
+  const ids = system.standingOf(member)?.terms.flatMap((term) => term.revocations.map(({ id }) => id)) ?? [];
+  if (ids.length === 0) return false;
+  const invite = system.inviteOp(secretHash)!;
+  return ids.some((id) => compareBytes(id, invite.id) > 0);
 }
 
 /**

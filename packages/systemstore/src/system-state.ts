@@ -99,6 +99,12 @@ export class SystemState implements RoleSource {
     return this.#member(author)?.standing;
   }
 
+  /** The field `after` for a new op about a member; undefined if it has no revocations. */
+  revocationsOf(member: PubKey): Uint8Array | undefined {
+    const names = this.standingOf(member)?.revocations ?? [];
+    return names.length === 0 ? undefined : concatBytes(...names);
+  }
+
   hasLevelOps(): boolean {
     return (this.#cache().hasLevelOps ??= this.#table.has(LEVEL_OPS_KEY));
   }
@@ -176,6 +182,15 @@ export class SystemState implements RoleSource {
 
   invite(secretHash: Hash): weaver.InviteRow | undefined {
     return this.#row(concatBytes(INVITE, secretHash), weaver.InviteRow);
+  }
+
+  /** Searches the ops, because an invite's row must stay as the first release writes it. */
+  inviteOp(secretHash: Uint8Array): (weaver.Invite & { readonly id: IntentionId }) | undefined {
+    for (const { id, op, void: reason } of this.ops()) {
+      const invite = reason === "" && op.op.oneofKind === "invite" ? op.op.invite : undefined;
+      if (invite !== undefined && equalBytes(invite.secretHash, secretHash)) return { ...invite, id };
+    }
+    return undefined;
   }
 
   children(): Child[] {

@@ -17,7 +17,7 @@ export function isProven(
   { secretHash, proof }: sync.InviteProof,
   member: PubKey,
 ): boolean {
-  const key = inviteKeyOf(system, secretHash);
+  const key = system.inviteOp(secretHash)?.key;
   return key !== undefined && verifyInviteProof(key, proof, { genesisHash, member });
 }
 
@@ -58,15 +58,4 @@ function dueAdmit(system: SystemState, member: PubKey): weaver.Admit | undefined
   const isValid =
     hlcToMs(idTimestamp(id)) < invite.expiresMs && mayAdminister(system.roleNow(invite.inviter as PubKey));
   return isValid ? { member, role: invite.role, secretHash, name: "" } : undefined;
-}
-
-/** The key is not in the invite's row, because that must stay as the first release writes it. */
-function inviteKeyOf(system: SystemState, secretHash: Uint8Array): Uint8Array | undefined {
-  for (const {
-    op: { op },
-    void: reason,
-  } of system.ops())
-    if (reason === "" && op.oneofKind === "invite" && equalBytes(op.invite.secretHash, secretHash))
-      return op.invite.key;
-  return undefined;
 }

@@ -1,5 +1,5 @@
 /** Raises, lowers and revokes the roles of members, for an admin or for the member itself (weaver.md §7). Service. */
-import { concatBytes, equalBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
+import { equalBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
 import {
   assertEffect,
   assertOutranks,
@@ -95,8 +95,8 @@ export class RoleChanges {
       );
     }
     if (isDryRun === true) return;
-    const after = concatBytes(...(root.system.standingOf(member)?.revocations ?? []));
-    const admit = { member, role, secretHash: NOTHING, name: "", ...(after.length > 0 && { after }) };
+    const after = root.system.revocationsOf(member);
+    const admit = { member, role, secretHash: NOTHING, name: "", ...(after && { after }) };
     const submitted = await root.submitSystem({ oneofKind: "admit", admit });
     if (root.system.roleNow(member) < role) assertEffect(root, submitted);
   }
