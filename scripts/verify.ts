@@ -22,7 +22,7 @@ if (values.long) process.env["LATTICE_LONG_TESTS"] = "1";
 process.env["NODE_COMPILE_CACHE"] ??= join(root, "node_modules/.cache/node");
 // The compiler and the linter are written in Go. They take more memory with this, and a quarter less time.
 process.env["GOGC"] ??= "400";
-/** For meshes. Raft and clusters get a third of that each. */
+/** For meshes. Churn gets half of that, and Raft and clusters a third each. */
 const searchSeconds = values.long ? 120 : 6;
 
 interface Step {
@@ -48,6 +48,7 @@ const steps: readonly (readonly Step[])[] = [
   ],
   [{ name: "tests", run: verifyTests }],
   [{ name: "simulation", run: () => verifySimulation([], searchSeconds) }],
+  [{ name: "simulation of churn", run: () => verifySimulation(["--churn"], searchSeconds / 2) }],
   [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },

@@ -6,14 +6,23 @@ import { bytesKey, equalBytes, parentsOf, toHex, type Intention, type PubKey } f
 import { verifyStore, type Floating, type Store } from "@lattice/kernel";
 import { mayAdminister, mayWrite, Role } from "@lattice/systemstore";
 import { wrongReceipt } from "./checks/receipts.ts";
+import { Standings } from "./checks/standings.ts";
 import { checkUnauthorised, naiveRolesEver } from "./checks/unauthorised.ts";
+import {
+  checkStandings,
+  countAllScenes,
+  isClosed,
+  reopenAll,
+  whichCutIsMissing,
+  whoIsSplit,
+} from "./churn/churn-finale.ts";
+import { circlesOf, copiesOf, type Circle } from "./circles.ts";
 import type { Machine } from "./machine.ts";
 import { join } from "./plan/deeds.ts";
 import { mend } from "./plan/machine-faults.ts";
 import { startMachine, stopMachine } from "./plan/machine-life.ts";
 import { meetingPlace } from "./plan/moves.ts";
 import { settled } from "./scheduler.ts";
-import { EPOCH_MS } from "./sim-clock.ts";
 import { Violation } from "./violation.ts";
 import type { World, WorldStore } from "./world.ts";
 
@@ -23,23 +32,39 @@ const ROUNDS_MAX = 40;
 /** Nodes do not yet accept timestamps further ahead than this (weaver.md §3). */
 const AHEAD_MS_MAX = 5 * 60_000;
 const LOOK_EVERY_MS = 5_000;
+/** With churn, a join can be refused for good, for example by an archived store. */
+const REJOINS_MAX = 3;
 
 export async function finale(world: World): Promise<number> {
   repair(world);
   const from = world.nowMs;
+  const rejoins = new Map<string, number>();
+  let mayBeArchived = world.hasChurn;
   let cause = "";
   let patienceMs = ROUNDS_MAX * ROUND_MS;
   for (; world.nowMs - from < patienceMs; await run(world, LOOK_EVERY_MS)) {
     if (world.violation !== undefined) throw world.violation;
     // Starts stopped nodes and reopens closed stores, as their owners would.
     await settle(world, Promise.all(world.honest.map((machine) => restart(world, machine))));
-    await rejoin(world);
+    await rejoin(world, rejoins);
     // Writes by clocks that were ahead are accepted only when their time has come.
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
     if (aheadMs > 0) patienceMs = Math.max(patienceMs, world.nowMs - from + aheadMs + ROUNDS_MAX * ROUND_MS);
-    cause = whatDiffers(world) || whichReceiptDiffers(world) || whoIsApart(world) || whoStillWaits(world);
+    cause =
+      whatDiffers(world) ||
+      whichReceiptDiffers(world) ||
+      whoIsApart(world) ||
+      whoStillWaits(world) ||
+      whichCutIsMissing(world) ||
+      whoIsSplit(world);
     // Nodes with older software must continue from their state after the update.
-    if (cause === "" && !(await settle(world, updateAll(world)))) break;
+    if (cause !== "" || (await settle(world, updateAll(world)))) continue;
+    if (!mayBeArchived) break;
+    mayBeArchived = false;
+    countAllScenes(world);
+    if (!circlesOf(world).some(isClosed)) break;
+    checkStandings(world);
+    await settle(world, reopenAll(world));
   }
   if (cause !== "") throw new Violation("liveness", `${ROUNDS_MAX} rounds after the last fault, ${cause}`);
   const rounds = Math.ceil((world.nowMs - from) / ROUND_MS);
@@ -109,12 +134,18 @@ async function run(world: World, ms: number): Promise<void> {
  * Lets members with wiped disks join again. It also invites members again that a restored backup does not
  * know: that node does not accept them as peers, so nobody can tell it about them.
  */
-async function rejoin(world: World): Promise<void> {
+async function rejoin(world: World, tries: Map<string, number>): Promise<void> {
+  const mayTry = (...names: readonly unknown[]): boolean => {
+    const count = tries.get(names.join()) ?? 0;
+    tries.set(names.join(), count + 1);
+    return !world.hasChurn || count < REJOINS_MAX;
+  };
   for (const [number, known] of world.stores) {
     if (known.parent !== undefined) continue;
-    for (const machine of absentMembers(world, known)) await joinAgain(world, machine, { number });
+    for (const machine of absentMembers(world, known))
+      if (mayTry(number, machine.name)) await joinAgain(world, machine, { number });
     for (const { machine, host } of forgotten(world, known))
-      await joinAgain(world, machine, { number, host });
+      if (mayTry(number, machine.name, host.name)) await joinAgain(world, machine, { number, host });
   }
 }
 
@@ -132,10 +163,10 @@ async function joinAgain(
 
 /** Members that an admin's copy of the store does not know. */
 function forgotten(world: World, known: WorldStore): { machine: Machine; host: Machine }[] {
-  const copies = copiesOf(world, known);
+  const copies = copiesOf(world.honest, known);
   const hosts = copies.filter(({ machine, store }) => mayAdminister(store.system.roleNow(machine.key)));
   return hosts.flatMap(({ machine: host, store: { system } }) => {
-    const strangers = copies.filter(({ machine }) => system.roleNow(machine.key) === Role.UNSPECIFIED);
+    const strangers = copies.filter(({ machine }) => system.highestRole(machine.key) === Role.UNSPECIFIED);
     return strangers.map(({ machine }) => ({ machine, host }));
   });
 }
@@ -149,13 +180,6 @@ function absentMembers(world: World, { genesisHash }: WorldStore): Machine[] {
   return world.honest.filter((machine) => machine.storeOf(genesisHash) === undefined && isMember(machine));
 }
 
-function copiesOf(world: World, { genesisHash }: WorldStore): { machine: Machine; store: Store }[] {
-  return world.honest.flatMap((machine) => {
-    const store = machine.storeOf(genesisHash);
-    return store === undefined ? [] : [{ machine, store }];
-  });
-}
-
 function whatDiffers(world: World): string {
   for (const machine of world.honest) {
     const closed = machine.node?.entries().find(({ store }) => store === undefined);
@@ -163,18 +187,18 @@ function whatDiffers(world: World): string {
       return `${machine.name} does not run properly: ${closed?.problem ?? "the node is down"}`;
     }
   }
-  for (const [number, known] of world.stores) {
-    const copies = copiesOf(world, known);
-    const root = rootOf(world, known);
+  for (const circle of circlesOf(world)) {
+    const { number, known, root, machines, copies } = circle;
     const stranger = copies.find(({ machine }) => {
       const system = machine.storeOf(root.genesisHash)?.system;
       return (system?.roleNow(machine.key) ?? Role.UNSPECIFIED) === Role.UNSPECIFIED;
     });
-    if (stranger !== undefined) {
+    // A former member is alone in its circle.
+    if (stranger !== undefined && !(world.hasChurn && machines.length === 1)) {
       const { machine, store } = stranger;
       return `${machine.name} holds ${store.log.head.wseq} intentions of store ${number} but does not know that it is a member`;
     }
-    const absent = known.parent === undefined ? [] : absentChildren(world, known, root);
+    const absent = known.parent === undefined ? [] : absentChildren(world, circle);
     if (absent.length > 0) return `${absent[0]!.name} does not have store ${number}`;
     const [first, ...others] = copies;
     if (first === undefined) continue;
@@ -203,8 +227,8 @@ function whatDiffers(world: World): string {
 }
 
 function whichReceiptDiffers(world: World): string {
-  for (const [number, known] of world.stores) {
-    const wrong = wrongReceipt(copiesOf(world, known));
+  for (const { number, copies } of circlesOf(world)) {
+    const wrong = wrongReceipt(copies);
     if (wrong !== "") return `${wrong} in store ${number}`;
   }
   return "";
@@ -212,8 +236,7 @@ function whichReceiptDiffers(world: World): string {
 
 /** Each member must reach each other one, even if their writes arrive by way of a third. */
 function whoIsApart(world: World): string {
-  for (const [number, known] of world.stores) {
-    const copies = copiesOf(world, known);
+  for (const { number, copies } of circlesOf(world)) {
     for (const { machine, store } of copies) {
       const reached = new Set([machine.key, ...machine.node!.livePeers(store)].map(bytesKey));
       const apart = copies.find((other) => !reached.has(bytesKey(other.machine.key)));
@@ -226,8 +249,7 @@ function whoIsApart(world: World): string {
 
 /** After a wiped disk, a member may wait only for one that is gone. */
 function whoStillWaits(world: World): string {
-  for (const [number, known] of world.stores) {
-    const copies = copiesOf(world, known);
+  for (const { number, copies } of circlesOf(world)) {
     for (const { machine, store } of copies) {
       const reason = machine.node!.returns.whyPaused(store);
       if (reason !== "" && machine.node!.membersOf(store).memberCount() === copies.length)
@@ -246,11 +268,11 @@ function heldBack({ replica }: Store): string {
   return reasons.length === 0 ? "" : `; ${reasons.length} float (the first: ${reasons[0]})`;
 }
 
-function absentChildren(world: World, child: WorldStore, root: WorldStore): Machine[] {
-  if (!isNamed(world, child)) return [];
-  return world.honest.filter((machine) => {
+function absentChildren(world: World, { known, root, machines }: Circle): Machine[] {
+  if (!isNamed(world, known, machines)) return [];
+  return machines.filter((machine) => {
     const above = machine.storeOf(root.genesisHash);
-    return above !== undefined && machine.storeOf(child.genesisHash) === undefined;
+    return above !== undefined && machine.storeOf(known.genesisHash) === undefined;
   });
 }
 
@@ -258,18 +280,12 @@ function absentChildren(world: World, child: WorldStore, root: WorldStore): Mach
  * Whether a store is still known to its parent store, and so on up to the root. The record of its creation
  * may have been lost with its creator's disk.
  */
-function isNamed(world: World, { parent, genesisHash }: WorldStore): boolean {
+function isNamed(world: World, { parent, genesisHash }: WorldStore, machines: readonly Machine[]): boolean {
   if (parent === undefined) return true;
   const above = world.stores.get(parent)!;
   const names = ({ store }: { store: Store }) =>
     store.system.children().some((child) => equalBytes(child.genesisHash, genesisHash));
-  return copiesOf(world, above).some(names) && isNamed(world, above);
-}
-
-function rootOf(world: World, store: WorldStore): WorldStore {
-  let root = store;
-  while (root.parent !== undefined) root = world.stores.get(root.parent)!;
-  return root;
+  return copiesOf(machines, above).some(names) && isNamed(world, above, machines);
 }
 
 /**
@@ -280,10 +296,10 @@ function wronglyFloating(world: World, store: Store, root: WorldStore): string |
   const holder = world.honest.find((machine) => machine.storeOf(store.genesisHash) === store);
   const system = holder?.storeOf(root.genesisHash)?.system ?? store.system;
   for (const { intention, authentication } of store.replica.floating.all()) {
-    const isTimely = isTimelyAt(world.nowMs, intention);
-    const isMember = mayWrite(system.roleNow(intention.author));
+    const isTimely = isTimelyAt(world.wallMs, intention);
+    const isMember = mayWrite(system.highestRole(intention.author));
     const isWhole = parentsOf(intention).every((parent) => store.log.has(parent));
-    if (isTimely && isMember && isWhole && isProven(store, { intention, authentication }, world.nowMs)) {
+    if (isTimely && isMember && isWhole && isProven(store, { intention, authentication }, world.wallMs)) {
       return toHex(intention.hash).slice(0, 8);
     }
   }
@@ -291,7 +307,7 @@ function wronglyFloating(world: World, store: Store, root: WorldStore): string |
 }
 
 function isTimelyAt(nowMs: number, { timestamp }: Intention): boolean {
-  return Number(timestamp >> 16n) <= EPOCH_MS + nowMs + AHEAD_MS_MAX - ROUND_MS;
+  return Number(timestamp >> 16n) <= nowMs + AHEAD_MS_MAX - ROUND_MS;
 }
 
 /** Whether the intention is signed, or a floating descendant that can be witnessed vouches for it. */
@@ -318,7 +334,7 @@ function isProven(
 }
 
 function mostAheadMs(world: World): number {
-  const nowMs = EPOCH_MS + world.nowMs;
+  const nowMs = world.wallMs;
   let most = 0;
   for (const machine of world.honest) {
     for (const store of machine.stores()) {
@@ -333,38 +349,58 @@ function mostAheadMs(world: World): number {
 
 async function check(world: World): Promise<void> {
   checkUnauthorised(world);
-  for (const [number, known] of world.stores) {
-    const copies = copiesOf(world, known);
-    for (const [at, { machine, store }] of copies.entries()) {
-      const held = new Set(world.logWatch(machine, store).ids);
-      const lost = [...(world.acknowledged.get(bytesKey(known.genesisHash)) ?? [])].find(
-        ([id]) => !held.has(id),
-      );
-      if (lost !== undefined) {
-        throw new Violation(
-          "lost",
-          `${machine.name} lacks a write to store ${number} that ${lost[1].name} acknowledged`,
-        );
-      }
-      // The check is slow and all copies have the same digest, so only the first and the last are verified.
-      if (at > 0 && at < copies.length - 1) continue;
+  if (world.hasChurn) checkStandings(world);
+  checkAcknowledged(world);
+  for (const circle of circlesOf(world)) {
+    const { number, copies } = circle;
+    // The check is slow and all copies have the same digest, so only the first and the last are verified.
+    for (const { machine, store } of copies.filter((_, at) => at === 0 || at === copies.length - 1)) {
       const { problems } = await settle(world, verifyStore(store));
       if (problems.length > 0)
         throw new Violation("verify", `${machine.name}, store ${number}: ${problems.join("; ")}`);
     }
-    const [first] = copies;
-    if (first === undefined) continue;
-    const counted = [...first.store.log.records({ from: 1 })].map(({ intention }) => intention);
-    const root = first.machine.storeOf(rootOf(world, known).genesisHash) ?? first.store;
-    const isHonest = (author: PubKey) => !world.authors.lies(author);
-    const roles = naiveRolesEver(world, root);
-    // Honest authors write only with permission. Writes of liars count even if they are dated before their
-    // admission, because their clocks may be wrong.
-    const allowed = counted.filter(
-      ({ author }) => isHonest(author) || mayWrite(roles.get(bytesKey(author)) ?? 0),
-    );
-    await settle(world, known.workload.check?.(first.store, allowed, isHonest) ?? Promise.resolve());
+    if (!isClosed(circle)) await checkContents(world, circle);
   }
+  await checkMirrors(world);
+}
+
+/** The copies of a circle have the same set, so a write that one of them holds has reached all that it can. */
+function checkAcknowledged(world: World): void {
+  for (const [number, known] of world.stores) {
+    const copies = copiesOf(world.honest, known);
+    const held = new Set(copies.flatMap(({ machine, store }) => world.logWatch(machine, store).ids));
+    const lost = [...(world.acknowledged.get(bytesKey(known.genesisHash)) ?? [])].find(
+      ([id]) => !held.has(id),
+    );
+    if (lost !== undefined && copies.length > 0)
+      throw new Violation("lost", `no node has a write to store ${number} that ${lost[1].name} acknowledged`);
+  }
+}
+
+async function checkContents(world: World, { known, root, copies: [first] }: Circle): Promise<void> {
+  if (first === undefined || known.workload.check === undefined) return;
+  const { authors } = world;
+  const { machine, store } = first;
+  const top = machine.storeOf(root.genesisHash) ?? store;
+  if (world.hasChurn) {
+    const standings = new Standings(machine, top);
+    const isNeverCut = (author: PubKey): boolean =>
+      !authors.lies(author) &&
+      !authors.wasCut(author) &&
+      !standings.mayHaveLostGrant(author, (key) => authors.wasDemoted(key));
+    return settle(world, known.workload.check(store, standings.counting(store), isNeverCut));
+  }
+  const isHonest = (author: PubKey) => !authors.lies(author);
+  const roles = naiveRolesEver(world, top);
+  // Honest authors write only with permission. Writes of liars count even if they are dated before their
+  // admission, because their clocks may be wrong.
+  const allowed = [...store.log.records({ from: 1 })]
+    .map(({ intention }) => intention)
+    .filter(({ author }) => isHonest(author) || mayWrite(roles.get(bytesKey(author)) ?? 0));
+  await settle(world, known.workload.check(store, allowed, isHonest));
+}
+
+async function checkMirrors(world: World): Promise<void> {
   // A join that is still under way can open a store after its client has looked for it.
   let openCount: number;
   do {

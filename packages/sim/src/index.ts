@@ -1,4 +1,5 @@
 export { explain, findViolation, type FindOptions, type Found } from "./find-violation.ts";
+export { makeChurnPlan } from "./churn/make-churn-plan.ts";
 export { makePlan, type PlanOptions } from "./plan/make-plan.ts";
 export type { Action, Plan } from "./plan/action.ts";
 export { simulate, type Outcome, type SimulateOptions } from "./simulate.ts";

@@ -6,7 +6,9 @@ import {
   SEED_BYTES,
   type PubKey,
   type Signer,
+  type StoreId,
 } from "@lattice/model";
+import type { Channel } from "@lattice/net";
 import { INVENTORY_TABLES, Node } from "@lattice/node";
 import type { Store } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
@@ -30,6 +32,10 @@ export interface MachineOptions {
   readonly isUpdated: boolean;
   /** The key of another machine whose disk was copied. */
   readonly signer?: Signer;
+  /** Called when the node has removed the files of a store. */
+  readonly onDeleted: (id: StoreId) => void;
+  /** Called with each channel before the node gets it. */
+  readonly onChannel: (channel: Channel) => void;
 }
 
 /** One process. Its clock and transport end with it. */
@@ -107,7 +113,7 @@ export class Machine {
   /** Resolves when the stores are open, or with undefined if the process died before. */
   async start(): Promise<Node | undefined> {
     if (this.#running !== undefined || this.isGone) return undefined;
-    const { name, scheduler, network, random, types, olderTypes } = this.#options;
+    const { name, scheduler, network, random, types, olderTypes, onDeleted, onChannel } = this.#options;
     this.#lives += 1;
     const clock = new SimClock({ scheduler, error: this.clockError, owner: name });
     const running: RunningMachine = {
@@ -116,11 +122,13 @@ export class Machine {
       transport: network.attach(name, this.key),
       node: undefined,
     };
+    running.transport.onChannel = onChannel;
     this.#running = running;
     this.hadDiskFault = this.disk.fault === "failing";
     try {
       const node = await Node.start({
-        placeOf: (id) => simPlace({ disk: this.disk, isAlive: () => this.#running === running }, id),
+        placeOf: (id) =>
+          simPlace({ disk: this.disk, isAlive: () => this.#running === running, onDeleted }, id),
         inventory: this.disk.open("meta", INVENTORY_TABLES),
         signer: this.signer,
         transport: running.transport,

@@ -10,12 +10,16 @@ export const EPOCH_MS = Date.UTC(2030, 0, 1);
 
 /** The error of a machine's clock. It outlives the processes. */
 export class ClockError {
+  /** The time that has passed outside the event queue, while all machines were off. It is not an error. */
+  skippedMs = 0;
   #offsetMs = 0;
   #rate = 1;
   #sinceMs = 0;
 
   wallMs(nowMs: number): number {
-    return Math.floor(EPOCH_MS + nowMs + this.#offsetMs + (nowMs - this.#sinceMs) * (this.#rate - 1));
+    return Math.floor(
+      EPOCH_MS + this.skippedMs + nowMs + this.#offsetMs + (nowMs - this.#sinceMs) * (this.#rate - 1),
+    );
   }
 
   get rate(): number {

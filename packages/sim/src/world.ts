@@ -2,18 +2,22 @@
  * The whole state of a simulation: the machines, the network between them, and what the checks know about
  * both.
  */
-import { bytesKey, equalBytes, LatticeError, type Hash } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, storeIdOf, type Hash, type StoreId } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Authors } from "./checks/authors.ts";
+import { watchLeaks } from "./checks/leak-watch.ts";
 import { LogWatch, type Durable } from "./checks/log-watch.ts";
 import { MirrorWatch } from "./checks/mirror-watch.ts";
 import { checkOwnReceipt } from "./checks/receipts.ts";
+import { hasChurn } from "./churn/change.ts";
 import type { DiskImage } from "./disk/sim-disk.ts";
 import { Machine } from "./machine.ts";
 import { SimNetwork } from "./network/sim-network.ts";
 import type { Plan } from "./plan/action.ts";
+import { hasLosses } from "./plan/moves.ts";
 import { Prng } from "./prng.ts";
 import { EventQueue } from "./scheduler.ts";
+import { EPOCH_MS } from "./sim-clock.ts";
 import { Trace } from "./trace.ts";
 import { Violation } from "./violation.ts";
 import type { Workload } from "./workloads/workload.ts";
@@ -63,11 +67,15 @@ export class World {
   readonly #logs = new Map<Machine, Map<string, LogWatch>>();
   readonly #mirrors: MirrorWatch[] = [];
   #violation: Violation | undefined;
+  #skippedMs = 0;
+  /** Whether the plan changes roles or the status of stores. */
+  readonly hasChurn: boolean;
   /** The faults have ended. Those that are still scheduled do nothing. */
   isRepaired = false;
 
   constructor(options: WorldOptions) {
     this.plan = options.plan;
+    this.hasChurn = hasChurn(options.plan);
     this.workloads = options.workloads;
     this.trace = new Trace(options);
     this.random = new Prng(BigInt(`0x${options.plan.seed}`));
@@ -79,6 +87,17 @@ export class World {
 
   get nowMs(): number {
     return this.queue.nowMs;
+  }
+
+  /** The time that a correct clock shows. */
+  get wallMs(): number {
+    return EPOCH_MS + this.#skippedMs + this.nowMs;
+  }
+
+  /** Moves the date forward. All machines must be off. */
+  skipTime(ms: number): void {
+    this.#skippedMs += ms;
+    for (const { clockError } of this.machines) clockError.skippedMs = this.#skippedMs;
   }
 
   get violation(): Violation | undefined {
@@ -256,6 +275,18 @@ export class World {
     return this.#mirrors;
   }
 
+  /** A node deletes a store a month after it has left. It relies on receipts, which a lost disk makes untrue. */
+  #noteDeletion(machine: Machine, id: StoreId): void {
+    for (const { genesisHash } of this.stores.values()) {
+      const watch = this.watchOf(machine, genesisHash);
+      if (watch === undefined || !equalBytes(storeIdOf(genesisHash), id)) continue;
+      this.tell(machine, "deletes a store");
+      this.#logsOf(machine).delete(bytesKey(genesisHash));
+      this.authors.mayFork(machine.key);
+      if (hasLosses(this.plan) || this.plan.liarCount > 0) this.#excuse(bytesKey(genesisHash), watch);
+    }
+  }
+
   #couldBeTold(storeKey: string, id: string): boolean {
     if (this.network.isCut) return false;
     return this.honest.some((machine) => {
@@ -324,7 +355,7 @@ export class World {
 
   #addMachine(copyOf?: Machine): Machine {
     const name = `m${this.machines.length}`;
-    const machine = new Machine({
+    const machine: Machine = new Machine({
       name,
       scheduler: this.queue,
       network: this.network,
@@ -333,7 +364,12 @@ export class World {
       olderTypes: this.workloads.map(({ type, older }) => older ?? type),
       isUpdated: copyOf?.isUpdated ?? !(this.plan.outdated ?? []).includes(this.machines.length),
       ...(copyOf && { signer: copyOf.signer }),
+      onDeleted: (id) => this.#noteDeletion(machine, id),
+      onChannel: (channel) => {
+        if (this.hasChurn) watchLeaks(this, machine, channel);
+      },
     });
+    machine.clockError.skippedMs = this.#skippedMs;
     this.machines.push(machine);
     if (this.isLiar(machine)) this.authors.isLiar(machine.key);
     return machine;

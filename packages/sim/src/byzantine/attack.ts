@@ -13,6 +13,7 @@ import { FRONTIERS } from "./frontiers.ts";
 import { GARBAGE } from "./garbage.ts";
 import { JOINS } from "./joins.ts";
 import { Liar, Silenced, type Attacks } from "./liar.ts";
+import { OUTSTAYING } from "./outstaying.ts";
 import { REPLAYS } from "./replays.ts";
 import { SIGNATURES } from "./signatures.ts";
 import { WITHHOLDING } from "./withholding.ts";
@@ -32,12 +33,13 @@ const FAMILIES: Readonly<Record<string, Attacks>> = {
 };
 
 const byName: ReadonlyMap<string, Attacks[string]> = new Map(
-  Object.entries(FAMILIES).flatMap(([family, attacks]) =>
+  Object.entries({ ...FAMILIES, outstays: OUTSTAYING }).flatMap(([family, attacks]) =>
     Object.entries(attacks).map(([name, run]) => [`${family}: ${name}`, run] as const),
   ),
 );
 
-export const ATTACKS: readonly string[] = [...byName.keys()];
+/** The attacks that plans draw at random. Only scenes use the others, which need a revocation. */
+export const ATTACKS: readonly string[] = [...byName.keys()].filter((name) => !name.startsWith("outstays"));
 
 /** Runs an attack. Does nothing if the liar does not have the store or the victim is gone. */
 export async function attack(world: World, action: Attack): Promise<void> {
@@ -49,7 +51,8 @@ export async function attack(world: World, action: Attack): Promise<void> {
   if (!world.isLiar(machine) || world.isLiar(victim) || victim.isGone) return;
   world.tell(machine, `${action.name}, towards ${victim.name} in store ${action.store}`);
   world.trace.count(`attack ${action.name}`);
-  const liar = new Liar({ world, machine, victim, store, seed: action.seed });
+  const accomplice = world.machines[action.accomplice ?? action.machine]!;
+  const liar = new Liar({ world, machine, accomplice, victim, store, seed: action.seed });
   try {
     await run(liar);
   } catch (error) {

@@ -17,7 +17,6 @@ import { JOIN_PROTOCOL, SYNC_PROTOCOL } from "@lattice/sync";
 import { mayAdminister, mayWrite, type Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
 import type { SimTransport } from "../network/sim-transport.ts";
-import { EPOCH_MS } from "../sim-clock.ts";
 import { Prng } from "../prng.ts";
 import { Violation } from "../violation.ts";
 import type { World } from "../world.ts";
@@ -33,6 +32,8 @@ export type Attacks = Readonly<Record<string, (liar: Liar) => Promise<void>>>;
 export interface LiarOptions {
   readonly world: World;
   readonly machine: Machine;
+  /** The liar whose key it may use too. */
+  readonly accomplice: Machine;
   readonly victim: Machine;
   readonly store: Store;
   readonly seed: number;
@@ -41,6 +42,7 @@ export interface LiarOptions {
 export class Liar {
   readonly world: World;
   readonly machine: Machine;
+  readonly accomplice: Machine;
   readonly victim: Machine;
   readonly store: Store;
   readonly random: Prng;
@@ -50,9 +52,10 @@ export class Liar {
   readonly #talks: Talk[] = [];
   #hushed: Machine[] = [];
 
-  constructor({ world, machine, victim, store, seed }: LiarOptions) {
+  constructor({ world, machine, accomplice, victim, store, seed }: LiarOptions) {
     this.world = world;
     this.machine = machine;
+    this.accomplice = accomplice;
     this.victim = victim;
     this.store = store;
     this.random = new Prng(BigInt(seed)).fork("attack");
@@ -73,10 +76,12 @@ export class Liar {
     return storeIdOf(this.store.genesisHash);
   }
 
-  /** The highest role that any member's copy gives the liar, because its own copy may lag behind. */
+  /** The highest role that any member's copy has ever given the liar, because its own copy may lag behind. */
   get role(): Role {
     const copies = this.world.honest.flatMap((machine) => machine.storeOf(this.store.genesisHash) ?? []);
-    const roles = [this.store, ...copies].map(({ replica }) => replica.roles.roleNow(this.signer.publicKey));
+    const roles = [this.store, ...copies].map(({ replica }) =>
+      replica.roles.highestRole!(this.signer.publicKey),
+    );
     return Math.max(...roles);
   }
 
@@ -89,7 +94,7 @@ export class Liar {
   }
 
   get nowMs(): number {
-    return Math.floor(EPOCH_MS + this.world.nowMs);
+    return Math.floor(this.world.wallMs);
   }
 
   /** All honest machines, the victim first. */

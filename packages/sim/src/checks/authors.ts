@@ -19,6 +19,8 @@ export class Authors {
   /** Everything that the logs of each machine ever contained. */
   readonly #readBy = new Map<string, Set<string>>();
   readonly #losers = new Set<string>();
+  readonly #cut = new Set<string>();
+  readonly #demoted = new Set<string>();
   readonly #forgotten = new Set<string>();
   readonly #admissions: { readonly storeKey: string; readonly intention: Intention }[] = [];
 
@@ -42,6 +44,25 @@ export class Authors {
   /** Takes the key of an author. */
   mayWriteTwice(author: string): boolean {
     return this.#forkers.has(author);
+  }
+
+  /** Some nodes may take writes of this author for cut, at least for a while. */
+  mayBeCut(author: PubKey): void {
+    this.#cut.add(bytesKey(author));
+    this.mayBeDemoted(author);
+  }
+
+  /** The same can happen to those that this author has admitted. */
+  mayBeDemoted(author: PubKey): void {
+    this.#demoted.add(bytesKey(author));
+  }
+
+  wasCut(author: Uint8Array): boolean {
+    return this.#cut.has(bytesKey(author));
+  }
+
+  wasDemoted(author: Uint8Array): boolean {
+    return this.#demoted.has(bytesKey(author));
   }
 
   isLiar(author: PubKey): void {

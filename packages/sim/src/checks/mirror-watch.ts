@@ -60,7 +60,8 @@ export class MirrorWatch {
   /** Describes how the client's state differs from the store; empty if it does not. */
   async difference(): Promise<string> {
     const store = this.machine.storeOf(this.genesisHash);
-    if (store === undefined) return "";
+    // An archived store refuses its clients.
+    if (store === undefined || store.replica.whyArchived !== "") return "";
     const [believed, is] = [this.#options.mirror.text(), await this.#options.mirror.expected(store)];
     return believed === is ? "" : `has the wrong state: ${difference(believed.split("\n"), is.split("\n"))}`;
   }

@@ -16,7 +16,6 @@ import type { weaver } from "@lattice/proto";
 import { isForbidden } from "../byzantine/forbidden.ts";
 import { POISON, UNAUTHORISED } from "../byzantine/marks.ts";
 import type { Machine } from "../machine.ts";
-import { EPOCH_MS } from "../sim-clock.ts";
 import { Violation } from "../violation.ts";
 import type { World } from "../world.ts";
 
@@ -108,7 +107,7 @@ function systemOpOf(intention: Intention): weaver.SystemOp["op"] | undefined {
 }
 
 function checkForbidden(world: World, machine: Machine, { id }: Intention): void {
-  const nowMs = EPOCH_MS + world.nowMs + CLOCK_ERROR_MS;
+  const nowMs = world.wallMs + CLOCK_ERROR_MS;
   if (!isForbidden(world, id, nowMs)) return;
   throw new Violation(
     "forbidden",

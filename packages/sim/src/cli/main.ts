@@ -21,6 +21,7 @@ Searches simulated networks for bugs: replicated stores by default, Raft members
 
 Replicated stores only:
   --machines N    simulate N machines (2 to 50; default: random)
+  --churn         short plans in which roles change, members leave and stores are archived
   --large         one run with 25 machines, 10,000 writes, three partitions and 5 % packet loss`;
 
 const args = process.argv.slice(2);

@@ -1,5 +1,6 @@
 /** `pnpm sim`: simulates nodes that replicate stores. */
 import { LatticeError } from "@lattice/model";
+import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import type { Plan } from "../plan/action.ts";
 import { makeLargePlan } from "../plan/large-plan.ts";
 import { makePlan } from "../plan/make-plan.ts";
@@ -15,9 +16,13 @@ const LARGE = { machineCount: 25, writeCount: 10_000 };
 
 /** Returns whether no rule was broken. */
 export async function simMesh(args: readonly string[]): Promise<boolean> {
-  const own = { machines: { type: "string" }, large: { type: "boolean", default: false } } as const;
+  const own = {
+    machines: { type: "string" },
+    large: { type: "boolean", default: false },
+    churn: { type: "boolean", default: false },
+  } as const;
   const given = readArguments(args, own);
-  const mesh = meshOf(machineCountOf(given.own["machines"]));
+  const mesh = meshOf(machineCountOf(given.own["machines"]), given.own["churn"] === true);
   // This plan is too large to shorten.
   if (given.own["large"] === true) {
     return runOne({ ...mesh, shrinkTriesMax: 0 }, makeLargePlan(LARGE), { ...given, record: false });
@@ -25,16 +30,18 @@ export async function simMesh(args: readonly string[]): Promise<boolean> {
   return runSimulation(mesh, given);
 }
 
-function meshOf(machineCount: number | undefined): Simulation<Plan, MeshFigures> {
+function meshOf(machineCount: number | undefined, isChurn: boolean): Simulation<Plan, MeshFigures> {
   const size = machineCount === undefined ? {} : { machineCount };
+  const command = isChurn ? "pnpm sim --churn" : "pnpm sim";
   return {
-    command: machineCount === undefined ? "pnpm sim" : `pnpm sim --machines ${machineCount}`,
+    command: machineCount === undefined ? command : `${command} --machines ${machineCount}`,
     worker: "worker",
-    regressions: new Regressions("regressions.json"),
+    regressions: new Regressions(isChurn ? "churn-regressions.json" : "regressions.json"),
     progressEvery: 500,
     shrinkTriesMax: 300,
     vital: "writes acknowledged",
-    planOf: (seed) => makePlan({ seed, workloadCount: workloads.length, ...size }),
+    planOf: (seed) =>
+      (isChurn ? makeChurnPlan : makePlan)({ seed, workloadCount: workloads.length, ...size }),
     simulate: (plan, options) => simulate({ plan, workloads, ...options }),
     newTotals: () => new MeshTotals(),
   };

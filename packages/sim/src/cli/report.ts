@@ -1,10 +1,11 @@
 /** The figures of a search of simulated meshes. */
+import { CHANGE_KINDS } from "../churn/change.ts";
 import type { Outcome } from "../simulate.ts";
 import type { Totals } from "./simulation.ts";
 
 export type MeshFigures = Pick<Outcome, "stepCount" | "simulatedMs" | "rounds" | "counts">;
 
-const DEEDS: ReadonlySet<string> = new Set(["write", "create", "join", "sync", "verify"]);
+const DEEDS: ReadonlySet<string> = new Set(["write", "create", "join", "sync", "verify", ...CHANGE_KINDS]);
 
 export class MeshTotals implements Totals<MeshFigures> {
   readonly #counts = new Map<string, number>();
@@ -45,7 +46,17 @@ export class MeshTotals implements Totals<MeshFigures> {
         `${Math.round(this.count("bytes") / 1e6)} MB, ` +
         `${this.count("packets lost")} lost, ${this.count("packets doubled")} duplicated`,
       `${this.faultCount} faults: ${faults.join(", ")}`,
+      ...this.#listOf("change ", "changes"),
+      ...this.#listOf("scene ", "scenes"),
       `recovered within ${sorted[Math.floor(sorted.length / 2)] ?? 0} rounds (median), ${sorted.at(-1) ?? 0} at most`,
     ];
+  }
+
+  #listOf(prefix: string, title: string): string[] {
+    const found = [...this.#counts]
+      .filter(([what]) => what.startsWith(prefix))
+      .toSorted(([, a], [, b]) => b - a);
+    const items = found.map(([what, count]) => `${what.slice(prefix.length)} ${count}`);
+    return items.length === 0 ? [] : [`${title}: ${items.join(", ")}`];
   }
 }

@@ -7,9 +7,10 @@ export interface SimPlaceOptions {
   readonly disk: SimDisk;
   /** Operations that a dead process had started must not change the disk. */
   readonly isAlive: () => boolean;
+  readonly onDeleted?: (id: StoreId) => void;
 }
 
-export function simPlace({ disk: whole, isAlive }: SimPlaceOptions, id: StoreId): StorePlace {
+export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, id: StoreId): StorePlace {
   const name = formatStoreId(id);
   const [log, fresh, state] = [`${name}/log`, `${name}/log.new`, `${name}/state`];
   const disk = (): SimDisk => {
@@ -24,6 +25,7 @@ export function simPlace({ disk: whole, isAlive }: SimPlaceOptions, id: StoreId)
     removeState: () => disk().remove(state),
     remove: () => {
       for (const file of [state, log]) disk().remove(file);
+      onDeleted?.(id);
     },
     bootId: () => disk().bootId,
     openNewLog: () => {

@@ -33,6 +33,8 @@ export class SimTransport implements Transport {
   readonly #handlers = new Map<string, (channel: Channel) => void>();
   readonly #channels = new Set<SimChannel>();
   #isClosed = false;
+  /** Lets a check see each channel before the node does. */
+  onChannel: ((channel: Channel) => void) | undefined;
 
   constructor(self: PubKey, wire: Wire) {
     this.self = self;
@@ -87,6 +89,7 @@ export class SimTransport implements Transport {
     const channel = await dialTunnel(carrier, { ...about, self: this.self });
     signal.removeEventListener("abort", abort);
     this.#wire.count("tunnels");
+    this.onChannel?.(channel);
     return channel;
   }
 
@@ -105,7 +108,10 @@ export class SimTransport implements Transport {
         else if (isUnwanted) {
           outcome.abort();
           reject(closedError());
-        } else resolve(outcome);
+        } else {
+          this.onChannel?.(outcome);
+          resolve(outcome);
+        }
       });
     });
   }
@@ -138,6 +144,7 @@ export class SimTransport implements Transport {
 
   accept(protocol: string, channel: Channel): void {
     const handler = this.#handlers.get(protocol);
+    this.onChannel?.(channel);
     if (handler === undefined) channel.abort();
     else acceptChannel(handler, channel);
   }

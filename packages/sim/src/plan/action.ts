@@ -4,6 +4,7 @@
  * Machines and stores have numbers. Actions that are impossible when their time comes are skipped, for
  * example because the machine is off. So any part of a plan is a valid plan.
  */
+import type { Change, Holiday } from "../churn/change.ts";
 import type { Conditions } from "../network/conditions.ts";
 import type { Place } from "../network/places.ts";
 
@@ -85,12 +86,21 @@ export type Attack = {
   readonly kind: "attack";
   readonly machine: number;
   readonly victim: number;
+  /** The liar in whose name it writes. Default: itself. */
+  readonly accomplice?: number;
   readonly store: number;
   readonly name: string;
   readonly seed: number;
 };
 
-export type Action = { readonly atMs: number } & (Deed | MachineFault | NetworkFault | Attack);
+export type Action = { readonly atMs: number } & (
+  | Deed
+  | MachineFault
+  | NetworkFault
+  | Attack
+  | Change
+  | Holiday
+);
 
 export interface Plan {
   readonly seed: string;
@@ -103,4 +113,9 @@ export interface Plan {
   readonly untilMs: number;
   readonly weather: Conditions;
   readonly actions: readonly Action[];
+}
+
+/** Sorts by time. Actions with the same time keep their order. */
+export function inOrder(actions: readonly Action[]): Action[] {
+  return actions.toSorted((a, b) => a.atMs - b.atMs);
 }

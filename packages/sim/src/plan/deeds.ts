@@ -6,19 +6,11 @@ import type { Machine } from "../machine.ts";
 import { Prng } from "../prng.ts";
 import type { World } from "../world.ts";
 import type { Deed } from "./action.ts";
+import { attempt } from "./attempt.ts";
 
 export async function performDeed(world: World, deed: Deed): Promise<void> {
   const machine = whoDoes(world, deed);
-  if (machine?.node === undefined) return;
-  const { lives } = machine;
-  try {
-    await doDeed(world, machine, deed);
-  } catch (error) {
-    if (machine.lives !== lives || machine.node === undefined) return;
-    const { code, message } = world.judge(machine, error);
-    world.tell(machine, `${deed.kind} failed: ${code}: ${message}`);
-    world.trace.count(`failed: ${code}`);
-  }
+  if (machine !== undefined) await attempt(world, machine, deed.kind, () => doDeed(world, machine, deed));
 }
 
 /** A machine and its copies take turns. */
@@ -62,6 +54,10 @@ async function write(
   if (machine.storeOf(store.genesisHash) !== store) return;
   world.acknowledge(machine, store, hashes);
   if (hashes.length === 0) return;
+  const isArchivedAt = (other: Machine): boolean =>
+    Boolean(other.storeOf(store.parent!)?.replica.whyArchived);
+  if (store.parent !== undefined && world.honest.some(isArchivedAt))
+    world.trace.count("scene write below an archive");
   world.tell(machine, `wrote ${hashes.map((hash) => toHex(hash).slice(0, 8)).join()} in store ${number}`);
 }
 

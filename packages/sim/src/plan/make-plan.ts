@@ -5,7 +5,16 @@
 import { GOOD_CONDITIONS, type Conditions } from "../network/conditions.ts";
 import { Prng } from "../prng.ts";
 import { ATTACKS } from "../byzantine/attack.ts";
-import type { Action, Attack, Deed, MachineFault, NetworkFault, Plan } from "./action.ts";
+import { drawChurn } from "../churn/draw-churn.ts";
+import {
+  inOrder,
+  type Action,
+  type Attack,
+  type Deed,
+  type MachineFault,
+  type NetworkFault,
+  type Plan,
+} from "./action.ts";
 import { drawMoves } from "./moves.ts";
 
 export interface PlanOptions {
@@ -21,7 +30,7 @@ const READER = 1;
 const WRITER = 2;
 const ADMIN = 3;
 
-interface Draw {
+export interface Draw {
   readonly random: Prng;
   readonly machineCount: number;
   readonly honestCount: number;
@@ -50,6 +59,10 @@ export function makePlan({ seed, workloadCount, machineCount: wanted }: PlanOpti
     ...versions.actions,
     ...drawMoves({ ...draw, random: new Prng(BigInt(`0x${seed}`)).fork("moves") }),
   );
+  const period = { fromMs: SETUP_MS, untilMs: durationMs };
+  actions.push(
+    ...drawChurn({ ...draw, ...period, actions, random: new Prng(BigInt(`0x${seed}`)).fork("churn") }),
+  );
   return {
     seed,
     machineCount,
@@ -57,11 +70,20 @@ export function makePlan({ seed, workloadCount, machineCount: wanted }: PlanOpti
     outdated: versions.outdated,
     untilMs: durationMs,
     weather: random.chance(0.5) ? GOOD_CONDITIONS : anyConditions(random),
-    actions: actions
-      .map((action, index) => ({ action, index }))
-      .toSorted((a, b) => a.action.atMs - b.action.atMs || a.index - b.index)
-      .map(({ action }) => action),
+    actions: inOrder(actions),
   };
+}
+
+/** Draws at most `countMax` faults of machines, and as many of the network. */
+export function drawFaults(
+  draw: Draw,
+  { deeds, countMax }: { deeds: readonly Action[]; countMax: number },
+): Action[] {
+  const some = <T>(faults: readonly T[]): T[] => faults.slice(0, draw.random.between(0, countMax));
+  return [
+    ...some(machineFaults(draw)).flatMap((fault) => atWorstMoment(draw, deeds, fault)),
+    ...some(networkFaults(draw)).flatMap((fault) => partitionsBefore(draw.durationMs, fault)),
+  ];
 }
 
 function setUp({ random, machineCount, storeCount }: Draw, workloadCount: number): Action[] {

@@ -1,4 +1,5 @@
 /** Lets machines move between networks and behind routers. */
+import { hasChurn } from "../churn/change.ts";
 import type { Prng } from "../prng.ts";
 import type { Action, Plan } from "./action.ts";
 
@@ -31,10 +32,12 @@ export function drawMoves({
  * Where the machines must find each other in the end. If the creator of the stores stays reachable, it is their meeting point,
  * and they stay behind their routers. Otherwise they come together in one local network, with new addresses.
  */
-export function meetingPlace({ actions }: Plan): "anywhere" | "relay" | "lan" {
-  const moves = actions.filter((action) => action.kind === "move");
+export function meetingPlace(plan: Plan): "anywhere" | "relay" | "lan" {
+  const moves = plan.actions.filter((action) => action.kind === "move");
   if (moves.length === 0) return "anywhere";
-  return moves.some(({ machine }) => machine === 0) || actions.some(({ kind }) => LOSSES.has(kind))
-    ? "lan"
-    : "relay";
+  return moves.some(({ machine }) => machine === 0) || hasLosses(plan) || hasChurn(plan) ? "lan" : "relay";
+}
+
+export function hasLosses({ actions }: Plan): boolean {
+  return actions.some(({ kind }) => LOSSES.has(kind));
 }

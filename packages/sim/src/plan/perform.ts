@@ -1,5 +1,6 @@
 /** Performs the actions of a plan. Actions that are impossible at the moment are skipped. */
 import { attack } from "../byzantine/attack.ts";
+import { performChange, performHoliday } from "../churn/perform-change.ts";
 import type { World } from "../world.ts";
 import type { Action } from "./action.ts";
 import { performDeed } from "./deeds.ts";
@@ -29,6 +30,15 @@ async function performAny(world: World, action: Action): Promise<void> {
       return performNetworkFault(world, action);
     case "attack":
       return attack(world, action);
+    case "role":
+    case "readmit":
+    case "depart":
+    case "archive":
+    case "unarchive":
+    case "invite":
+      return performChange(world, action);
+    case "holiday":
+      return performHoliday(world, action);
     default:
       return performMachineFault(world, action);
   }

@@ -86,7 +86,7 @@ async function check(
   const fault = headLeft(log, isHonest);
   if (fault !== "") throw new Violation("superseding", fault);
   const { methods } = store as unknown as Store<KvStoreClient>;
-  const expected = naiveRows(store, intentions);
+  const expected = naiveRows(store, log, intentions);
   const { entries } = await methods.list({ limit: 1000 });
   const found = entries.map(({ key, value, conflicted }) => rowText(key, value, conflicted));
   const inOrder = [...expected].toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -114,25 +114,35 @@ function assertSameLines(what: string, found: readonly string[], wanted: readonl
   throw new Violation("kvstore", `wrong ${what}:\n${found.join("\n")}\nExpected:\n${wanted.join("\n")}`);
 }
 
-/** Returns the heads of each key: the writes that no other write superseded. */
-function naiveRows(store: Store, intentions: readonly Intention[]): Map<string, NaiveHead[]> {
-  const written = new Map<string, NaiveHead[]>();
-  const superseded = new Map<string, Set<string>>();
-  for (const intention of intentions) {
+/**
+ * Returns the heads of each key: the writes that count and that no other write superseded. A cut write has no value. It
+ * supersedes others only if it is superseded itself.
+ */
+function naiveRows(
+  store: Store,
+  log: readonly Intention[],
+  counting: readonly Intention[],
+): Map<string, NaiveHead[]> {
+  const counted = new Set(counting.map(({ id }) => bytesKey(id)));
+  const written = new Map<string, (NaiveHead & { supersedes: readonly Uint8Array[] })[]>();
+  for (const intention of log) {
     const { id, author } = intention;
     const writes = appPayload(store, intention, kvstoreV1.KvOp)?.writes ?? [];
     if (writes.some((write) => !isSound(write, id))) continue;
     const latest = new Map(writes.map((each) => [bytesKey(each.key), each]));
-    for (const [name, { value, supersedes }] of latest) {
-      written.set(name, [...(written.get(name) ?? []), { id, author, value: withoutMark(value) }]);
-      const gone = superseded.get(name) ?? new Set();
-      for (const old of supersedes) gone.add(bytesKey(old));
-      superseded.set(name, gone);
-    }
+    for (const [name, { value, supersedes }] of latest)
+      written.set(name, [
+        ...(written.get(name) ?? []),
+        { id, author, value: withoutMark(value), supersedes },
+      ]);
   }
-  const alive = [...written].map(([name, heads]) => {
-    const gone = superseded.get(name);
-    return [name, heads.filter(({ id }) => gone?.has(bytesKey(id)) !== true)] as const;
+  const alive = [...written].map(([name, writes]) => {
+    const gone = new Set<string>();
+    // A write names only older ones, so one pass from the latest finds all.
+    for (const { id, supersedes } of writes.toSorted((a, b) => compareBytes(b.id, a.id)))
+      if (counted.has(bytesKey(id)) || gone.has(bytesKey(id)))
+        for (const old of supersedes) gone.add(bytesKey(old));
+    return [name, writes.filter(({ id }) => counted.has(bytesKey(id)) && !gone.has(bytesKey(id)))] as const;
   });
   return new Map(alive.filter(([, heads]) => heads.length > 0));
 }

@@ -26,8 +26,8 @@ export interface Workload {
    */
   write(store: Store, random: Prng): Promise<readonly Uint8Array[]>;
   /**
-   * Compares the state with the valid intentions, given in the order of the log. Throws if they differ.
-   * `isHonest` tells whether an author follows the rules.
+   * Compares the state with the intentions that count, given in the order of the log. Throws if they differ. The
+   * rest of the log is cut. `isHonest` tells whether an author follows the rules and no node ever cut its writes.
    */
   check?(
     store: Store,

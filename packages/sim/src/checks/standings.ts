@@ -1,0 +1,149 @@
+/**
+ * Compares what a node believes about members with what its own logs say, by the naive implementation.
+ *
+ *  1. Everybody has the same role in both, and somebody is an owner.
+ *  2. Exactly the writes that do not count are marked as cut.
+ *  3. A parent lists a child if an admin has added it.
+ *  4. A store refuses calls exactly if it or a store above it is archived, or was added beyond a cut.
+ *  5. The node has no session with a former member.
+ */
+import { bytesKey, equalBytes, toHex, type Intention, type PubKey } from "@lattice/model";
+import { decodeOps, type Store } from "@lattice/kernel";
+import { weaver } from "@lattice/proto";
+import { isLevel, Role } from "@lattice/systemstore";
+import type { Machine } from "../machine.ts";
+import { Violation } from "../violation.ts";
+import { naiveCuts } from "./naive-cuts.ts";
+import { NaiveHistory } from "./naive-history.ts";
+import { NaiveMembers, type Cuts } from "./naive-members.ts";
+
+export class Standings {
+  readonly #machine: Machine;
+  readonly #root: Store;
+  readonly #members: NaiveMembers;
+  readonly #cuts = new Map<Store, Cuts>();
+
+  constructor(machine: Machine, root: Store) {
+    this.#machine = machine;
+    this.#root = root;
+    this.#members = new NaiveMembers(new NaiveHistory([root]));
+    this.#cuts.set(root, this.#members.rootCuts);
+  }
+
+  /** The intentions of a store whose authors could write them, in the order of the log. */
+  counting(store: Store): Intention[] {
+    const cuts = this.#cutsOf(store);
+    return cuts.history.all().filter((at) => this.#counts(at, cuts));
+  }
+
+  /** Whether the author's admission may have been cut at some time. `isDemoted` names the targets of revocations. */
+  mayHaveLostGrant(author: Uint8Array, isDemoted: (key: Uint8Array) => boolean): boolean {
+    const doubtful = new Set<string>();
+    for (const { at, member } of this.#members.grants.slice(1))
+      if (isDemoted(at.author) || doubtful.has(bytesKey(at.author))) doubtful.add(bytesKey(member));
+    return doubtful.has(bytesKey(author));
+  }
+
+  check(store: Store, number: number): void {
+    const fault =
+      (store === this.#root ? this.#wrongRole() : this.#wrongListing(store)) ||
+      this.#wrongCut(store) ||
+      this.#wrongStatus(store) ||
+      this.#wrongSession(store);
+    if (fault !== "") throw new Violation("standing", `${this.#machine.name}, store ${number}: ${fault}`);
+  }
+
+  #wrongRole(): string {
+    const { system } = this.#root;
+    if (!system.members().some(({ role }) => role === Role.OWNER)) return "there is no owner";
+    for (const key of [
+      ...system.memberKeys(),
+      ...this.#members.grants.map(({ member }) => member as PubKey),
+    ]) {
+      const [found, wanted] = [system.roleNow(key), this.#members.roleNow(key)];
+      if (found !== wanted) return `${short(key)} has the role ${Role[found]} instead of ${Role[wanted]}`;
+    }
+    return "";
+  }
+
+  #wrongCut(store: Store): string {
+    const { projection } = store.replica;
+    const cuts = this.#cutsOf(store);
+    for (const at of projection.paused === "" ? cuts.history.all() : []) {
+      const op = decodeOps(at)?.op;
+      const reason = projection.poisonReason(at.id) ?? "";
+      if (op?.oneofKind !== "app" || isLevel(op.app.schema) || (reason !== "" && reason !== "cut")) continue;
+      if (this.#counts(at, cuts) === (reason === "")) continue;
+      return `${short(at.hash)} by ${short(at.author)} ${reason === "" ? "counts but is beyond a cut" : "is cut but should count"}`;
+    }
+    return "";
+  }
+
+  #wrongListing(child: Store): string {
+    const isListed = this.#parentOf(child)!.system.child(child.genesisHash) !== undefined;
+    if (isListed === (this.#additionOf(child) === "counts")) return "";
+    return isListed ? "its parent lists it, but no admin has added it" : "its parent does not list it";
+  }
+
+  #wrongStatus(store: Store): string {
+    let isClosed = false;
+    for (let each: Store | undefined = store; each !== undefined; each = this.#parentOf(each))
+      isClosed ||= this.#isArchived(each) || this.#additionOf(each) === "cut";
+    if (isClosed === (store.replica.whyArchived !== "")) return "";
+    return isClosed
+      ? "it should be closed but is in use"
+      : `it should be in use, but ${store.replica.whyArchived}`;
+  }
+
+  #wrongSession(store: Store): string {
+    const former = this.#machine
+      .node!.livePeers(store)
+      .find((peer) => this.#root.system.isFormerMember(peer));
+    return former === undefined ? "" : `it has a session with the former member ${short(former)}`;
+  }
+
+  /** The admission of an author can be lost with a disk. Its writes in child stores then keep their effect. */
+  #counts(at: Intention, cuts: Cuts): boolean {
+    const wasAdmitted = this.#members.grants.some(({ member }) => equalBytes(member, at.author));
+    return !wasAdmitted || this.#members.mayWrite(at, cuts);
+  }
+
+  #isArchived({ genesisHash }: Store): boolean {
+    const { rootCuts } = this.#members;
+    const last = rootCuts.history
+      .ops("setStatus")
+      .findLast(
+        ({ at, setStatus }) =>
+          equalBytes(setStatus.genesisHash, genesisHash) &&
+          this.#members.adminOffice(at, rootCuts) !== undefined,
+      );
+    return last?.setStatus.status === weaver.Status.ARCHIVED;
+  }
+
+  /** `lost`: the op, or the promotion of its author, was lost with a disk. */
+  #additionOf(child: Store): "counts" | "cut" | "lost" {
+    const parent = this.#parentOf(child);
+    if (parent === undefined) return "counts";
+    const cuts = this.#cutsOf(parent);
+    const additions = cuts.history
+      .ops("childAdd")
+      .filter(({ childAdd }) => equalBytes(childAdd.genesisBody, child.log.at(1).intention.body));
+    if (additions.some(({ at }) => this.#members.adminOffice(at, cuts) !== undefined)) return "counts";
+    return additions.some(({ at }) => this.#root.system.roleAt(at.author, at.id) >= Role.ADMIN)
+      ? "cut"
+      : "lost";
+  }
+
+  #parentOf({ parent }: Store): Store | undefined {
+    return parent && this.#machine.storeOf(parent);
+  }
+
+  #cutsOf(store: Store): Cuts {
+    if (!this.#cuts.has(store)) this.#cuts.set(store, naiveCuts(this.#members, new NaiveHistory([store])));
+    return this.#cuts.get(store)!;
+  }
+}
+
+function short(bytes: Uint8Array): string {
+  return toHex(bytes).slice(0, 8);
+}

@@ -1,0 +1,89 @@
+/** The parts of the finale that only plans with churn need. */
+import { equalBytes } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { NaiveHistory } from "../checks/naive-history.ts";
+import { NaiveMembers } from "../checks/naive-members.ts";
+import { Standings } from "../checks/standings.ts";
+import { circlesOf, copiesOf, type Circle } from "../circles.ts";
+import { attempt } from "../plan/attempt.ts";
+import { hasLosses } from "../plan/moves.ts";
+import type { World } from "../world.ts";
+import { countScenes } from "./count-scenes.ts";
+
+/** Checks every copy, also those of former members. */
+export function checkStandings(world: World): void {
+  const circles = circlesOf(world);
+  for (const machine of world.honest) {
+    for (const root of world.stores.values()) {
+      const top = root.parent === undefined ? machine.storeOf(root.genesisHash) : undefined;
+      if (top === undefined) continue;
+      const standings = new Standings(machine, top);
+      for (const { number, copies } of circles.filter((circle) => circle.root === root))
+        for (const copy of copies) if (copy.machine === machine) standings.check(copy.store, number);
+    }
+  }
+}
+
+/**
+ * Describes two nodes that are members by the union of all logs, but do not accept each other; empty if there are none. That
+ * is allowed only if a disk or a machine was lost, since it may have been the only link between them.
+ */
+export function whoIsSplit(world: World): string {
+  if (!world.hasChurn || hasLosses(world.plan) || world.plan.liarCount > 0) return "";
+  const roots = circlesOf(world).filter(({ known, root }) => known === root);
+  for (const [number, circles] of Map.groupBy(roots, (circle) => circle.number)) {
+    if (circles.length < 2) continue;
+    const members = new NaiveMembers(
+      new NaiveHistory(circles.flatMap(({ copies }) => copies.map(({ store }) => store))),
+    );
+    const [a, b] = circles.flatMap(
+      ({ machines }) => machines.find(({ key }) => members.roleNow(key) !== Role.UNSPECIFIED) ?? [],
+    );
+    if (a !== undefined && b !== undefined)
+      return `${a.name} and ${b.name} are members of store ${number} but stay apart`;
+  }
+  return "";
+}
+
+/** Describes a revocation whose cut an admin should have written in a child store; empty if there is none. */
+export function whichCutIsMissing(world: World): string {
+  for (const { number, known, root, copies } of world.hasChurn ? circlesOf(world) : []) {
+    for (const { machine, store } of known === root ? [] : copies) {
+      const members = machine.node!.membersOf(store);
+      if (members.roleNow(machine.key) < Role.ADMIN || copies.length < members.memberKeys().length) continue;
+      if (copies.length < 2 || store.replica.whyWritesPause !== undefined) continue;
+      for (const { key } of [...members.members(), ...members.formerMembers()]) {
+        if (equalBytes(key, machine.key)) continue;
+        const revocations = members.standingOf(key)!.terms.flatMap((term) => term.revocations);
+        if (revocations.some(({ cut, name }) => cut !== undefined && store.system.cutOf(name) === undefined))
+          return `${machine.name} has not written the cut of a revocation in store ${number}`;
+      }
+    }
+  }
+  return "";
+}
+
+export function countAllScenes(world: World): void {
+  for (const known of world.stores.values()) {
+    const copies = known.parent === undefined ? copiesOf(world.honest, known).map(({ store }) => store) : [];
+    if (copies.length > 0) countScenes(world.trace, new NaiveMembers(new NaiveHistory(copies)), copies);
+  }
+}
+
+/** Lets admins unarchive the stores, so that their contents can be checked. */
+export async function reopenAll(world: World): Promise<void> {
+  for (const { copies } of circlesOf(world).filter(isClosed)) {
+    const admin = copies.find(
+      ({ machine, store }) => machine.node!.membersOf(store).roleNow(machine.key) >= Role.ADMIN,
+    );
+    if (admin === undefined) continue;
+    const { machine, store } = admin;
+    await attempt(world, machine, "unarchive", () =>
+      machine.node!.lifecycle.setStatus(machine.node!.entryOf(store), "active"),
+    );
+  }
+}
+
+export function isClosed({ copies }: Circle): boolean {
+  return copies.some(({ store }) => store.replica.whyArchived !== "");
+}

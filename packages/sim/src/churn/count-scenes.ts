@@ -1,0 +1,34 @@
+/** Counts the scenes that have left their traces in the logs. A scene in a plan may fail to happen, because of other faults. */
+import { bytesKey, equalBytes, hlcToMs } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { NaiveMembers } from "../checks/naive-members.ts";
+import type { Trace } from "../trace.ts";
+
+const MONTH_MS = 30 * 24 * 3_600_000;
+
+/** `members` must come from the union of the `copies` of a root store. */
+export function countScenes(trace: Trace, members: NaiveMembers, copies: readonly Store[]): void {
+  const { history } = members.rootCuts;
+  const revocations = history.ops("revoke");
+  const redeemed = history.ops("admit").filter(({ admit }) => admit.secretHash.length > 0);
+  const scenes = {
+    "mutual revocation": revocations.some((a) =>
+      revocations.some(
+        (b) => equalBytes(a.at.author, b.revoke.member) && equalBytes(b.at.author, a.revoke.member),
+      ),
+    ),
+    "removal while inviting": redeemed.some(
+      ({ at }) =>
+        revocations.some(({ revoke }) => equalBytes(revoke.member, at.author)) &&
+        members.adminOffice(at, members.rootCuts) === undefined,
+    ),
+    "shared token": Map.groupBy(redeemed, ({ admit }) => bytesKey(admit.secretHash))
+      .values()
+      .some((uses) => new Set(uses.map(({ admit }) => bytesKey(admit.member))).size > 1),
+    "late revocation": copies.some(({ log }) =>
+      revocations.some(({ at }) => (log.get(at.id)?.wallMs ?? 0) - hlcToMs(at.timestamp) >= MONTH_MS),
+    ),
+    "last owners leave": members.refused.length > 0,
+  };
+  for (const [name, hasOccurred] of Object.entries(scenes)) if (hasOccurred) trace.count(`scene ${name}`);
+}
