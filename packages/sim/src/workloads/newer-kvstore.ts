@@ -13,11 +13,18 @@ export const newerKvstore: StoreType<KvStoreClient> = {
   ...kvstore,
   schema: 2,
   schemaOf: ({ writes }: kvstoreV1.KvOp) => (writes.some(({ value }) => isMarked(value)) ? 2 : 1),
-  apply: (tx, op: Op<kvstoreV1.KvOp>) => {
-    const writes = op.payload.writes.map((each) => ({ ...each, value: withoutMark(each.value) }));
-    return kvstore.apply(tx, { ...op, payload: { writes } });
-  },
+  apply: (tx, op) => kvstore.apply(tx, unmarked(op)),
+  undo: (tx, op, applied) =>
+    kvstore.undo!(tx, op, (id) => {
+      const earlier = applied(id);
+      return earlier && unmarked(earlier);
+    }),
 };
+
+function unmarked<Marked extends Op<kvstoreV1.KvOp>>(op: Marked): Marked {
+  const writes = op.payload.writes.map((each) => ({ ...each, value: withoutMark(each.value) }));
+  return { ...op, payload: { writes } };
+}
 
 export function withoutMark(value: Uint8Array | undefined): Uint8Array | undefined {
   return value !== undefined && isMarked(value) ? value.subarray(1) : value;
