@@ -97,9 +97,9 @@ export const durabilityMutants: readonly Mutant[] = [
   {
     name: "cursor-before-state",
     file: PROJECTION,
-    find: "const done = this.#storage.transaction((table) => {\n      const step = new ProjectionStep({",
+    find: "const done = this.#transaction((table) => {\n      const step = new ProjectionStep({",
     replace:
-      "this.#storage.transaction((table) => {\n      this.#write(table, sums, { ...this.#cursor, wseq: head, systemWseq: head });\n    });\n    const done = this.#storage.transaction((table) => {\n      const step = new ProjectionStep({",
+      "this.#storage.transaction((table) => {\n      this.#write(table, sums, { ...this.#cursor, wseq: head, systemWseq: head });\n    });\n    const done = this.#transaction((table) => {\n      const step = new ProjectionStep({",
     about: "the cursor is written in a transaction before that of the state",
   },
   {

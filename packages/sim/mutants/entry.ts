@@ -1,25 +1,5 @@
-/**
- * The program in a bundle: `node BUNDLE FROM COUNT`. Runs seeds until one breaks a rule, and prints a line of
- * JSON for each.
- */
-import { makePlan, simulate } from "../src/index.ts";
-import { seedOf, seedsFrom } from "../src/seed.ts";
-import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
+/** The program in a bundle: `node BUNDLE FROM COUNT`. */
+import { makePlan } from "../src/index.ts";
+import { printSeedLines } from "./seed-lines.ts";
 
-export interface SeedLine {
-  readonly seed: string;
-  readonly check?: string;
-  readonly message?: string;
-}
-
-const [from, count] = process.argv.slice(2).map(Number);
-
-for (const seed of seedsFrom(seedOf(BigInt(from!)), count!)) {
-  const plan = makePlan({ seed, workloadCount: workloads.length });
-  const { violation } = await simulate({ plan, workloads });
-  const line: SeedLine = { seed, ...(violation && { check: violation.check, message: violation.message }) };
-  process.stdout.write(`${JSON.stringify(line)}\n`);
-  if (violation !== undefined) break;
-}
-// Pending work of a simulation must not keep the process alive.
-process.exit();
+await printSeedLines(makePlan);

@@ -41,14 +41,14 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "child-not-begun",
     file: NODE,
-    find: "await this.#membership.remember(store);\n    await this.#stores.adoptChildren(store);",
-    replace: "await this.#membership.remember(store);",
+    find: "await this.#stores.adoptChildren(store);",
+    replace: "",
     about: "a child store is not created until the next start",
   },
   {
     name: "child-not-told",
     file: NODE,
-    find: "await this.#stores.reconsiderBelow(store);",
+    find: "this.#stores.reconsiderBelow(store), ",
     replace: "",
     about: "a child store is not told that the members of its root have changed",
     escapes: "no child store has system operations of its own",

@@ -2,7 +2,7 @@
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { simulateRaft } from "../src/raft/simulate-raft.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
-import type { SeedLine } from "./entry.ts";
+import type { SeedLine } from "./seed-lines.ts";
 
 const [from, count] = process.argv.slice(2).map(Number);
 

@@ -39,7 +39,7 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "stranger-witnessed",
     file: INGEST,
-    find: "known = mayWrite(roles.roleNow(author));",
+    find: "known = mayBeWitnessed(roles, author);",
     replace: "known = true;",
     about: "intentions by authors without write permission are witnessed",
   },
@@ -118,7 +118,7 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "voucher-across-condition",
     file: REPLICA,
-    find: "if (others.length > 0 || unoffered !== undefined) this.seal();",
+    find: "if (others.length + cited.length > 0 || unoffered !== undefined) this.seal();",
     replace: "if (unoffered !== undefined) this.seal();",
     about: "a writer leaves its intentions below a condition unsigned",
   },

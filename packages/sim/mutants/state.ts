@@ -3,6 +3,7 @@ import type { Mutant } from "./mutant.ts";
 
 const HEAD = "packages/kvstore/src/registers/head.ts";
 const REGISTERS = "packages/kvstore/src/registers/registers.ts";
+const OPEN_REGISTER = "packages/kvstore/src/registers/open-register.ts";
 const COMMANDS = "packages/kvstore/src/commands.ts";
 const KV_OP = "packages/kvstore/src/kv-op.ts";
 const WATCH = "packages/kvstore/src/watch.ts";
@@ -11,7 +12,8 @@ const FOLLOW = "packages/logstore/src/follow.ts";
 const DIGEST = "packages/kernel/src/digest-table.ts";
 const STORE = "packages/kernel/src/store.ts";
 const GROUP_COMMIT = "packages/kernel/src/group-commit.ts";
-const SYSTEM = "packages/systemstore/src/system-state.ts";
+const FOLD = "packages/systemstore/src/fold.ts";
+const APPLY_OP = "packages/systemstore/src/apply-op.ts";
 
 export const stateMutants: readonly Mutant[] = [
   {
@@ -23,15 +25,15 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: "oldest-wins",
-    file: REGISTERS,
-    find: "compareHeads(winner, write) > 0 ? write : winner",
-    replace: "compareHeads(winner, write) < 0 ? write : winner",
+    file: OPEN_REGISTER,
+    find: "compareHeads(winner, head) > 0 ? head : winner",
+    replace: "compareHeads(winner, head) < 0 ? head : winner",
     about: "the older of two concurrent writes to a key wins",
   },
   {
     name: "last-come-wins",
-    file: REGISTERS,
-    find: "const loser = winner !== undefined && compareHeads(winner, write) > 0 ? write : winner;",
+    file: OPEN_REGISTER,
+    find: "const loser = winner !== undefined && compareHeads(winner, head) > 0 ? head : winner;",
     replace: "const loser: Head | undefined = winner;",
     about: "the last of two concurrent writes to arrive wins",
   },
@@ -51,30 +53,30 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: "index-not-kept",
-    file: REGISTERS,
-    find: "noteConflict(registers, key, change);\n  return change;",
+    file: OPEN_REGISTER,
+    find: "noteConflict(registers, key, change);\n    return change;",
     replace: "return change;",
     about: "the index of conflicts is not updated",
   },
   {
     name: "loser-counted-on",
-    file: REGISTERS,
-    find: "else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) loserCount -= 1;",
-    replace: "else if (loserCount > 0 && removeLoser(registers, keyHash(), id)) continue;",
+    file: OPEN_REGISTER,
+    find: "removeLoser(this.#registers, this.#keyHash, id)) this.#loserCount -= 1;",
+    replace: "removeLoser(this.#registers, this.#keyHash, id)) return true;",
     about: "a key remains in conflict after its losing values are gone",
   },
   {
     name: "grave-not-dug",
     file: REGISTERS,
-    find: "else addToGrave(registers.graves, concatBytes(keyHash(), id), 1);",
-    replace: "",
+    find: "if (handedOn === undefined) register.addToGrave(id);",
+    replace: "if (handedOn === undefined) continue;",
     about: "a write that was superseded before it arrived still becomes a head",
   },
   {
     name: "grave-not-counted",
-    file: REGISTERS,
-    find: "else graves.put(at, encodeCount(count));",
-    replace: "else graves.put(at, encodeCount(1));",
+    file: OPEN_REGISTER,
+    find: "encodeCount((stored === undefined ? 0 : decodeCount(stored)) + 1)",
+    replace: "encodeCount(1)",
     about: "a grave forgets how many writes superseded its id",
     escapes: "no two writes supersede the same id before it arrives",
   },
@@ -185,24 +187,25 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: "members-by-arrival",
-    file: SYSTEM,
-    find: 'return !isEmpty(read.table("system-ops").range({ gt: id, limit: 1 }));',
-    replace: 'return id.length === 0 && !isEmpty(read.table("system-ops").range({ gt: id, limit: 1 }));',
+    file: FOLD,
+    find: 'return [...read.table("system-ops").range({ gt: id, limit: 1 })].length > 0;',
+    replace: "return false;",
     about: "system operations take effect in the order in which they arrive",
     seedsMax: 400,
   },
   {
     name: "late-op-not-folded",
-    file: SYSTEM,
-    find: 'ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));\n  refold(tx, roles);',
-    replace: 'ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));',
+    file: FOLD,
+    find: "foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });",
+    replace:
+      "if (late.length === 0 || mayHaveLevelOps) foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });",
     about: "a system operation that arrives out of order has no effect",
   },
   {
     name: "admit-lowers-role",
-    file: SYSTEM,
-    find: "if (before >= admit.role) return VoidReason.admitMember;",
-    replace: "",
+    file: APPLY_OP,
+    find: "if (before < admit.role) {",
+    replace: "if (before !== admit.role) {",
     about: "admitting a member again can lower its role",
     escapes: "no check looks for a lowered role, and it is lowered on all nodes alike",
   },

@@ -14,6 +14,7 @@ import {
   isClosed,
   reopenAll,
   whichCutIsMissing,
+  whatIsLeftBehind,
   whoIsSplit,
 } from "./churn/churn-finale.ts";
 import { circlesOf, copiesOf, type Circle } from "./circles.ts";
@@ -56,7 +57,8 @@ export async function finale(world: World): Promise<number> {
       whoIsApart(world) ||
       whoStillWaits(world) ||
       whichCutIsMissing(world) ||
-      whoIsSplit(world);
+      whoIsSplit(world) ||
+      whatIsLeftBehind(world);
     // Nodes with older software must continue from their state after the update.
     if (cause !== "" || (await settle(world, updateAll(world)))) continue;
     if (!mayBeArchived) break;

@@ -77,10 +77,14 @@ export class Authors {
     for (const id of ids) this.#forgotten.add(id);
   }
 
+  /** All admissions to this store that anybody could see. */
+  admissions(storeKey: string): Intention[] {
+    return this.#admissions.filter((each) => each.storeKey === storeKey).map(({ intention }) => intention);
+  }
+
   /** Admissions to this store that no log contains any more. What was written under them remains. */
   forgottenAdmissions(storeKey: string): Intention[] {
-    const all = this.#admissions.filter((each) => each.storeKey === storeKey);
-    return all.map(({ intention }) => intention).filter(({ id }) => this.#forgotten.has(bytesKey(id)));
+    return this.admissions(storeKey).filter(({ id }) => this.#forgotten.has(bytesKey(id)));
   }
 
   lies(author: PubKey): boolean {

@@ -132,7 +132,9 @@ function naiveRoles(root: Store, systemOps: readonly SystemOpOf[]): Map<string, 
 /** The same roles, including admissions that have since been lost everywhere. */
 export function naiveRolesEver(world: World, root: Store): Map<string, Role> {
   const { systemOps } = lookAt(root, () => undefined);
-  const lost = world.authors.forgottenAdmissions(bytesKey(root.genesisHash));
+  const key = bytesKey(root.genesisHash);
+  // A former member does not get back what it has lost, even if others still have it.
+  const lost = world.hasChurn ? world.authors.admissions(key) : world.authors.forgottenAdmissions(key);
   return naiveRoles(root, [
     ...systemOps,
     ...lost.map((intention) => ({ intention, op: systemOpOf(intention)! })),

@@ -45,6 +45,27 @@ export function whoIsSplit(world: World): string {
   return "";
 }
 
+/**
+ * Describes a write that no other node has although its author has left; empty if there is none. A revocation or a loss excuses that, because
+ * it can take away the member that had confirmed the write.
+ */
+export function whatIsLeftBehind(world: World): string {
+  if (!world.hasChurn || hasLosses(world.plan) || world.plan.liarCount > 0) return "";
+  for (const { number, known, root, copies } of circlesOf(world)) {
+    const roots = copiesOf(world.honest, root).map(({ store }) => store);
+    for (const { machine, store } of copies.length === 1 ? copies : []) {
+      if (machine.node!.departures.stateOf(store)?.kind !== "left") continue;
+      const { id, seq } = store.replica.ownTip();
+      const isHandedOver = copiesOf(world.honest, known).some(
+        (other) => other.store !== store && other.store.log.has(id),
+      );
+      if (seq > 0 && !isHandedOver && new NaiveHistory(roots).ops("revoke").length === 0)
+        return `${machine.name} has left, but nobody else has its last write to store ${number}`;
+    }
+  }
+  return "";
+}
+
 /** Describes a revocation whose cut an admin should have written in a child store; empty if there is none. */
 export function whichCutIsMissing(world: World): string {
   for (const { number, known, root, copies } of world.hasChurn ? circlesOf(world) : []) {
