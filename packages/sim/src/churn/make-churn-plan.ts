@@ -5,6 +5,7 @@ import { inOrder, type Action, type Plan } from "../plan/action.ts";
 import { drawFaults, type Draw, type PlanOptions } from "../plan/make-plan.ts";
 import { Prng } from "../prng.ts";
 import { drawChanges } from "./draw-changes.ts";
+import { drawMishaps } from "./draw-mishaps.ts";
 import { SCENE_MS, SCENES, type Scene } from "./scenes.ts";
 
 const SETUP_MS = 2_000;
@@ -29,9 +30,11 @@ export function makeChurnPlan({ seed, workloadCount, machineCount: wanted }: Pla
   ];
   const count = scene === undefined ? random.between(3, 10) : random.below(5);
   actions.push(...drawChanges({ ...draw, fromMs: SETUP_MS / 2, untilMs: durationMs, count, actions }));
+  actions.push(...drawMishaps(draw, actions));
+  const outdated = random.chance(0.1) ? [random.below(draw.honestCount)] : [];
   const slow = { ...GOOD_CONDITIONS, latencyMs: random.spread(2, 60), jitterMs: random.spread(1, 60) };
   const weather = random.chance(0.6) ? GOOD_CONDITIONS : slow;
-  return { seed, machineCount, liarCount, untilMs: durationMs, weather, actions: inOrder(actions) };
+  return { seed, machineCount, liarCount, outdated, untilMs: durationMs, weather, actions: inOrder(actions) };
 }
 
 function setUp(

@@ -35,6 +35,7 @@ export const SCENES: readonly Scene[] = [
   { honestCount: 2, liarCount: 0, newcomerCount: 0, needsChild: true, actions: archiveWhileWriting },
   { honestCount: 3, liarCount: 0, newcomerCount: 0, actions: lateRevocation },
   { honestCount: 2, liarCount: 0, newcomerCount: 0, actions: twoOwnersLeave },
+  { honestCount: 4, liarCount: 0, newcomerCount: 0, actions: cutsByOthers },
 ];
 
 /** A member that has not heard of the removal takes what the liar sends. */
@@ -149,6 +150,43 @@ function twoOwnersLeave(stage: Stage): Action[] {
     leave(0),
     leave(1),
     ...writes(stage, { machines: [0, 1], fromMs: 2_000, forMs: 3_000 }),
+  ];
+}
+
+/** The revoker has not received a new child store, so two other admins write the cuts there. */
+function cutsByOthers(stage: Stage): Action[] {
+  const { random, atMs, storeCount } = stage;
+  const child = { machine: 1, store: storeCount };
+  const write = (): Action => ({
+    atMs: atMs + 1_000 + random.below(2_000),
+    kind: "write",
+    ...child,
+    machine: 3,
+    seed: random.uint32(),
+  });
+  return [
+    role(atMs, { by: 0, member: 1, role: ADMIN }),
+    role(atMs + 100, { by: 0, member: 2, role: ADMIN }),
+    apart(stage, { machines: [0], fromMs: 600, forMs: 2_000 }),
+    {
+      atMs: atMs + 800,
+      kind: "create",
+      ...child,
+      workload: random.below(2),
+      parent: random.below(storeCount),
+    },
+    role(atMs + 1_000, { by: 0, member: 3, role: random.pick([NONE, READER]) }),
+    // Both admins hear the revoker, but only one of them has the member's last writes.
+    {
+      atMs: atMs + 1_500,
+      kind: "partition",
+      sides: [0, 0, 1, 1],
+      bridge: 0,
+      oneWay: false,
+      forMs: 5_000,
+      flaps: 1,
+    },
+    ...Array.from({ length: 4 }, write),
   ];
 }
 

@@ -76,4 +76,11 @@ class LogMirror implements Mirror {
   }
 }
 
-export const logWorkload: Workload = { type: logstore, write, check, mirror: () => new LogMirror() };
+export const logWorkload: Workload = {
+  type: logstore,
+  // Without `undo`, a revocation rebuilds the state. Both ways must give the same one.
+  older: { ...logstore, undo: undefined },
+  write,
+  check,
+  mirror: () => new LogMirror(),
+};
