@@ -88,7 +88,6 @@ export const churnMutants: readonly Mutant[] = [
     find: "distinct([...(cut?.tips ?? []), ...tips])",
     replace: "distinct(tips)",
     about: "a second cut in a child store replaces the first instead of adding to it",
-    seedsMax: 1500,
   },
   {
     name: "cut-order-counts",
@@ -187,7 +186,6 @@ export const churnMutants: readonly Mutant[] = [
     find: " || stores.some((each) => holdings.hasUnsentWrites(each))",
     replace: "",
     about: "a member leaves before another one has its writes",
-    seedsMax: 1500,
   },
   {
     name: "archive-stops-at-parent",

@@ -36,6 +36,7 @@ export const SCENES: readonly Scene[] = [
   { honestCount: 3, liarCount: 0, newcomerCount: 0, actions: lateRevocation },
   { honestCount: 2, liarCount: 0, newcomerCount: 0, actions: twoOwnersLeave },
   { honestCount: 4, liarCount: 0, newcomerCount: 0, actions: cutsByOthers },
+  { honestCount: 2, liarCount: 0, newcomerCount: 0, needsChild: true, actions: leaveWhileApart },
 ];
 
 /** A member that has not heard of the removal takes what the liar sends. */
@@ -187,6 +188,16 @@ function cutsByOthers(stage: Stage): Action[] {
       flaps: 1,
     },
     ...Array.from({ length: 4 }, write),
+  ];
+}
+
+/** The member must hand over its writes to child stores before the others hear that it leaves. */
+function leaveWhileApart(stage: Stage): Action[] {
+  return [
+    apart(stage, { machines: [1], fromMs: 0, forMs: 5_000 }),
+    { atMs: stage.atMs + 100, kind: "stop", machine: 1, forMs: 100 },
+    ...writes(stage, { machines: [1], fromMs: 1_500, forMs: 1_000 }),
+    { atMs: stage.atMs + 2_600, kind: "depart", machine: 1, store: 0 },
   ];
 }
 
