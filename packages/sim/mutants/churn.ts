@@ -83,6 +83,13 @@ export const churnMutants: readonly Mutant[] = [
     about: "any writer can claim that another member has left",
   },
   {
+    name: "cut-writer-still-admits",
+    file: SETTLE,
+    find: "if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.placeOf(id)))) return;",
+    replace: "",
+    about: "a removed writer can still redeem an invite for a newcomer",
+  },
+  {
     name: "last-cut-replaces",
     file: SETTLE_CUTS,
     find: "distinct([...(cut?.tips ?? []), ...tips])",

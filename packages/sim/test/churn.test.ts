@@ -13,6 +13,7 @@ const SCENES = [
   "mutual revocation",
   "removal while inviting",
   "shared token",
+  "admission by a writer",
   "write below an archive",
   "late revocation",
   "last owners leave",

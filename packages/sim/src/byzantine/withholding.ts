@@ -1,4 +1,5 @@
 /** Attacks: not sending what others need. */
+import { FUTURE_MS_MAX, hlcToMs } from "@lattice/model";
 import { toBatchFrame } from "@lattice/sync";
 import { placeOf, unsigned } from "./forger.ts";
 import type { Attacks, Liar } from "./liar.ts";
@@ -61,7 +62,8 @@ export const WITHHOLDING: Attacks = {
     const [bottom] = liar.forger.chain(1);
     const wrong = liar.forger.forge({ prev: placeOf(bottom!), seq: bottom!.intention.seq + 5 });
     const late = liar.forger.forge({ prev: placeOf(bottom!), timestamp: liar.forger.now() + (1n << 45n) });
-    liar.forbid(wrong, late);
+    liar.forbid(wrong);
+    liar.forbidUntil(hlcToMs(late.intention.timestamp) - FUTURE_MS_MAX, late);
     await liar.send([unsigned(bottom!), liar.random.chance(0.5) ? wrong : late], liar.victim, 5_000);
     // Another victim gets the same intention with its signature.
     await liar.send([bottom!], liar.random.pick(liar.victims));

@@ -6,7 +6,7 @@
  * recursion ends.
  */
 import { bytesKey, compareBytes, equalBytes, isIdentityKey, type Intention } from "@lattice/model";
-import { NONCE_BYTES, revocationName, Role, verifyNotice } from "@lattice/systemstore";
+import { NONCE_BYTES, revocationName, Role, verifyInviteProof, verifyNotice } from "@lattice/systemstore";
 import type { NaiveHistory } from "./naive-history.ts";
 
 export interface Grant {
@@ -15,6 +15,8 @@ export interface Grant {
   readonly role: Role;
   /** The names of the revocations that do not apply to it. */
   readonly after: readonly string[];
+  /** If a writer has redeemed an invite: the invites that its proof fits. */
+  readonly invites?: readonly Intention[];
 }
 
 export interface Office {
@@ -77,20 +79,14 @@ export class NaiveMembers {
 
   counts(grant: Grant): boolean {
     if (grant === this.grants[0]) return true;
-    if (!this.#counting.has(grant))
-      this.#counting.set(
-        grant,
-        this.adminOffice(grant.at, this.rootCuts, { grant, role: grant.role }) !== undefined,
-      );
+    if (!this.#counting.has(grant)) this.#counting.set(grant, this.#isAuthorised(grant));
     return this.#counting.get(grant)!;
   }
 
   /** The best office of an admin or owner under which a system op was written. */
   adminOffice(at: Intention, cuts: Cuts, above?: Office): Office | undefined {
-    const floor = { grant: { ...this.grants[0]!, at }, role: Role.ADMIN };
-    return this.officesOf(at.author, above !== undefined && outranks(above, floor) ? above : floor).find(
-      (office) => compareBytes(office.grant.at.id, at.id) < 0 && this.#covers(office, at, cuts),
-    );
+    const floor = floorOf(at, Role.ADMIN);
+    return this.#officeOf(at, cuts, above !== undefined && outranks(above, floor) ? above : floor);
   }
 
   /** A write may be dated before its author's admission, but not before its return. */
@@ -111,6 +107,21 @@ export class NaiveMembers {
         ending.name === name &&
         equalBytes(ending.member, member) &&
         (ending.kind !== "revocation" || this.adminOffice(ending.at, this.rootCuts) !== undefined),
+    );
+  }
+
+  #isAuthorised(grant: Grant): boolean {
+    const { at, role, invites } = grant;
+    if (invites === undefined) return this.adminOffice(at, this.rootCuts, { grant, role }) !== undefined;
+    return (
+      invites.some((invite) => this.adminOffice(invite, this.rootCuts) !== undefined) &&
+      this.#officeOf(at, this.rootCuts, floorOf(at, Role.WRITER)) !== undefined
+    );
+  }
+
+  #officeOf(at: Intention, cuts: Cuts, above: Office): Office | undefined {
+    return this.officesOf(at.author, above).find(
+      (office) => compareBytes(office.grant.at.id, at.id) < 0 && this.#covers(office, at, cuts),
     );
   }
 
@@ -175,13 +186,34 @@ export function outranks(a: Office, b: Office): boolean {
   return a.role === b.role ? compareBytes(a.grant.at.id, b.grant.at.id) < 0 : a.role > b.role;
 }
 
+/** Every office with this role that was granted before `at` outranks the result. */
+function floorOf(at: Intention, role: Role): Office {
+  return { grant: { at, member: at.author, role, after: [] }, role };
+}
+
 function grantsIn(history: NaiveHistory): Grant[] {
   const { genesis } = history;
   const admitted = history
     .ops("admit")
     .filter(({ admit }) => ROLES.includes(admit.role) && isIdentityKey(admit.member))
     .map(({ at, admit }) => ({ at, member: admit.member, role: admit.role, after: namesIn(admit.after) }));
-  return [{ at: genesis, member: genesis.author, role: Role.OWNER, after: [] }, ...admitted];
+  const grants: Grant[] = [...admitted, ...redemptionsIn(history)];
+  grants.sort((a, b) => compareBytes(a.at.id, b.at.id));
+  return [{ at: genesis, member: genesis.author, role: Role.OWNER, after: [] }, ...grants];
+}
+
+function redemptionsIn(history: NaiveHistory): Grant[] {
+  return history.ops("redeem").map(({ at, redeem: { member, secretHash, proof } }) => {
+    const invites = history.ops("invite").flatMap(({ at: made, invite }) => {
+      const fits =
+        equalBytes(invite.secretHash, secretHash) &&
+        invite.role <= Role.WRITER &&
+        compareBytes(made.id, at.id) < 0;
+      const about = { genesisHash: history.genesis.hash, member };
+      return fits && invite.key !== undefined && verifyInviteProof(invite.key, proof, about) ? made : [];
+    });
+    return { at, member, role: Role.READER, after: [], invites };
+  });
 }
 
 function endingsIn(history: NaiveHistory): Ending[] {

@@ -120,9 +120,11 @@ function naiveRoles(root: Store, systemOps: readonly SystemOpOf[]): Map<string, 
   const roles = new Map([[bytesKey(root.log.at(1).intention.author), Role.OWNER]]);
   const ordered = systemOps.toSorted((a, b) => compareBytes(a.intention.id, b.intention.id));
   for (const { intention, op } of ordered) {
+    const own = roles.get(bytesKey(intention.author)) ?? Role.UNSPECIFIED;
+    if (op.oneofKind === "redeem" && own >= Role.WRITER && !roles.has(bytesKey(op.redeem.member)))
+      roles.set(bytesKey(op.redeem.member), Role.READER);
     if (op.oneofKind !== "admit") continue;
     const { member, role } = op.admit;
-    const own = roles.get(bytesKey(intention.author)) ?? Role.UNSPECIFIED;
     const before = roles.get(bytesKey(member)) ?? Role.UNSPECIFIED;
     if (own >= Role.ADMIN && role <= own && role > before) roles.set(bytesKey(member), role);
   }

@@ -28,6 +28,7 @@ export function countScenes(trace: Trace, members: NaiveMembers, copies: readonl
     "late revocation": copies.some(({ log }) =>
       revocations.some(({ at }) => (log.get(at.id)?.wallMs ?? 0) - hlcToMs(at.timestamp) >= MONTH_MS),
     ),
+    "admission by a writer": history.ops("redeem").length > 0,
     "last owners leave": members.refused.length > 0,
   };
   for (const [name, hasOccurred] of Object.entries(scenes)) if (hasOccurred) trace.count(`scene ${name}`);

@@ -32,6 +32,7 @@ export const SCENES: readonly Scene[] = [
   { honestCount: 3, liarCount: 0, newcomerCount: 0, actions: mutualRevocation },
   { honestCount: 3, liarCount: 0, newcomerCount: 1, actions: removalWhileInviting },
   { honestCount: 4, liarCount: 0, newcomerCount: 2, actions: sharedToken },
+  { honestCount: 3, liarCount: 0, newcomerCount: 1, actions: admissionByWriter },
   { honestCount: 2, liarCount: 0, newcomerCount: 0, needsChild: true, actions: archiveWhileWriting },
   { honestCount: 3, liarCount: 0, newcomerCount: 0, actions: lateRevocation },
   { honestCount: 2, liarCount: 0, newcomerCount: 0, actions: twoOwnersLeave },
@@ -112,6 +113,29 @@ function sharedToken(stage: Stage): Action[] {
     { atMs: atMs + 300, kind: "invite", machine: 0, store: 0, newcomers, role: WRITER, afterMs: 800 },
     apart(stage, { machines: [1, honestCount - 1], fromMs: 1_000, forMs: 5_500 }),
     ...writes(stage, { machines: newcomers, fromMs: 2_000, forMs: 5_000 }),
+  ];
+}
+
+/** The newcomer reaches only a writer, which the inviter may be removing meanwhile. */
+function admissionByWriter(stage: Stage): Action[] {
+  const { random, atMs, honestCount } = stage;
+  const newcomer = honestCount - 1;
+  return [
+    { atMs, kind: "upgrade", machine: 0, store: 0 },
+    role(atMs + 100, { by: 0, member: 1, role: WRITER }),
+    {
+      atMs: atMs + 300,
+      kind: "invite",
+      machine: 0,
+      store: 0,
+      newcomers: [newcomer],
+      role: WRITER,
+      afterMs: 800,
+    },
+    apart(stage, { machines: [1, newcomer], fromMs: 1_000, forMs: 5_500 }),
+    ...(random.chance(0.5)
+      ? [role(atMs + 1_500, { by: 0, member: 1, role: random.pick([NONE, READER]) })]
+      : []),
   ];
 }
 
