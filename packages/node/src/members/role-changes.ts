@@ -135,7 +135,8 @@ export class RoleChanges {
     await Promise.all([
       ...kept.map(({ key, role: granted }) => this.#confirm(root, key, granted)),
       writeRevocation(root, { member, role, nonce, sinceMs, children: children.map(({ id }) => id) }),
-      ...children.map((child) =>
+      // An error must reject and not throw, or nothing would wait for the writes before it.
+      ...children.map(async (child) =>
         writeCut(child, {
           revocation: name,
           member,
@@ -148,7 +149,7 @@ export class RoleChanges {
     return outcome;
   }
 
-  #confirm(root: Store, member: PubKey, role: Role): Promise<unknown> {
+  async #confirm(root: Store, member: PubKey, role: Role): Promise<unknown> {
     const admit = {
       member,
       role: Math.min(role, root.system.roleNow(root.author)),
