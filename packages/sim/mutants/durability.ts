@@ -89,9 +89,9 @@ export const durabilityMutants: readonly Mutant[] = [
   {
     name: "cursor-after-state",
     file: PROJECTION,
-    find: "return { step, cursor: this.#write(table, sums, cursor) };\n    });",
+    find: "return { step, cursor: this.#ledger.write(table, sums, cursor) };\n    });",
     replace:
-      "return { step, cursor };\n    });\n    this.#storage.transaction((table) => this.#write(table, sums, done.cursor));",
+      "return { step, cursor };\n    });\n    this.#storage.transaction((table) => this.#ledger.write(table, sums, done.cursor));",
     about: "the cursor is written in a transaction after that of the state",
   },
   {
@@ -99,7 +99,7 @@ export const durabilityMutants: readonly Mutant[] = [
     file: PROJECTION,
     find: "const done = this.#transaction((table) => {\n      const step = new ProjectionStep({",
     replace:
-      "this.#storage.transaction((table) => {\n      this.#write(table, sums, { ...this.#cursor, wseq: head, systemWseq: head });\n    });\n    const done = this.#transaction((table) => {\n      const step = new ProjectionStep({",
+      "this.#storage.transaction((table) => {\n      this.#ledger.write(table, sums, { ...this.cursor, wseq: head, systemWseq: head });\n    });\n    const done = this.#transaction((table) => {\n      const step = new ProjectionStep({",
     about: "the cursor is written in a transaction before that of the state",
   },
   {

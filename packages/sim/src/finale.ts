@@ -249,12 +249,13 @@ function whoIsApart(world: World): string {
   return "";
 }
 
-/** After a wiped disk, a member may wait only for one that is gone. */
+/** After a wiped disk, a member may wait only for one that is gone, or because it was removed meanwhile. */
 function whoStillWaits(world: World): string {
   for (const { number, copies } of circlesOf(world)) {
     for (const { machine, store } of copies) {
       const reason = machine.node!.returns.whyPaused(store);
-      if (reason !== "" && machine.node!.membersOf(store).memberCount() === copies.length)
+      const isRefused = world.hasChurn && machine.node!.departures.stateOf(store)?.kind === "removed";
+      if (reason !== "" && !isRefused && machine.node!.membersOf(store).memberCount() === copies.length)
         return `${machine.name} says in store ${number}: ${reason}`;
     }
   }
