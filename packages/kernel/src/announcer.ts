@@ -11,6 +11,8 @@ export interface StoreListener {
   /** Withheld writes of this node may now be sent, from sequence number `fromSeq` on. */
   released?(fromSeq: number): void;
   systemChanged?(): void;
+  /** Writes that did not reach the disk were taken back, so the system table may be an earlier one. */
+  takenBack?(): void;
   forked?(author: PubKey): void;
   /** The state waits for newer software. An empty `reason` means that it no longer does. */
   projectionPaused?(reason: string): void;
@@ -55,6 +57,12 @@ export class Announcer {
     if (systemChanged) this.#tell((listener) => listener.systemChanged?.());
     this.#reportPause();
     this.#tell((listener) => listener.witnessed?.(wseq));
+  }
+
+  takenBack(): void {
+    const { changes, position } = this.#options;
+    changes.publish({ kind: "gap", position: position() });
+    this.#tell((listener) => listener.takenBack?.());
   }
 
   released(fromSeq: number): void {

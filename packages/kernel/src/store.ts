@@ -107,7 +107,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       replica: this.#replica,
       announcer: this.#announcer,
       disk: this.#disk,
-      onTakenBack: () => this.#changes.publish({ kind: "gap", position: this.#methods.position() }),
+      onTakenBack: () => this.#announcer.takenBack(),
       onBehind: () => this.rebuildInBackground(),
       fail: (error) => this.#fail(error),
     });

@@ -142,6 +142,7 @@ export class Node implements AsyncDisposable {
         return this.#connector.drop(store);
       },
       onSystemChanged: (store) => this.#onSystemChanged(store),
+      onTakenBack: (store) => this.#enforceSystem(store),
       onOpened: (store) => {
         this.returns.guard(store);
         this.lifecycle.guard(store);
@@ -516,16 +517,19 @@ export class Node implements AsyncDisposable {
   }
 
   async #onSystemChanged(store: Store): Promise<void> {
-    const affected = (): Store[] => [store, ...this.#catalog.below(store)];
-    for (const each of affected()) this.lifecycle.guard(each);
-    if (store.parent === undefined) {
-      for (const each of affected()) this.#receipts.noteMembersChanged(each);
-      // This comes first, so that a removed member loses its sessions even if the disk is full.
-      this.#reach.evaluate();
-      await Promise.all([this.#stores.reconsiderBelow(store), this.#membership.remember(store)]);
-    }
+    await Promise.all([this.#enforceSystem(store), this.#membership.remember(store)]);
     await this.#stores.adoptChildren(store);
-    for (const each of affected()) this.#followMembers(each);
+    for (const each of [store, ...this.#catalog.below(store)]) this.#followMembers(each);
+  }
+
+  /** Applies a store's members and statuses to its sessions and children. This works even if the disk is full. */
+  async #enforceSystem(store: Store): Promise<void> {
+    const affected = [store, ...this.#catalog.below(store)];
+    for (const each of affected) this.lifecycle.guard(each);
+    if (store.parent !== undefined) return;
+    for (const each of affected) this.#receipts.noteMembersChanged(each);
+    this.#reach.evaluate();
+    await this.#stores.reconsiderBelow(store);
   }
 
   /** Does what changes of membership have left open in a store. */

@@ -59,6 +59,8 @@ export interface StoresOptions {
   /** Ends all sessions of a store before it is closed. */
   readonly letGo: (store: Store) => Promise<void>;
   readonly onSystemChanged: (store: Store) => Promise<void>;
+  /** Like `onSystemChanged`, but must not write, because the disk has just refused a write. */
+  readonly onTakenBack: (store: Store) => Promise<void>;
   /** Called before anybody can use the store. */
   readonly onOpened: (store: Store) => void;
   /** Called after a store was added or opened again. */
@@ -422,10 +424,11 @@ export class Stores {
   }
 
   #listen(store: Store): void {
-    const { emit, onSystemChanged } = this.#options;
+    const { emit, onSystemChanged, onTakenBack } = this.#options;
     const about = { storeId: store.id };
     store.listen({
       systemChanged: () => void onSystemChanged(store).catch(() => undefined),
+      takenBack: () => void onTakenBack(store).catch(() => undefined),
       forked: (peer) => emit("fork", `${toHex(peer).slice(0, 8)} has forked its log`, { ...about, peer }),
       projectionPaused: (reason) => reason !== "" && emit("projection-paused", reason, about),
       diskFull: (problem) => emit("disk-full", problem, about),

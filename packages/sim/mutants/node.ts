@@ -48,7 +48,7 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "child-not-told",
     file: NODE,
-    find: "this.#stores.reconsiderBelow(store), ",
+    find: "await this.#stores.reconsiderBelow(store);",
     replace: "",
     about: "a child store is not told that the members of its root have changed",
     escapes: "no child store has system operations of its own",
