@@ -11,7 +11,7 @@ export interface StoreListener {
   /** Withheld writes of this node may now be sent, from sequence number `fromSeq` on. */
   released?(fromSeq: number): void;
   systemChanged?(): void;
-  /** Writes that did not reach the disk were taken back, so the system table may be an earlier one. */
+  /** The log or the state was rolled back, so the system table is an earlier one, or was for a moment. */
   takenBack?(): void;
   forked?(author: PubKey): void;
   /** The state waits for newer software. An empty `reason` means that it no longer does. */
@@ -60,8 +60,6 @@ export class Announcer {
   }
 
   takenBack(): void {
-    const { changes, position } = this.#options;
-    changes.publish({ kind: "gap", position: position() });
     this.#tell((listener) => listener.takenBack?.());
   }
 

@@ -3,7 +3,6 @@
  * Calls wait here while the state is being rebuilt. Driver.
  */
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
-import type { Storage } from "@lattice/storage";
 import type { CallOptions } from "@lattice/store";
 import { OPENING_MS, REBUILD_RETRY_MS, REBUILD_WAIT_MS, UNSAVED_COUNT_MAX } from "./limits.ts";
 import { Pacer } from "./pacer.ts";
@@ -13,7 +12,7 @@ import { StepBudget } from "./step-budget.ts";
 
 export interface CatchUpOptions {
   readonly replica: Replica;
-  readonly state: Storage;
+  readonly flushState: () => Promise<void>;
   readonly clock: Clock;
   /** Runs one step of the store. Throws if the store is closed or has failed. */
   readonly guard: <T>(body: () => T) => T;
@@ -108,18 +107,23 @@ export class CatchUp {
       const { more, projected } = guard(() => replica.catchUp());
       systemChanged ||= projected.systemChanged;
       // Listeners read the whole state again. The events of a long log would not fit into memory.
-      if (!more) return onEnd({ ...projected, events: [], systemChanged, restarted: true });
+      if (!more) {
+        await onEnd({ ...projected, events: [], systemChanged, restarted: true });
+        break;
+      }
       await this.#flushState();
       await pacer.pause();
     }
+    // More work may have come meanwhile, for example from a rollback. Nobody could start a run for it.
+    if (this.#isRebuilding) clock.after(REBUILD_RETRY_MS, () => this.runInBackground());
   }
 
   /** On a full disk, the end of the state stays in memory, as it does in an open store. So the store can still be read. */
   async #flushState(): Promise<void> {
-    const { replica, state, guard } = this.#options;
+    const { replica, flushState, guard } = this.#options;
     const isNearEnd = replica.log.head.wseq - replica.projection.cursor.wseq <= UNSAVED_COUNT_MAX;
     try {
-      await state.flush();
+      await flushState();
     } catch (error) {
       if (LatticeError.from(error).code !== "disk-full" || !isNearEnd) throw error;
       // After a rollback, the guard projects the rest of the log, unless the state is being rebuilt.

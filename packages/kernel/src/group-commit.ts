@@ -19,7 +19,7 @@ export interface GroupCommitOptions {
   readonly disk: DiskHealth;
   /** Called after writes were taken back that streams may have shown. */
   readonly onTakenBack: () => void;
-  /** Called after a flush if the state is being rebuilt. */
+  /** Called after a flush or a rollback if the state is being rebuilt. */
   readonly onBehind: () => void;
   /** Closes the store because of an error that is not one of the disk. */
   readonly fail: (error: LatticeError) => void;
@@ -42,6 +42,7 @@ export class GroupCommit {
   #flushing: Promise<void> | undefined;
   #gathering: Promise<void> | undefined;
   #durableWseq: number;
+  #stateFlushCount = 0;
 
   constructor(options: GroupCommitOptions) {
     this.#options = options;
@@ -87,6 +88,16 @@ export class GroupCommit {
       this.#waiters.push({ resolve, reject });
       this.#flushing ??= this.#flushLoop();
     });
+  }
+
+  /** For a rebuild, which flushes the state while writes to the log go on. */
+  async flushStateAlone(): Promise<void> {
+    this.#stateFlushCount += 1;
+    try {
+      await this.#options.state.flush();
+    } finally {
+      this.#stateFlushCount -= 1;
+    }
   }
 
   async #flushLoop(): Promise<void> {
@@ -166,12 +177,15 @@ export class GroupCommit {
     if (isLogBack) {
       this.#refused.push(...this.#waiters.splice(0));
       this.#outcomes = [];
-      state.rollback();
+      // A flush cannot be interrupted. The replica then finds that the state is ahead of the log, and corrects it.
+      if (this.#stateFlushCount === 0) state.rollback();
     }
     seen.log = log.rollbackCount;
     seen.state = state.rollbackCount;
     this.#options.replica.reload();
     this.#options.replica.project();
     if (isLogBack) this.#options.onTakenBack();
+    this.#options.announcer.takenBack();
+    if (this.#options.replica.projection.isRebuilding) this.#options.onBehind();
   }
 }

@@ -96,7 +96,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     this.#disk = new DiskHealth(this.#announcer);
     this.#catchUp = new CatchUp({
       replica: this.#replica,
-      state: options.state,
+      flushState: () => this.#commits.flushStateAlone(),
       clock: options.clock,
       guard: (body) => this.#guard(body),
       onEnd: (projected) => this.#endCatchUp(projected),
@@ -107,7 +107,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       replica: this.#replica,
       announcer: this.#announcer,
       disk: this.#disk,
-      onTakenBack: () => this.#announcer.takenBack(),
+      onTakenBack: () => this.#changes.publish({ kind: "gap", position: this.#methods.position() }),
       onBehind: () => this.rebuildInBackground(),
       fail: (error) => this.#fail(error),
     });
