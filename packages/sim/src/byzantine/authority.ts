@@ -105,11 +105,11 @@ export const AUTHORITY: Attacks = {
     // Unknown ids, and the id of a write that arrives later: both operations are valid, and the later write
     // is superseded on arrival.
     const nobodys = forger.forge({ ops: forger.write(undefined, [forger.noId(), forger.noId()]) });
-    const victim = forger.forge();
+    const victim = forger.forge({ ops: forger.write(undefined, [], 0) });
     const before = forger.forge({
       prev: placeOf(nobodys),
       timestamp: victim.intention.timestamp + 2n,
-      ops: forger.write(undefined, [victim.intention.id]),
+      ops: forger.write(undefined, [victim.intention.id], 0),
     });
     const poison = isKv(liar) ? [ahead, short, many] : [];
     await liar.send([...poison, nobodys, before]);

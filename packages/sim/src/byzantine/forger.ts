@@ -107,10 +107,10 @@ export class Forger {
     return signed({ ...intention, body, hash, id }, signer, options.signature);
   }
 
-  write(mark: string = ALLOWED, supersedes: readonly Uint8Array[] = []): Uint8Array {
+  write(mark: string = ALLOWED, supersedes: readonly Uint8Array[] = [], keyNumber?: number): Uint8Array {
     const { store, random } = this.#options;
     const text = `${mark}${toHex(random.bytes(4))}`;
-    const key = utf8(`key ${random.below(12)}`);
+    const key = utf8(`key ${keyNumber ?? random.below(12)}`);
     const isLog = store.type.type === "core:logstore";
     const payload = isLog
       ? logstoreV1.LogOp.toBinary({ content: utf8(text) })
