@@ -104,6 +104,7 @@ export class Node implements AsyncDisposable {
   readonly #upkeep = new Upkeep();
   readonly #name: NodeName;
   readonly #factory: StoreFactory;
+  #isStarted = false;
   #cancelReconsider: (() => void) | undefined;
   #closed: Promise<void> | undefined;
   readonly events: NodeEvents;
@@ -170,7 +171,8 @@ export class Node implements AsyncDisposable {
     this.#connector = new Connector({
       ...options,
       receiptsOf: (store) => this.#receipts.exchangeOf(store),
-      stores: () => this.#catalog.open(),
+      // A redating that a crash has interrupted must end before anything is sent.
+      stores: () => (this.#isStarted ? this.#catalog.open() : []),
       rootOf: (store) => store.parent && this.#catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
       mayRead: (store, peer) => this.#membership.mayRead(store, peer),
@@ -239,6 +241,7 @@ export class Node implements AsyncDisposable {
   static async start(options: NodeOptions): Promise<Node> {
     const node = new Node(options);
     await node.#stores.openAll(() => node.#clockRepair.resume());
+    node.#isStarted = true;
     node.#scheduleReconsider();
     node.#reach.evaluate();
     return node;
