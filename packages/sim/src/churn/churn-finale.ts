@@ -55,7 +55,10 @@ export function whatIsLeftBehind(world: World): string {
     const roots = copiesOf(world.honest, root).map(({ store }) => store);
     for (const { machine, store } of copies.length === 1 ? copies : []) {
       if (machine.node!.departures.stateOf(store)?.kind !== "left") continue;
-      const { id, seq } = store.replica.ownTip();
+      const tip = store.log.get(store.replica.ownTip().id)!.intention;
+      // A reader that is promoted while its notice travels also writes a step down, which nobody needs.
+      const isStepDown = store.system.op(tip.id)?.op?.op.oneofKind === "stepDown";
+      const { id, seq } = isStepDown ? store.log.get(tip.storePrev)!.intention : tip;
       const isHandedOver = copiesOf(world.honest, known).some(
         (other) => other.store !== store && other.store.log.has(id),
       );
