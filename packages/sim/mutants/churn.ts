@@ -190,7 +190,7 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "leaves-before-sync",
     file: "packages/node/src/members/departures.ts",
-    find: " || stores.some((each) => holdings.hasUnsentWrites(each))",
+    find: " || stores.some((each) => !each || holdings.hasUnsentWrites(each))",
     replace: "",
     about: "a member leaves before another one has its writes",
   },

@@ -96,20 +96,24 @@ export class Departures {
     const role = root.system.roleNow(root.author);
     const isAnnounced = hasStepDown(root, root.author, nonce);
     if (isAnnounced && role !== Role.UNSPECIFIED) return await this.#save(root, undefined);
-    const stores = [root, ...catalog.below(root)];
+    // A store of an unknown type has no writes here. Any other that is closed may have some.
+    const stores = catalog
+      .subtree(catalog.entryOf(root)!)
+      .filter(({ row }) => row.genesis === undefined)
+      .map(({ store }) => store);
     const sessions = connector.sessions(root);
     if (leftMs !== undefined) {
       // A node that was removed before it could announce anything has no step down that a readmission would lift.
       const isReadmitted = role !== Role.UNSPECIFIED && sessions.some(({ isSame }) => isSame);
       if (isReadmitted && this.#refusedBy(root) === undefined) return await this.#save(root, undefined);
       const isDue =
-        clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => !holdings.isOnlyHere(each));
+        clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => each && !holdings.isOnlyHere(each));
       return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: true }) : undefined;
     }
     const isTold = isAnnounced ? this.#refusedBy(root) !== undefined : this.#isShutOut(root);
     if (isTold || (isAnnounced && sessions.some(({ isSame }) => isSame)))
       return await this.#save(root, { nonce, leftMs: clock.now() });
-    if (role === Role.UNSPECIFIED || stores.some((each) => holdings.hasUnsentWrites(each))) return;
+    if (role === Role.UNSPECIFIED || stores.some((each) => !each || holdings.hasUnsentWrites(each))) return;
     if (mayWrite(role)) return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of sessions) session.sendLeave({ nonce, signature });
