@@ -95,7 +95,9 @@ export class Standings {
       : `it should be in use, but ${store.replica.whyArchived}`;
   }
 
+  /** A node closes sessions when the removal is on its disk. Until then, it only sends nothing. */
   #wrongSession(store: Store): string {
+    if (this.#root.durableWseq < this.#root.log.head.wseq) return "";
     const former = this.#machine
       .node!.livePeers(store)
       .find((peer) => this.#root.system.isFormerMember(peer));
