@@ -224,11 +224,9 @@ export function begin(log: Storage, genesis: Offered, random: Random): void {
     throw new LatticeError("invalid-argument", "a store begins with a genesis");
   }
   verifyGenesis(genesis, intention.hash);
-  log.transaction((table) => {
-    table("meta").put(FORMAT_KEY, utf8(FORMAT));
-    table("meta").put(INSTANCE_KEY, random.bytes(INSTANCE_BYTES));
-  });
   new WitnessLog(log).write((writer) => {
+    writer.table("meta").put(FORMAT_KEY, utf8(FORMAT));
+    writer.table("meta").put(INSTANCE_KEY, random.bytes(INSTANCE_BYTES));
     writer.append(intention, { wallMs: 0, signature: genesis.signature });
   });
 }
