@@ -58,7 +58,7 @@ const CASES: readonly Case[] = [
         await member.shows("peer list", /ben +reader .* ann /);
         await member.shows("peer list", /cara +admin .* ann /);
       }
-      expectRefusal(await ben.run("put k 1"), "not a writer");
+      expectRefusal(await ben.run("put k 1"), "this node is a reader");
       await cara.answer("peer role cara writer");
       await ann.shows("peer list", /cara +writer/);
     },

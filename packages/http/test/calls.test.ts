@@ -29,7 +29,16 @@ describe("a call", () => {
     expect({ ...seen[0]! }).toEqual({ name: "köln", type: "", parent: "" });
     expect(status).toBe(200);
     expect(headers).toMatchObject({ "content-type": "application/json", "cache-control": "no-store" });
-    expect(json).toEqual({ id: "AQL/", name: "köln", type: "", parentId: "", genesisHash: "", problem: "" });
+    expect(json).toEqual({
+      id: "AQL/",
+      name: "köln",
+      type: "",
+      parentId: "",
+      genesisHash: "",
+      problem: "",
+      status: "",
+      statusText: "",
+    });
   });
 
   test("in binary is answered in binary", async () => {
