@@ -23,6 +23,7 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { Table, TableReader } from "@lattice/storage";
+import { damagedState } from "@lattice/store";
 import { mayWrite, Role, roleOfWrite, type Standing } from "@lattice/systemstore";
 import { authorKey } from "./author-key.ts";
 import type { Lineage } from "./lineage.ts";
@@ -78,7 +79,7 @@ export class AppliedStandings {
     let standing = this.#cache.get(authorKey(author));
     if (standing === undefined) {
       const row = meta.get(concatBytes(STANDING, author));
-      standing = row ? weaver.Standing.fromBinary(row.slice()) : (this.#options.current(author) ?? WRITER);
+      standing = row ? decodeStanding(row.slice()) : (this.#options.current(author) ?? WRITER);
       this.#cache.set(authorKey(author), standing);
       if (row === undefined) meta.put(concatBytes(STANDING, author), weaver.Standing.toBinary(standing));
     }
@@ -102,7 +103,7 @@ export class AppliedStandings {
     this.#cache.delete(authorKey(author));
     // The first release has no rows, and its store types ignore roles.
     if (wseq === 0 || (row === undefined && after.revocations.length === 0 && after.terms.length > 0)) return;
-    const before = row === undefined ? WRITER : weaver.Standing.fromBinary(row);
+    const before = row === undefined ? WRITER : decodeStanding(row);
     const lastSeq = lineage.lastSeqWhere(author, (at) => at <= wseq);
     const firstSeq = this.#firstDifference(author, { before, after, lastSeq });
     if (firstSeq > lastSeq) return;
@@ -118,8 +119,9 @@ export class AppliedStandings {
       this.#isRejudging = job !== undefined;
       if (job === undefined) return;
       const [key, row] = [job[0].slice(), job[1].slice()];
+      if (row.length < 24) throw damagedState("the position of a rejudging is invalid");
       const author = key.subarray(REJUDGE.length) as PubKey;
-      const before = weaver.Standing.fromBinary(row.subarray(24));
+      const before = decodeStanding(row.subarray(24));
       const range = {
         firstSeq: readSeqBe(row),
         before: { seq: readSeqBe(row, 8), wseq: readSeqBe(row, 16) },
@@ -161,5 +163,13 @@ export class AppliedStandings {
   #roleUnder(standing: Standing, record: Witnessed): Role {
     const role = roleOfWrite(standing, this.#options.lineage.place(record));
     return mayWrite(role) ? role : Role.UNSPECIFIED;
+  }
+}
+
+function decodeStanding(row: Uint8Array): Standing {
+  try {
+    return weaver.Standing.fromBinary(row);
+  } catch (cause) {
+    throw damagedState("the standing of an author is invalid", cause);
   }
 }

@@ -3,15 +3,8 @@
  *
  * Without a fork, sequence numbers decide everything. Records are walked only where branches run side by side.
  */
-import {
-  assert,
-  bytesKey,
-  compareBytes,
-  equalBytes,
-  parentsOf,
-  type IntentionId,
-  type PubKey,
-} from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, parentsOf, type IntentionId, type PubKey } from "@lattice/model";
+import { damagedState } from "@lattice/store";
 import { CUT_TIPS_MAX, type Ancestry, type Place } from "@lattice/systemstore";
 import type { WitnessLog } from "./log.ts";
 import type { Witnessed } from "./records.ts";
@@ -136,7 +129,7 @@ export class Lineage implements Ancestry {
 
   #get(id: IntentionId): Witnessed {
     const record = this.#log.get(id);
-    assert(record !== undefined, "the log has each folded op and its parents");
+    if (record === undefined) throw damagedState("it names an intention that is not in the log");
     return record;
   }
 }
