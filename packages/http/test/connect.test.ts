@@ -155,8 +155,7 @@ describe("an error", () => {
     const served = await serve({ node: { async *events() {} } });
     const unary = clientOf(served, NODE, { token: "no" })["getStatus"]!({});
     const stream = collect(clientOf<Stream>(served, NODE, { token: "no" })["events"]!({}));
-    for (const work of [unary, stream]) {
-      const { code, rawMessage } = await failureOf(work);
+    for (const { code, rawMessage } of await Promise.all([failureOf(unary), failureOf(stream)])) {
       expect([code, rawMessage]).toEqual([Code.Unauthenticated, expect.stringContaining("wrong token")]);
     }
   });
