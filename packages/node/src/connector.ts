@@ -21,14 +21,17 @@ import { type Channel, type Route, type Transport, UnreachableError } from "@lat
 import {
   acceptSession,
   type Frame,
+  makeAppeal,
   type PeerSoftware,
   PushTree,
   type ReceiptExchange,
+  REMOVED,
   type SessionEnd,
   SYNC_PROTOCOL,
   SyncSession,
 } from "@lattice/sync";
 import { backOffMs } from "./back-off.ts";
+import { Hearings } from "./hearings.ts";
 import {
   DIAL_RESTARTS_MAX,
   DIAL_WAIT_MS,
@@ -43,6 +46,7 @@ import {
 import {
   CLOSED,
   errorOf,
+  isRefused,
   isRelayed,
   letGo,
   type Link,
@@ -83,6 +87,7 @@ export interface ConnectorOptions extends LinksOptions {
 export class Connector {
   readonly #options: ConnectorOptions;
   readonly #links: Links;
+  readonly #hearings: Hearings;
   readonly #trees = new WeakMap<Store, PushTree>();
   readonly #running = new Set<Promise<unknown>>();
   /** Incoming channels without a first frame. */
@@ -93,6 +98,7 @@ export class Connector {
   constructor(options: ConnectorOptions) {
     this.#options = options;
     this.#links = new Links(options);
+    this.#hearings = new Hearings(options.clock);
     options.transport.handle(SYNC_PROTOCOL, (channel) => this.#track(this.#accept(channel)));
   }
 
@@ -203,6 +209,7 @@ export class Connector {
   evaluate(): void {
     if (this.#isClosed) return;
     this.#links.update();
+    void this.#hearings.end((store, peer) => this.#isPeer(store, peer));
     const due = this.#links.all().filter((link) => this.#links.needsDial(link) && this.#waitMs(link) <= 0);
     for (const link of due.sort((a, b) => a.dialedMs - b.dialedMs).slice(0, DIALS_AT_ONCE_MAX))
       this.#maybeDial(link);
@@ -212,7 +219,7 @@ export class Connector {
   /** Closes the sessions of a store and waits until they have ended. */
   async drop(store: Store): Promise<void> {
     const links = this.#links.remove((link) => link.store === store);
-    await Promise.allSettled(links.map(({ run }) => run));
+    await Promise.allSettled([...links.map(({ run }) => run), this.#hearings.end((each) => each === store)]);
   }
 
   async close(): Promise<void> {
@@ -220,7 +227,7 @@ export class Connector {
     this.#timer?.cancel();
     for (const channel of this.#silent) channel.abort();
     for (const link of this.#links.all()) letGo(link);
-    await Promise.allSettled([...this.#running]);
+    await Promise.allSettled([...this.#running, this.#hearings.end(() => true)]);
   }
 
   #maybeDial(link: Link): void {
@@ -265,12 +272,17 @@ export class Connector {
       admit: (hello, { frames, first }) => {
         this.#silent.delete(channel);
         const store = storeOf(hello);
-        const isPeer = store && this.#options.peersOf(store).some((peer) => equalBytes(peer, channel.peer));
-        if (store === undefined || !isPeer || this.#isClosed) return false;
+        if (store === undefined || this.#isClosed) return false;
+        if (!this.#isPeer(store, channel.peer))
+          return this.#hearings.begin(store, { channel, hello, frames, first });
         this.#start(this.#links.ensure(store, channel.peer), channel, frames, first);
         return true;
       },
     }).finally(() => this.#silent.delete(channel));
+  }
+
+  #isPeer(store: Store, peer: PubKey): boolean {
+    return this.#options.peersOf(store).some((each) => equalBytes(each, peer));
   }
 
   #start(link: Link, channel: Channel, frames: AsyncIterator<Uint8Array>, first?: Frame): void {
@@ -290,6 +302,8 @@ export class Connector {
       clock,
       version: this.#options.version,
       mayRead: () => this.#options.mayRead?.(link.store, link.peer) ?? true,
+      appeal:
+        link.store.parent === undefined && isRefused(link, REMOVED) ? makeAppeal(link.store) : undefined,
       addressBook: () => addressBook(link.store),
       receipts: this.#options.receiptsOf?.(link.store),
       onAddresses: (peers) => onAddresses(link.store, peers, channel),

@@ -78,3 +78,5 @@ export const LEAVE_WAIT_MS = 10_000;
 export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
 /** How long a child store sends nothing to a member after a cut for it has arrived without its revocation. */
 export const REVOCATION_WAIT_MS = 5 * 60_000;
+/** How long a former member with an appeal may send. If that is too short, it appeals again. */
+export const HEARING_MS = 20_000;

@@ -68,6 +68,10 @@ export function isRelayed({ session, route }: Link): boolean {
   return session?.isClosed === false && route?.kind === "relayed";
 }
 
+export function isRefused({ failure }: Link, code: string): boolean {
+  return failure?.kind === "refused" && failure.code === code;
+}
+
 export function errorOf(link: Link | undefined): string {
   return link?.failure === undefined ? "" : (link.failure.message ?? CLOSED);
 }

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { syncStores, verifyStore } from "@lattice/kernel";
 import { formatStoreId, systemClock, toHex, type Clock } from "@lattice/model";
+import { makeAppeal, verifyAppeal } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../src/index.ts";
@@ -161,6 +162,44 @@ describe("a revocation", () => {
     await change(ben, cat, Role.READER);
     await expectAgreement(ben, ann, cat);
     await expect(put(cat.open("child"), "k", "v")).rejects.toMatchObject({ code: "permission-denied" });
+  });
+});
+
+describe("a node that has missed a readmission", () => {
+  it("learns it from the member itself, if nobody else is online", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    await change(ann, cat, NONE);
+    await expectAgreement(ann, ben);
+    await ben.close();
+    await ann.roles.readmit(ann.open("notes"), cat.self, undefined);
+    await expectAgreement(ann, cat);
+    await ann.close();
+    await putAll(cat, "back");
+    const again = await mesh.node("ben");
+    await eventually(() => roleOf(again, cat) === Role.WRITER);
+    await expectAgreement(again, cat);
+    expect(await values(again)).toEqual(["back", "back", "back"]);
+  });
+
+  it("accepts only a signed change of the members that it lacks, by an admin", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    const [atAnn, atCat] = [ann.open("notes"), cat.open("notes")];
+    expect(verifyAppeal(atAnn, makeAppeal(atCat))).toBe(false);
+    await ann.close();
+    await change(ben, cat, Role.READER);
+    await syncAll(cat);
+    const appeal = makeAppeal(atCat);
+    await Promise.all([ben.close(), cat.close()]);
+    const back = await mesh.node("ann");
+    expect(verifyAppeal(back.open("notes"), appeal)).toBe(true);
+    expect(verifyAppeal(back.open("child"), appeal)).toBe(false);
+    const forged = appeal.signatures.map((each) => each.map((byte, at) => (at === 0 ? byte ^ 1 : byte)));
+    for (const signatures of [forged, forged.map(() => new Uint8Array(0))])
+      expect(verifyAppeal(back.open("notes"), { ...appeal, signatures })).toBe(false);
+    await change(back, ben, Role.WRITER);
+    expect(verifyAppeal(back.open("notes"), appeal)).toBe(false);
   });
 });
 

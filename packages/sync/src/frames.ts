@@ -51,7 +51,8 @@ function isWellFormed(frame: Frame): boolean {
       return (
         frame.hello.genesisHash.length === HASH_BYTES &&
         frame.hello.fingerprint.length === SET_SUM_BYTES &&
-        frame.hello.frontierDigest.length === HASH_BYTES
+        frame.hello.frontierDigest.length === HASH_BYTES &&
+        (frame.hello.appeal === undefined || isBatch(frame.hello.appeal))
       );
     case "frontier":
       return frame.frontier.tips.every(isTip);
@@ -69,10 +70,7 @@ function isWellFormed(frame: Frame): boolean {
         frame.reach.observed.length <= ADDRESS_CHARS_MAX
       );
     case "batch":
-      return (
-        frame.batch.bodies.length === frame.batch.signatures.length &&
-        frame.batch.signatures.every(({ length }) => length === 0 || length === SIGNATURE_BYTES)
-      );
+      return isBatch(frame.batch);
     case "fingerprint":
       return frame.fingerprint.fingerprint.length === SET_SUM_BYTES;
     case "fetch":
@@ -102,6 +100,13 @@ function isWellFormed(frame: Frame): boolean {
     case undefined:
       return false;
   }
+}
+
+function isBatch({ bodies, signatures }: sync.Batch): boolean {
+  return (
+    bodies.length === signatures.length &&
+    signatures.every(({ length }) => length === 0 || length === SIGNATURE_BYTES)
+  );
 }
 
 function isTip({ author, id, seq }: sync.Tip): boolean {
@@ -138,12 +143,13 @@ export function shortAddresses(addresses: readonly string[]): string[] {
 const NONE = new Uint8Array(0);
 
 export function toBatchFrame(items: readonly Offered[]): Frame {
+  return { oneofKind: "batch", batch: toBatchMessage(items) };
+}
+
+export function toBatchMessage(items: readonly Offered[]): sync.Batch {
   return {
-    oneofKind: "batch",
-    batch: {
-      bodies: items.map(({ body }) => body),
-      signatures: items.map(({ signature }) => signature ?? NONE),
-    },
+    bodies: items.map(({ body }) => body),
+    signatures: items.map(({ signature }) => signature ?? NONE),
   };
 }
 

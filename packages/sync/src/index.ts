@@ -1,3 +1,4 @@
+export { makeAppeal, verifyAppeal } from "./appeal.ts";
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
 export { decodeFrame, encodeFrame, isAddressBook, toBatchFrame, type Frame } from "./frames.ts";
 export { acceptSession, REMOVED, type AcceptOptions } from "./accept.ts";

@@ -109,3 +109,6 @@ export const CONFIRM_EVERY_DELAYS = 3;
 export const CONFIRM_TRIES_MAX = 3;
 /** How often a node asks for outdated receipts while somebody looks at them. */
 export const RECEIPT_POLL_MS = 5_000;
+/** The ops in an appeal, and their size with the intentions that vouch for them. */
+export const APPEAL_OPS_MAX = 16;
+export const APPEAL_BYTES_MAX = 512 << 10;

@@ -51,6 +51,8 @@ export interface SessionOptions {
   readonly onClock?: (aheadMs: number) => void;
   /** While this returns false, the peer gets no intentions. A later comparison finds what it has missed. */
   readonly mayRead?: (() => boolean) | undefined;
+  /** For a peer that has refused this node as removed. See `makeAppeal`. */
+  readonly appeal?: sync.Batch | undefined;
   /** The peer is a reader that wants to leave. */
   readonly onLeave?: (notice: sync.Leave) => void;
   readonly compareEveryMs?: number;
@@ -140,6 +142,7 @@ export class SyncSession {
         ...(options.receipts && { receipts: true }),
         ...(options.onReach && { reach: true }),
         ...(options.tree && { tree: true }),
+        ...(options.appeal && { appeal: options.appeal }),
         ...(options.version !== undefined && { software: options.version }),
       },
       ownMs: () => this.#peerClock.ownMs,

@@ -204,6 +204,12 @@ export interface Hello {
      * @generated from protobuf field: optional string software = 11
      */
     software?: string;
+    /**
+     * Changes of the members, from a member that the receiver has refused as removed.
+     *
+     * @generated from protobuf field: lattice.sync.v1.Batch appeal = 12
+     */
+    appeal?: Batch;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -1096,7 +1102,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 8, name: "receipts", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 9, name: "reach", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 12, name: "appeal", kind: "message", T: () => Batch }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1149,6 +1156,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional string software */ 11:
                     message.software = reader.string();
                     break;
+                case /* lattice.sync.v1.Batch appeal */ 12:
+                    message.appeal = Batch.internalBinaryRead(reader, reader.uint32(), options, message.appeal);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1194,6 +1204,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional string software = 11; */
         if (message.software !== undefined)
             writer.tag(11, WireType.LengthDelimited).string(message.software);
+        /* lattice.sync.v1.Batch appeal = 12; */
+        if (message.appeal)
+            Batch.internalBinaryWrite(message.appeal, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

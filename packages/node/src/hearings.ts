@@ -1,0 +1,53 @@
+/**
+ * One-way sessions with former members whose appeal shows that this node has missed a change of the members (weaver.md §7).
+ *
+ * The peer gets no intentions, addresses or receipts. If it is a member after all, an ordinary session follows.
+ */
+import type { Clock, PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Channel } from "@lattice/net";
+import type { sync } from "@lattice/proto";
+import { type Frame, SyncSession, verifyAppeal } from "@lattice/sync";
+import { HEARING_MS } from "./limits.ts";
+import { linkKey } from "./link.ts";
+
+/** A channel whose hello has been read. */
+export interface Greeted {
+  readonly channel: Channel;
+  readonly hello: sync.Hello;
+  readonly frames: AsyncIterator<Uint8Array>;
+  readonly first: Frame;
+}
+
+export class Hearings {
+  readonly #clock: Clock;
+  readonly #open = new Map<string, { session: SyncSession; run: Promise<void> }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns false if the peer has no grounds. */
+  begin(store: Store, { channel, hello, frames, first }: Greeted): boolean {
+    const key = linkKey(store, channel.peer);
+    if (hello.appeal === undefined || this.#open.has(key)) return false;
+    if (store.parent !== undefined || !store.system.isFormerMember(channel.peer)) return false;
+    if (!verifyAppeal(store, hello.appeal)) return false;
+    const clock = this.#clock;
+    const session = new SyncSession({ store, channel, clock, mayRead: () => false, addressBook: () => [] });
+    const cancel = clock.after(HEARING_MS, () => session.close());
+    const run = session.run(frames, first).then(() => {
+      cancel();
+      this.#open.delete(key);
+    });
+    this.#open.set(key, { session, run });
+    return true;
+  }
+
+  /** Resolves when these hearings have ended. */
+  async end(isOver: (store: Store, peer: PubKey) => boolean): Promise<void> {
+    const over = [...this.#open.values()].filter(({ session }) => isOver(session.store, session.peer));
+    for (const { session } of over) session.close();
+    await Promise.allSettled(over.map(({ run }) => run));
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * Lets a member prove to a node that refuses it as removed that this node has missed a change of the members (weaver.md §7). Core.
+ *
+ * Whatever makes a former member a member again starts with an op by somebody who is an admin in the refusing node's view. The
+ * appeal therefore holds the latest such op of each author.
+ */
+import {
+  bytesKey,
+  compareBytes,
+  decodeIntention,
+  equalBytes,
+  verifyIntention,
+  type Intention,
+  type IntentionId,
+} from "@lattice/model";
+import { toBatches, type Offered, type Store } from "@lattice/kernel";
+import { decodeBounded, weaver, type sync } from "@lattice/proto";
+import { fromBatchFrame, toBatchMessage } from "./frames.ts";
+import { APPEAL_BYTES_MAX, APPEAL_OPS_MAX, FRAME_FIELD_COUNT_MAX } from "./limits.ts";
+
+/** The grants of this node, and the latest change of the members by each author, each with what proves it. */
+export function makeAppeal({ system, log, author: self }: Store): sync.Batch {
+  const latest = new Map<string, IntentionId>();
+  for (const { id, author, op } of system.ops())
+    if (changesMembers(op) && !equalBytes(author, self)) latest.set(bytesKey(author), id);
+  const grants = (system.standingOf(self)?.terms ?? []).map(({ id }) => id as IntentionId);
+  const ids = new Map([...latest.values(), ...grants].map((id) => [bytesKey(id), id]));
+  const items: Offered[] = [];
+  let bytes = 0;
+  for (const id of [...ids.values()].sort((a, b) => compareBytes(b, a)).slice(0, APPEAL_OPS_MAX)) {
+    const proof = [...toBatches(log, [log.get(id)!])].flatMap((batch) => batch.items);
+    const proofBytes = proof.reduce((sum, { body }) => sum + body.length, 0);
+    if (bytes + proofBytes > APPEAL_BYTES_MAX) continue;
+    bytes += proofBytes;
+    items.push(...proof);
+  }
+  return toBatchMessage(items);
+}
+
+/** Whether an appeal holds a change of the members that an admin has signed and this node lacks. */
+export function verifyAppeal({ system, log, id: storeId }: Store, appeal: sync.Batch): boolean {
+  for (const intention of authentic(fromBatchFrame(appeal))) {
+    if (!equalBytes(intention.storeId, storeId) || log.has(intention.id)) continue;
+    if (system.roleNow(intention.author) >= weaver.Role.ADMIN && isChangeOfMembers(intention)) return true;
+  }
+  return false;
+}
+
+/** Reads from the end, because a signature covers the unsigned intentions before it. Stops at the first forgery. */
+function* authentic(items: readonly Offered[]): Iterable<Intention> {
+  let later: Intention | undefined;
+  let signatureCount = 0;
+  for (const { body, signature } of items.toReversed()) {
+    const intention = decodeIntention(body);
+    if (typeof intention === "string") return;
+    const { id, author, hash } = intention;
+    const isAuthentic =
+      signature === undefined
+        ? later !== undefined && equalBytes(later.storePrev, id) && equalBytes(later.author, author)
+        : ++signatureCount <= APPEAL_OPS_MAX && verifyIntention(author, hash, signature);
+    if (!isAuthentic) return;
+    later = intention;
+    yield intention;
+  }
+}
+
+function isChangeOfMembers({ ops }: Intention): boolean {
+  try {
+    const { op } = decodeBounded(weaver.Ops, ops, FRAME_FIELD_COUNT_MAX);
+    return op.oneofKind === "system" && changesMembers(op.system);
+  } catch {
+    return false;
+  }
+}
+
+function changesMembers({ op: { oneofKind: kind } }: weaver.SystemOp): boolean {
+  return kind === "admit" || kind === "revoke" || kind === "stepDown";
+}
