@@ -7,7 +7,7 @@ import { openRuntime, type Runtime } from "@lattice/runtime";
 import { authorKeyOf, writeHistory } from "./authors.ts";
 import { median, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
-import { WatchedDaemon } from "./watched-daemon.ts";
+import { runLattice, WatchedDaemon } from "./watched-daemon.ts";
 
 const COUNT = Number(process.env["BENCH_SCALE_COUNT"] ?? 1_000_000);
 const ROUNDS = 5;
@@ -101,6 +101,9 @@ async function createTeam(
 }
 
 async function measureTeam(directory: string): Promise<Times> {
+  const openAndRead = await timed(() =>
+    runLattice(join(directory, "host"), "--embedded", "--store", STORE, "get", "key"),
+  );
   const startMs = performance.now();
   await using host = await WatchedDaemon.start(join(directory, "host"), { hasWatcher: false });
   await host.client.store.status({ store: STORE });
@@ -111,7 +114,8 @@ async function measureTeam(directory: string): Promise<Times> {
   for (const { id } of stores) await syncWithHost(guest.client, toHex(id));
   const command = (...words: string[]): Promise<number> => timed(() => host.run("--store", STORE, ...words));
   return {
-    "start a daemon": open,
+    "open and get, no daemon": openAndRead,
+    "start a daemon, all stores open": open,
     "store list": await command("store", "list"),
     "peer list": await command("peer", "list"),
     "put --wait 2": await command("put", "key", `${startMs}`, "--wait", "2"),

@@ -76,13 +76,8 @@ export class WatchedDaemon implements AsyncDisposable {
     };
   }
 
-  /** Runs a command against this daemon. Exit code 1 is no failure here, because most members are offline. */
-  async run(...words: string[]): Promise<void> {
-    const command = spawn(process.execPath, [LATTICE, "--data", this.#directory, ...words], {
-      stdio: "ignore",
-    });
-    const [code] = (await once(command, "exit")) as [number];
-    if (code > 1) throw new Error(`lattice ${words.join(" ")} has exited with ${code}`);
+  run(...words: string[]): Promise<void> {
+    return runLattice(this.#directory, ...words);
   }
 
   /** Returns the peaks since the last call. */
@@ -111,4 +106,14 @@ export class WatchedDaemon implements AsyncDisposable {
 function cpuMsIn(stat: string): number {
   const fields = readFileSync(stat, "utf8").split(") ")[1]!.split(" ");
   return 10 * (Number(fields[11]) + Number(fields[12]));
+}
+
+/** Exit code 1 is no failure here, because most members are offline. */
+export async function runLattice(directory: string, ...words: string[]): Promise<void> {
+  const command = spawn(process.execPath, [LATTICE, "--data", directory, ...words], {
+    env: { ...process.env, LATTICE_LISTEN: "127.0.0.1" },
+    stdio: "ignore",
+  });
+  const [code] = (await once(command, "exit")) as [number];
+  if (code > 1) throw new Error(`lattice ${words.join(" ")} has exited with ${code}`);
 }

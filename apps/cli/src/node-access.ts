@@ -70,6 +70,7 @@ export const systemNodeAccess: NodeAccess = {
     const { openRuntime, openTracing } = await import("@lattice/runtime");
     const tracing = await openTracing();
     const node = await openRuntime({
+      opensChildrenLater: true,
       ...options,
       ...(tracing === undefined ? {} : { tracing }),
       ...(web === undefined ? {} : { web: { ...web, pageDirectory } }),

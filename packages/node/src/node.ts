@@ -57,6 +57,7 @@ import { Returns } from "./returns.ts";
 import { SessionTotals } from "./session-totals.ts";
 import { NodeName } from "./node-name.ts";
 import { RootClocks } from "./root-clocks.ts";
+import { Startup } from "./startup.ts";
 import { StoreCatalog, type Entry } from "./store-catalog.ts";
 import { StoreFactory, type NewStore } from "./store-factory.ts";
 import { Stores } from "./stores.ts";
@@ -80,6 +81,8 @@ export interface NodeOptions {
   readonly version?: string | undefined;
   /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
+  /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
+  readonly opensChildrenLater?: boolean | undefined;
 }
 
 /** Use `Node.start` to create one. */
@@ -104,7 +107,7 @@ export class Node implements AsyncDisposable {
   readonly #upkeep = new Upkeep();
   readonly #name: NodeName;
   readonly #factory: StoreFactory;
-  #isStarted = false;
+  readonly #startup: Startup;
   #cancelReconsider: (() => void) | undefined;
   #closed: Promise<void> | undefined;
   readonly events: NodeEvents;
@@ -172,7 +175,7 @@ export class Node implements AsyncDisposable {
       ...options,
       receiptsOf: (store) => this.#receipts.exchangeOf(store),
       // A redating that a crash has interrupted must end before anything is sent.
-      stores: () => (this.#isStarted ? this.#catalog.open() : []),
+      stores: () => (this.#startup.isDone ? this.#catalog.open() : []),
       rootOf: (store) => store.parent && this.#catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
       mayRead: (store, peer) => this.#membership.mayRead(store, peer),
@@ -236,15 +239,30 @@ export class Node implements AsyncDisposable {
       clockRepair: this.#clockRepair,
       warnings: this.#warnings,
     });
+    this.#startup = new Startup({
+      ...parts,
+      clockRepair: this.#clockRepair,
+      onStarted: () => {
+        this.#scheduleReconsider();
+        this.#reach.evaluate();
+      },
+    });
   }
 
   static async start(options: NodeOptions): Promise<Node> {
     const node = new Node(options);
-    await node.#stores.openAll(() => node.#clockRepair.resume());
-    node.#isStarted = true;
-    node.#scheduleReconsider();
-    node.#reach.evaluate();
+    await node.#startup.run({ opensChildrenLater: options.opensChildrenLater === true });
     return node;
+  }
+
+  /** Resolves when all stores are open. Undefined if they are. */
+  whenStarted(): Promise<void> | undefined {
+    return this.#startup.background;
+  }
+
+  /** See `Startup.whenReadable`. */
+  whenReadable(text: string): Promise<void> | undefined {
+    return this.#startup.whenReadable(text);
   }
 
   get self(): PubKey {
@@ -459,7 +477,7 @@ export class Node implements AsyncDisposable {
    * that depends on it. Never rejects.
    */
   noticeClock(): Promise<void> {
-    return this.#clockRepair.notice();
+    return this.#startup.isDone ? this.#clockRepair.notice() : Promise.resolve();
   }
 
   /** Problems that need attention, one line each. */
@@ -503,6 +521,7 @@ export class Node implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#stores.end();
+    const opening = this.#startup.stop();
     const stopped = this.#upkeep.close();
     this.#cancelReconsider?.();
     this.events.close();
@@ -512,7 +531,7 @@ export class Node implements AsyncDisposable {
     this.#lastSeen.close();
     await this.#options.transport.close();
     try {
-      await stopped;
+      await Promise.all([opening, stopped]);
       await this.#stores.close();
     } finally {
       await this.#inventory.close();

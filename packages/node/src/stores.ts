@@ -93,16 +93,6 @@ export class Stores {
     this.#typeByName = new Map(options.types.map((type) => [type.type, type]));
   }
 
-  /** Opens all stores of the inventory. `beforeUse` may still change their content. */
-  async openAll(beforeUse: () => Promise<void>): Promise<void> {
-    const rows = this.#inventory.stores().toSorted(rootsFirst);
-    // Listing all of them first keeps a parent from creating a child that exists.
-    for (const row of rows) this.#catalog.put({ row, store: undefined, problem: "it is opening" });
-    for (const row of rows) await this.#open(row);
-    await beforeUse();
-    for (const store of this.#catalog.open()) await this.adoptChildren(store);
-  }
-
   /** Returns a store type; the default for an empty name. Throws `invalid-argument` if the type is unknown. */
   type(name: string): StoreType {
     const type = name === "" ? this.#options.types[0] : this.#typeByName.get(name);
@@ -282,7 +272,7 @@ export class Stores {
       isRecovering: false,
       genesis: this.#typeByName.has(ops.storeType) ? undefined : genesis,
     };
-    await this.#open(row, genesis);
+    await this.open(row, genesis);
     const entry = this.#catalog.get(row.id)!;
     // A store of an unknown type is kept. After any other error, the caller can try again.
     if (entry.store === undefined && row.genesis === undefined) {
@@ -306,7 +296,7 @@ export class Stores {
   }
 
   /** Never rejects. The entry gets the error. */
-  async #open(row: StoreRow, genesis = row.genesis): Promise<void> {
+  async open(row: StoreRow, genesis = row.genesis): Promise<void> {
     const key = bytesKey(row.id);
     const { placeOf, signer, clock, random, emit } = this.#options;
     let opened: Store | undefined;
@@ -352,7 +342,7 @@ export class Stores {
   }
 
   async #reopen(row: StoreRow): Promise<void> {
-    await this.#open(row);
+    await this.open(row);
     const store = this.#catalog.get(row.id)?.store;
     // Its children could not read their members in the meantime.
     if (store !== undefined) await this.#options.onSystemChanged(store).catch(() => undefined);
@@ -470,8 +460,4 @@ function isChildOf(parent: Store, genesis: Offered): boolean {
   } catch {
     return false;
   }
-}
-
-function rootsFirst(a: StoreRow, b: StoreRow): number {
-  return Number(a.parentHash !== undefined) - Number(b.parentHash !== undefined);
 }

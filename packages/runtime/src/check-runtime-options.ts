@@ -14,6 +14,7 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
     relayQuotaBytes: "number?",
     types: "array?",
     typeModules: "array?",
+    opensChildrenLater: "boolean?",
     serve: "boolean?",
     web: "object?",
     log: "function?",

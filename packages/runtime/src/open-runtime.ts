@@ -41,6 +41,11 @@ export interface RuntimeOptions extends NetworkOptions {
   readonly typeModules?: readonly string[];
   /** Whether other processes can use the node through its socket. Default: true. */
   readonly serve?: boolean;
+  /**
+   * Whether to resolve once the root stores are open. Calls of `client` wait for what they need, but `node` may only be
+   * read until `node.whenStarted()`. Default: false.
+   */
+  readonly opensChildrenLater?: boolean;
   /** Serves the web page and the API over HTTP, on loopback only. Default: off. */
   readonly web?: WebOptions;
   /** Receives log messages. Default: none are written. */
@@ -214,5 +219,6 @@ function startNode(
     random: systemRandom,
     version: VERSION,
     relayQuotaBytes: options.relayQuotaBytes,
+    opensChildrenLater: options.opensChildrenLater,
   });
 }
