@@ -1,7 +1,7 @@
 /** Mutants of a node's stores, members and connections (weaver.md §6, §7). */
 import type { Mutant } from "./mutant.ts";
 
-const NODE = "packages/node/src/node.ts";
+const NODE = "packages/node/src/node-parts.ts";
 const STORES = "packages/node/src/stores.ts";
 const CONNECTOR = "packages/node/src/connector.ts";
 
@@ -25,8 +25,8 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "stranger-admitted",
     file: CONNECTOR,
-    find: "if (store === undefined || !isPeer || this.#isClosed) return false;",
-    replace: "if (store === undefined || this.#isClosed) return false;",
+    find: "if (!this.#isPeer(store, channel.peer))",
+    replace: "if (false)",
     about: "a node accepts a session with a non-member",
     escapes: "no check looks at what a non-member is told",
   },
@@ -41,14 +41,14 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "child-not-begun",
     file: NODE,
-    find: "await this.#stores.adoptChildren(store);",
+    find: "await this.stores.adoptChildren(store);",
     replace: "",
     about: "a child store is not created until the next start",
   },
   {
     name: "child-not-told",
     file: NODE,
-    find: "await this.#stores.reconsiderBelow(store);",
+    find: "await this.stores.reconsiderBelow(store);",
     replace: "",
     about: "a child store is not told that the members of its root have changed",
     escapes: "no child store has system operations of its own",
@@ -56,8 +56,8 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "inventory-before-store",
     file: STORES,
-    find: "await this.#open(row, genesis);\n    const entry",
-    replace: "await this.#inventory.putStore(row);\n    await this.#open(row, genesis);\n    const entry",
+    find: "await this.open(row, genesis);\n    const entry",
+    replace: "await this.#inventory.putStore(row);\n    await this.open(row, genesis);\n    const entry",
     about: "the inventory lists a store before the store exists",
     escapes: "no crash hits the moment at which a store is created",
   },

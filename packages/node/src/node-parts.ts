@@ -1,0 +1,323 @@
+/**
+ * The parts of a node, and how each reacts to the others. Service.
+ *
+ * It is level-triggered: every change that may affect connections ends in `Reach.evaluate`.
+ */
+import {
+  type Clock,
+  equalBytes,
+  LatticeError,
+  type PubKey,
+  type Random,
+  type Signer,
+  type StoreId,
+} from "@lattice/model";
+import type { Store, StorePlace } from "@lattice/kernel";
+import type { Transport } from "@lattice/net";
+import type { Storage } from "@lattice/storage";
+import type { StoreType } from "@lattice/store";
+import { SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
+import { Admissions } from "./admissions.ts";
+import { ClockRepair } from "./clock-repair.ts";
+import { Connector } from "./connector.ts";
+import { Exporter } from "./exporter.ts";
+import { Importer } from "./importer.ts";
+import { NodeEvents } from "./events.ts";
+import { Inventory } from "./inventory.ts";
+import { RECONSIDER_MS } from "./limits.ts";
+import { LastSeen } from "./last-seen.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { ChildCuts } from "./members/child-cuts.ts";
+import { Departures } from "./members/departures.ts";
+import { completeAdmissions } from "./members/redemptions.ts";
+import { RoleChanges } from "./members/role-changes.ts";
+import { Membership } from "./membership.ts";
+import { compareWithPeer } from "./peer-sync.ts";
+import { PeerStates } from "./peer-states.ts";
+import { sourceOf } from "./reach/address-book.ts";
+import { Reach } from "./reach/reach.ts";
+import { Holdings } from "./receipts/holdings.ts";
+import { Receipts } from "./receipts/receipts.ts";
+import { limitHold } from "./recovery.ts";
+import { Returns } from "./returns.ts";
+import { SessionTotals } from "./session-totals.ts";
+import { NodeName } from "./node-name.ts";
+import { RootClocks } from "./root-clocks.ts";
+import { Startup } from "./startup.ts";
+import { StoreCatalog } from "./store-catalog.ts";
+import { StoreFactory } from "./store-factory.ts";
+import { Stores } from "./stores.ts";
+import { Upgrades } from "./upgrade.ts";
+import { Upkeep } from "./upkeep.ts";
+import { Warnings } from "./warnings.ts";
+import { Diagnosis } from "./why/diagnosis.ts";
+
+export interface NodeOptions {
+  /** Returns the place of a store, which may not exist yet. */
+  readonly placeOf: (id: StoreId) => StorePlace;
+  /** The storage of the inventory. The node closes it. */
+  readonly inventory: Storage;
+  readonly signer: Signer;
+  readonly transport: Transport;
+  /** The first one is the default. */
+  readonly types: readonly StoreType[];
+  readonly clock: Clock;
+  readonly random: Random;
+  /** The version of this software, which other members see. */
+  readonly version?: string | undefined;
+  /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
+  readonly relayQuotaBytes?: number | undefined;
+  /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
+  readonly opensChildrenLater?: boolean | undefined;
+}
+
+export class NodeParts {
+  readonly options: NodeOptions;
+  readonly inventory: Inventory;
+  readonly admissions: Admissions;
+  readonly catalog = new StoreCatalog();
+  readonly clocks: RootClocks;
+  readonly stores: Stores;
+  readonly membership: Membership;
+  readonly connector: Connector;
+  readonly reach: Reach;
+  readonly warnings: Warnings;
+  readonly clockRepair: ClockRepair;
+  readonly lastSeen: LastSeen;
+  readonly receipts: Receipts;
+  readonly totals = new SessionTotals();
+  readonly peerStates: PeerStates;
+  readonly upgrades: Upgrades;
+  readonly childCuts: ChildCuts;
+  readonly upkeep = new Upkeep();
+  readonly name: NodeName;
+  readonly factory: StoreFactory;
+  readonly startup: Startup;
+  #cancelReconsider: (() => void) | undefined;
+  readonly events: NodeEvents;
+  readonly holdings: Holdings;
+  readonly diagnosis: Diagnosis;
+  readonly returns: Returns;
+  readonly roles: RoleChanges;
+  readonly departures: Departures;
+  readonly lifecycle: Lifecycle;
+  readonly exporter: Exporter;
+  readonly importer: Importer;
+
+  constructor(options: NodeOptions) {
+    const { clock } = options;
+    this.options = options;
+    this.inventory = new Inventory(options.inventory);
+    this.lastSeen = new LastSeen(this.inventory);
+    this.events = new NodeEvents(() => clock.now());
+    this.clocks = new RootClocks({ catalog: this.catalog, clock });
+    this.name = new NodeName({ self: options.signer.publicKey, inventory: this.inventory });
+    this.stores = new Stores({
+      ...options,
+      catalog: this.catalog,
+      clocks: this.clocks,
+      inventory: this.inventory,
+      letGo: (store) => {
+        this.receipts.drop(store);
+        return this.connector.drop(store);
+      },
+      onSystemChanged: (store) => this.#onSystemChanged(store),
+      onTakenBack: (store) => this.#enforceSystem(store),
+      onOpened: (store) => {
+        this.returns.guard(store);
+        this.lifecycle.guard(store);
+      },
+      onBegun: () => this.reach.evaluate(),
+      emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
+    });
+    this.membership = new Membership({
+      self: options.signer.publicKey,
+      clock,
+      catalog: this.catalog,
+      stores: this.stores,
+    });
+    this.upgrades = new Upgrades({
+      self: options.signer.publicKey,
+      catalog: this.catalog,
+      membership: this.membership,
+      inventory: this.inventory,
+    });
+    this.peerStates = new PeerStates({
+      compare: (store, peer) => compareWithPeer(store, peer, { clock, connector: this.connector }),
+      isOutdated: (store, peer) => this.upgrades.isOutdated(store, peer),
+    });
+    this.receipts = new Receipts({ ...options, inventory: this.inventory, membership: this.membership });
+    this.connector = new Connector({
+      ...options,
+      receiptsOf: (store) => this.receipts.exchangeOf(store),
+      // A redating that a crash has interrupted must end before anything is sent.
+      stores: () => (this.startup.isDone ? this.catalog.open() : []),
+      rootOf: (store) => store.parent && this.catalog.rootOf(store)?.store,
+      peersOf: (store) => this.#peersToDial(store),
+      mayRead: (store, peer) => this.membership.mayRead(store, peer),
+      whyRemoved: (store, peer) => this.membership.whyRemoved(store, peer),
+      onLeave: (store, peer, notice) => void this.departures.noteLeave(store, peer, notice),
+      dial: (peer, how) => this.reach.dialler.open(peer, SYNC_PROTOCOL, how),
+      addressBook: (store) => this.reach.addressList(store),
+      onAddresses: (store, peers, from) => this.reach.learn(store, peers, sourceOf(from)),
+      onReach: (session, route, send) => this.reach.directory.add(session, route, send),
+      onSession: (session, change) => this.#onSession(session, change),
+      onClock: (store, peer, aheadMs) => this.#onClock(store, peer, aheadMs),
+      onSoftware: (store, peer, software) => this.inventory.putSoftware(peer, store.type.type, software),
+    });
+    this.reach = new Reach({
+      ...options,
+      inventory: this.inventory,
+      connector: this.connector,
+      roster: {
+        roots: () => this.catalog.open().filter(({ parent }) => parent === undefined),
+        peersOf: (store) => this.#peersToDial(store),
+      },
+    });
+    const parts = {
+      ...options,
+      inventory: this.inventory,
+      catalog: this.catalog,
+      clocks: this.clocks,
+      stores: this.stores,
+      membership: this.membership,
+      peerStates: this.peerStates,
+      connector: this.connector,
+      reach: this.reach,
+      receipts: this.receipts,
+      upgrades: this.upgrades,
+      seenMs: (peer: PubKey) => this.seenMs(peer),
+    };
+    this.holdings = new Holdings(parts);
+    this.childCuts = new ChildCuts(parts);
+    this.roles = new RoleChanges({ ...parts, childCuts: this.childCuts });
+    this.lifecycle = new Lifecycle({
+      ...parts,
+      holdings: this.holdings,
+      isOutside: (root) => this.departures.isOutside(root),
+    });
+    this.departures = new Departures({ ...parts, holdings: this.holdings, lifecycle: this.lifecycle });
+    this.returns = new Returns({ ...parts, name: this.name });
+    this.clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.connector.sessions(store) });
+    this.warnings = new Warnings({
+      ...parts,
+      returns: this.returns,
+      departures: this.departures,
+      clockRepair: this.clockRepair,
+    });
+    this.diagnosis = new Diagnosis({ ...parts, departures: this.departures, warnings: this.warnings });
+    this.exporter = new Exporter({ ...parts, addressBook: (store) => this.reach.addressList(store) });
+    this.importer = new Importer(parts);
+    this.admissions = new Admissions({ ...parts, events: this.events });
+    this.factory = new StoreFactory({
+      ...parts,
+      name: this.name,
+      clockRepair: this.clockRepair,
+      warnings: this.warnings,
+    });
+    this.startup = new Startup({
+      ...parts,
+      clockRepair: this.clockRepair,
+      onStarted: () => {
+        this.#scheduleReconsider();
+        this.reach.evaluate();
+      },
+    });
+  }
+
+  /** When this node last heard from a peer; 0 if never. */
+  seenMs(peer: PubKey): number {
+    const live = this.connector.sessions().filter((session) => equalBytes(session.peer, peer));
+    return Math.max(this.lastSeen.ms(peer), ...live.map(({ lastHeardMs }) => lastHeardMs));
+  }
+
+  /** Closes the sessions, then the transport, then the stores. */
+  async close(): Promise<void> {
+    this.stores.end();
+    const opening = this.startup.stop();
+    const stopped = this.upkeep.close();
+    this.#cancelReconsider?.();
+    this.events.close();
+    this.reach.close();
+    await this.connector.close();
+    this.receipts.close();
+    this.lastSeen.close();
+    await this.options.transport.close();
+    try {
+      await Promise.all([opening, stopped]);
+      await this.stores.close();
+    } finally {
+      await this.inventory.close();
+    }
+  }
+
+  async #onSystemChanged(store: Store): Promise<void> {
+    await Promise.all([this.#enforceSystem(store), this.membership.remember(store)]);
+    await this.stores.adoptChildren(store);
+    for (const each of [store, ...this.catalog.below(store)]) this.#followMembers(each);
+  }
+
+  /** Applies a store's members and statuses to its sessions and children. This works even if the disk is full. */
+  async #enforceSystem(store: Store): Promise<void> {
+    const affected = [store, ...this.catalog.below(store)];
+    for (const each of affected) this.lifecycle.guard(each);
+    if (store.parent !== undefined) return;
+    for (const each of affected) this.receipts.noteMembersChanged(each);
+    this.reach.evaluate();
+    await this.stores.reconsiderBelow(store);
+  }
+
+  /** Does what changes of membership have left open in a store. */
+  #followMembers(store: Store): void {
+    if (store.parent === undefined) void completeAdmissions(store);
+    void this.childCuts.follow(store);
+    void this.departures.advance(store);
+  }
+
+  /** Closes a store if its members are unreadable, because it is damaged. Other stores are not affected. */
+  #peersToDial(store: Store): PubKey[] {
+    try {
+      return this.membership.peersOf(store);
+    } catch (error) {
+      void this.stores.fail(store, LatticeError.from(error)).catch(() => undefined);
+      return [];
+    }
+  }
+
+  #onClock(store: Store, peer: PubKey, aheadMs: number): void {
+    this.clocks.checkOf(store)?.note(peer, aheadMs);
+    void this.clockRepair.settle(store).catch(() => undefined);
+  }
+
+  #onSession(session: SyncSession, change: "started" | "ended" | "same"): void {
+    const { peer, store } = session;
+    this.totals.note(session, change);
+    if (change !== "same") this.reach.noteSession(session, change);
+    if (change !== "ended") void this.returns.note(session);
+    if (change !== "started") this.#followMembers(store);
+    this.lastSeen.note(peer, this.options.clock.now());
+    const name = this.membership.labelOf(store, peer);
+    const about = { storeId: store.id, peer };
+    if (change === "started") {
+      limitHold(store);
+      this.events.publish({ kind: "peer-connected", text: `${name} is connected`, ...about });
+    }
+    if (change === "ended" && this.connector.session(store, peer) === undefined)
+      this.events.publish({ kind: "peer-disconnected", text: `${name} has disconnected`, ...about });
+    if (change !== "same") return;
+    void this.peerStates.note(session);
+    this.events.publish({ kind: "synced", text: `in sync with ${name}`, ...about });
+    void this.membership.endRecovery(store).catch(() => undefined);
+  }
+
+  /** Regularly retries what waits for a time or for space on the disk. */
+  #scheduleReconsider(): void {
+    this.#cancelReconsider = this.options.clock.after(RECONSIDER_MS, () => {
+      void this.clockRepair.lookAgain();
+      void this.upgrades.followRoots().catch(() => undefined);
+      for (const store of this.catalog.open()) this.#followMembers(store);
+      this.stores.retryFailed();
+      this.#scheduleReconsider();
+    });
+  }
+}
