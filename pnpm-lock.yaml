@@ -930,6 +930,9 @@ importers:
       '@lattice/storage':
         specifier: workspace:*
         version: link:../storage
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit

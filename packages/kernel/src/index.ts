@@ -25,6 +25,7 @@ export type { DraftState, StorePlace } from "./place.ts";
 export type { Pipelined, PipelinedCall } from "./pipeline.ts";
 export { ownRole } from "./call-permission.ts";
 export { decodeOps } from "./decode-ops.ts";
+export type { Posted, PresenceBoard } from "./presence-board.ts";
 export type { Projected } from "./projection.ts";
 export type { TableSum } from "./state-ledger.ts";
 export { rebuildStore, type RebuildOptions, type RebuiltLog } from "./rebuild.ts";

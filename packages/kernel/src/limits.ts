@@ -68,3 +68,5 @@ export const CAUSAL_WALK_COUNT_MAX = 20_000;
  */
 export const PASSPHRASE_COST = 17;
 export const PASSPHRASE_COST_MAX = 19;
+/** The concurrent runs of writes that one row of `SeenIndex` names. */
+export const SEEN_CHAINS_MAX = 256;

@@ -267,6 +267,10 @@ export class WitnessLog {
     );
   }
 
+  isForkedAt(author: PubKey, storePrev: IntentionId): boolean {
+    return this.#table("forks").has(concatBytes(author, storePrev));
+  }
+
   forkCount(): number {
     return this.#table("forks").count();
   }

@@ -192,7 +192,7 @@ export class ProjectionStep {
     // A fence has no effect except that older software waits.
     if (isAgreed && isLevel(schema)) return true;
     if (!isAgreed) return this.#poison(intention, PoisonReason.schemaAboveAgreed);
-    this.#writes.apply(intention, payload, this.#standings.roleOf(this.#meta, record));
+    this.#writes.apply(record, payload, this.#standings.roleOf(this.#meta, record));
     return true;
   }
 

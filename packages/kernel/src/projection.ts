@@ -52,6 +52,7 @@ import {
   indexTables,
   META_TABLE,
   POISON_TABLE,
+  seenTables,
   stateTables,
 } from "./tables.ts";
 
@@ -93,13 +94,18 @@ export class Projection {
   #ledger: StateLedger;
   #paused = "";
   #refoldCount = 0;
+  #restartCount = 0;
   /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
   #sharedWseq = Infinity;
 
   constructor(options: ProjectionOptions) {
     this.#storage = new AuditedStorage(options.storage);
     this.#lastWseq = options.lastWseq ?? Infinity;
-    this.#oldRows = new RowRemover([POISON_TABLE, ...allTables(options.type).map(appTable)]);
+    this.#oldRows = new RowRemover([
+      POISON_TABLE,
+      ...seenTables(options.type),
+      ...allTables(options.type).map(appTable),
+    ]);
     this.#log = options.log;
     this.#type = options.type;
     this.lineage = new Lineage(options.log);
@@ -129,6 +135,11 @@ export class Projection {
   /** How often the members of the root have changed. That can change the state without a write. */
   get refoldCount(): number {
     return this.#refoldCount;
+  }
+
+  /** How often the store type's part has changed in a way that new operations do not explain. */
+  get restartCount(): number {
+    return this.#restartCount;
   }
 
   get #endWseq(): number {
@@ -310,6 +321,7 @@ export class Projection {
 
   /** Must be called after the storage was changed by other code. */
   reload(): void {
+    this.#restartCount += 1;
     this.#storage.restartAudits();
     this.#oldRows.reset();
     this.lineage.reload();
@@ -421,6 +433,7 @@ export class Projection {
     systemChanged,
     restarted,
   }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
+    if (restarted) this.#restartCount += 1;
     const { wseq } = this.cursor;
     return {
       events,

@@ -15,7 +15,7 @@ import {
 } from "@lattice/model";
 import { type weaver } from "@lattice/proto";
 import type { CallOptions, Change, Contest, Gap, Methods, StoreType, Submitted } from "@lattice/store";
-import type { RoleSource, SystemState } from "@lattice/systemstore";
+import { Role, type RoleSource, type SystemState } from "@lattice/systemstore";
 import { agreementOps, assertMayRaiseAlone, type Agreement } from "./agreement.ts";
 import { Announcer, type StoreListener } from "./announcer.ts";
 import { CatchUp } from "./catch-up.ts";
@@ -31,6 +31,7 @@ import type { WitnessLog } from "./log.ts";
 import { Pacer } from "./pacer.ts";
 import type { StorePlace } from "./place.ts";
 import { runPipeline, type Pipelined, type PipelinedCall } from "./pipeline.ts";
+import { PresenceBoard } from "./presence-board.ts";
 import type { Projected } from "./projection.ts";
 import { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
 import type { LogRows } from "./sound-records.ts";
@@ -75,11 +76,19 @@ export class Store<Client = unknown> implements AsyncDisposable {
 
   /** The typed methods of the store type's service. */
   readonly methods: Methods<Client>;
+  /** The short-lived values of the members that are online. */
+  readonly presence: PresenceBoard;
 
   constructor(options: StoreOptions<Client>) {
     this.#options = options;
     this.#replica = new Replica(options);
+    this.presence = new PresenceBoard({
+      ...options,
+      genesisHash: this.genesisHash,
+      isMember: (key) => this.#replica.roles.roleNow(key) !== Role.UNSPECIFIED,
+    });
     this.#methods = new TypeMethods({
+      presence: this.presence,
       replica: this.#replica,
       type: options.type,
       instance: options.instance,
@@ -450,6 +459,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#changes.close();
+    this.presence.close();
     await this.#catchUp.idle();
     await this.#commits.idle();
     try {
@@ -501,6 +511,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     if (this.#failure === undefined) {
       this.#failure = error;
       this.#changes.close();
+      this.presence.close();
       this.#announcer.failed(error);
     }
     return error;

@@ -22,6 +22,8 @@ export const LOG_TABLES = [
 /** Holds the cursor of the state and the digests of its tables. */
 export const META_TABLE = "meta";
 export const POISON_TABLE = "poison";
+/** See `SeenIndex`. The digest does not cover it. */
+export const SEEN_TABLE = "seen";
 /** Not a table: the sum over the hashes of those writes in `poison` that are cut. */
 export const CUT_SUM = "cut";
 
@@ -50,9 +52,13 @@ export function indexTables(type: StoreType): string[] {
   return (type.indexes?.tables ?? []).map(appTable);
 }
 
+export function seenTables(type: StoreType): string[] {
+  return type.tracksSeen === true ? [SEEN_TABLE] : [];
+}
+
 /** The tables of the state of a store with this type. */
 export function stateTables(type: StoreType): string[] {
-  return [META_TABLE, ...digestedTables(type), ...indexTables(type)];
+  return [META_TABLE, ...digestedTables(type), ...indexTables(type), ...seenTables(type)];
 }
 
 export function clearTable(table: Table): void {

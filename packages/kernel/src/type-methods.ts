@@ -11,8 +11,9 @@ import {
   type Broadcast,
   type IntentionId,
 } from "@lattice/model";
-import { checkingRequests } from "@lattice/store";
+import { Caches, checkingRequests } from "@lattice/store";
 import type {
+  Cache,
   CallOptions,
   Change,
   CommandContext,
@@ -20,6 +21,7 @@ import type {
   Gap,
   Methods,
   Op,
+  Presence,
   QueryContext,
   StoreMethod,
   StoreType,
@@ -41,6 +43,7 @@ export interface TypeMethodsOptions<Client> {
   /** See `StoreOptions`. */
   readonly instance: Uint8Array;
   readonly changes: Broadcast<Change<unknown> | Gap>;
+  readonly presence: Presence;
   readonly submit: (payload: object) => Promise<Submitted>;
   readonly assertOpen: () => void;
   /**
@@ -61,6 +64,9 @@ export class TypeMethods<Client> {
   readonly #replica: Replica;
   readonly #queryContext: QueryContext<unknown>;
   readonly #commandContext: CommandContext<unknown>;
+  readonly #caches: Caches;
+  /** See `Projection.restartCount`. */
+  #cachedRestartCount = 0;
 
   /** The typed methods of the store type's service. */
   readonly bound: Methods<Client>;
@@ -68,10 +74,17 @@ export class TypeMethods<Client> {
   constructor(options: TypeMethodsOptions<Client>) {
     this.#options = options;
     this.#replica = options.replica;
+    this.#caches = new Caches({
+      read: this.#replica.projection.app,
+      position: () => this.position(),
+      opsSince: (position) => this.#opsSince(position),
+    });
     this.#queryContext = {
       read: this.#replica.projection.app,
       op: (id) => this.#op(id),
       cutOp: (id) => this.#op(id, PoisonReason.cut),
+      cached: (cache) => this.#cached(cache),
+      presence: options.presence,
     };
     this.#commandContext = {
       ...this.#queryContext,
@@ -133,6 +146,14 @@ export class TypeMethods<Client> {
       .slice(0, INSTANCE_BYTES)
       .map((byte, index) => byte ^ this.#options.instance[index]! ^ (at.cuts?.[index] ?? 0));
     return concatBytes(content, u64be(at.wseq));
+  }
+
+  #cached<Value>(cache: Cache<unknown, Value>): Value {
+    const { restartCount, isRebuilding, app } = this.#replica.projection;
+    if (isRebuilding) return cache.build(app);
+    if (restartCount !== this.#cachedRestartCount) this.#caches.clear();
+    this.#cachedRestartCount = restartCount;
+    return this.#caches.get(cache);
   }
 
   #commandContextOf({ submit }: UnaryOptions): CommandContext<unknown> {
@@ -210,7 +231,9 @@ export class TypeMethods<Client> {
   }
 
   *#opsFrom(wseq: number): Iterable<Op<unknown>> {
-    for (const { intention } of this.#replica.log.records({ from: wseq })) {
+    const { log, projection } = this.#replica;
+    for (const { intention, wseq: at } of log.records({ from: wseq })) {
+      if (at > projection.cursor.wseq) return;
       const op = this.#op(intention.id);
       if (op !== undefined) yield op;
     }

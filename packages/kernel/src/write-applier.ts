@@ -1,7 +1,7 @@
 /** Hands writes to the store type within one transaction, and records those that have no effect. Core. */
-import { LatticeError, utf8, type Intention, type IntentionId } from "@lattice/model";
+import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
 import type { Table } from "@lattice/storage";
-import { Refusal, type AppliedOp, type AuthorRole, type StoreType } from "@lattice/store";
+import { Refusal, type AppliedOp, type AuthorRole, type Seeing, type StoreType } from "@lattice/store";
 import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
 import { AppTx } from "./app-tx.ts";
 import { decodeOps, decodePayload } from "./decode-ops.ts";
@@ -10,7 +10,8 @@ import type { WitnessLog } from "./log.ts";
 import type { PendingSums } from "./pending-sums.ts";
 import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
 import type { Witnessed } from "./records.ts";
-import { CUT_SUM, POISON_TABLE } from "./tables.ts";
+import { SeenIndex } from "./seen-index.ts";
+import { CUT_SUM, POISON_TABLE, SEEN_TABLE } from "./tables.ts";
 
 export interface WriteApplierOptions {
   readonly table: (name: string) => Table;
@@ -36,11 +37,17 @@ export class WriteApplier {
   }
 
   /** Applies a write with its author's role at that place. Below the role of a writer, the write is cut. */
-  apply(intention: Intention, payload: Uint8Array, role: Role): void {
+  apply({ intention, wseq }: Witnessed, payload: Uint8Array, role: Role): void {
     const { type } = this.#options;
     const isCut = !mayWrite(role);
-    const op = decodePayload(type, intention, payload, isCut ? undefined : (roleName(role) as AuthorRole));
-    if (op === undefined) return this.poison(intention.id, PoisonReason.undecodable);
+    const decoded = decodePayload(
+      type,
+      intention,
+      payload,
+      isCut ? undefined : (roleName(role) as AuthorRole),
+    );
+    if (decoded === undefined) return this.poison(intention.id, PoisonReason.undecodable);
+    const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(wseq) } : decoded;
     const tx = this.#begin();
     try {
       const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
@@ -60,7 +67,8 @@ export class WriteApplier {
   }
 
   /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
-  applyAgain({ intention }: Witnessed, role: Role, lastWseq: number): "same" | "changed" | "impossible" {
+  applyAgain(record: Witnessed, role: Role, lastWseq: number): "same" | "changed" | "impossible" {
+    const { intention } = record;
     const { type } = this.#options;
     const ops = decodeOps(intention)?.op;
     if (ops?.oneofKind !== "app" || isLevel(ops.app.schema) || FINAL.has(this.#reason(intention.id)))
@@ -77,12 +85,18 @@ export class WriteApplier {
     if (this.#reason(intention.id) === PoisonReason.cut)
       this.#options.sums.of(CUT_SUM).remove(intention.hash);
     this.#poison.delete(intention.id);
-    this.apply(intention, ops.app.payload, role);
+    this.apply(record, ops.app.payload, role);
     return "changed";
   }
 
   poison(id: IntentionId, reason: string): void {
     this.#poison.put(id, utf8(reason));
+  }
+
+  #seeingAt(wseq: number): Seeing {
+    const index = new SeenIndex(this.#options.table(SEEN_TABLE), this.#options.log);
+    index.advance(wseq);
+    return { hasSeen: (id) => id.length === ID_BYTES && index.hasSeen(wseq, id as IntentionId) };
   }
 
   /** Returns a write that `apply` or `applyCut` of the store type has accepted. */

@@ -2,7 +2,7 @@
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, toHex, utf8, type Intention, type Signer } from "@lattice/model";
 import type { MemoryStorage } from "@lattice/storage";
-import type { StoreMethod } from "@lattice/store";
+import type { CommandContext, StoreMethod } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
 import { Replica, type Offered } from "../src/index.ts";
 import { FakeClock, memoryLog, memoryState, signerNamed, World } from "./world.ts";
@@ -72,7 +72,10 @@ export class Desk {
       submit,
     };
     const command = kvstore.methods.get("put") as StoreMethod & { kind: "command" };
-    void command.run(context, command.info.I.create({ key: utf8(key), value: utf8(value) }));
+    void command.run(
+      context as unknown as CommandContext<object>,
+      command.info.I.create({ key: utf8(key), value: utf8(value) }),
+    );
     return written[0]!;
   }
 

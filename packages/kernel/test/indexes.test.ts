@@ -1,6 +1,7 @@
 import { HybridClock, utf8 } from "@lattice/model";
 import { kvstore, type kvstoreV1 } from "@lattice/kvstore";
 import type { StateTable, StoreType } from "@lattice/store";
+import type { QueryContext } from "@lattice/store";
 import { expect, it } from "vitest";
 import { Role } from "@lattice/systemstore";
 import { Replica, WitnessLog } from "../src/index.ts";
@@ -49,7 +50,7 @@ function written(names: readonly string[]): readonly Forged[] {
 
 function conflictsOf({ projection }: Pick<Replica, "projection">): readonly string[] {
   const query = kvstore.methods.get("conflicts")!;
-  const context = { read: projection.app, op: () => undefined };
+  const context = { read: projection.app } as QueryContext<object>;
   if (query.kind !== "query") return [];
   const reply = query.run(context, { prefix: utf8(""), cursor: utf8(""), limit: 10_000 });
   return (reply as kvstoreV1.ConflictsReply).conflicts.map(({ key }) => new TextDecoder().decode(key));

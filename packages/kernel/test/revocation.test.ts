@@ -14,6 +14,7 @@ import type { StoreType } from "@lattice/store";
 import { revocationName, Role, VoidReason } from "@lattice/systemstore";
 import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
+import type { QueryContext } from "@lattice/store";
 import { describe, expect, it } from "vitest";
 import { PoisonReason, type Replica } from "../src/index.ts";
 import { memoryLog, memoryState, picture, put, signerNamed, system, World, type Forged } from "./world.ts";
@@ -135,7 +136,7 @@ function team(): History {
 function shown({ projection }: Replica): string[] {
   const inspect = kvstore.methods.get("inspect")!;
   if (inspect.kind !== "query") throw new Error("inspect is a query");
-  const reply = inspect.run({ read: projection.app, op: () => undefined }, { key: utf8("k") });
+  const reply = inspect.run({ read: projection.app } as QueryContext<object>, { key: utf8("k") });
   return (reply as { heads: { value?: Uint8Array }[] }).heads.map(({ value }) =>
     new TextDecoder().decode(value),
   );

@@ -7,6 +7,7 @@
  */
 import { bytesKey, equalBytes, LatticeError, type Intention, type IntentionId } from "@lattice/model";
 import { decodeOps, StepBudget, type Store, type Witnessed } from "@lattice/kernel";
+import { RECREATE_STEP_COUNT } from "./limits.ts";
 
 export interface CopyOptions {
   /** Creates a store of that type; a root store if `parent` is undefined. */
@@ -18,6 +19,7 @@ export interface CopyOptions {
 
 /** Sets the name of the new store last, so a copy without a name is incomplete. */
 export async function copyStore(from: Store, name: string, options: CopyOptions): Promise<Store> {
+  assertCopyable(from, options);
   const to = await options.create({ name: "", type: from.type.type, parent: undefined });
   await copyAll(from, to, options);
   await to.submitSystem({ oneofKind: "setName", setName: { name } });
@@ -26,10 +28,20 @@ export async function copyStore(from: Store, name: string, options: CopyOptions)
 
 async function copyAll(from: Store, to: Store, options: CopyOptions): Promise<void> {
   assertComplete(from);
-  await copyWrites(from, to, options.signal);
+  await (from.type.recreate === undefined ? copyWrites : recreateState)(from, to, options.signal);
   for (const { name, store } of options.childrenOf(from)) {
     const child = await options.create({ name, type: store.type.type, parent: to });
     await copyAll(store, child, options);
+  }
+}
+
+async function recreateState(from: Store, to: Store, signal: AbortSignal | undefined): Promise<void> {
+  // The state may change during a pause.
+  const payloads = [...from.type.recreate!(from.replica.projection.app)] as object[];
+  const pacer = from.pacer(signal);
+  for (let at = 0; at < payloads.length; at += RECREATE_STEP_COUNT) {
+    await Promise.all(payloads.slice(at, at + RECREATE_STEP_COUNT).map((payload) => to.submit(payload)));
+    await pacer.pause();
   }
 }
 
@@ -79,6 +91,13 @@ function payloadOf({ replica, system, type }: Store, intention: Intention): obje
   if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;
   const isVoid = system.voidReason(id) !== undefined || replica.projection.poisonReason(id) !== undefined;
   return isVoid ? undefined : type.payload.fromBinary(op.app.payload);
+}
+
+function assertCopyable(from: Store, options: CopyOptions): void {
+  const { type, tracksSeen, recreate } = from.type;
+  if (tracksSeen === true && recreate === undefined)
+    throw new LatticeError("unimplemented", `a ${type} cannot be copied: its type must define recreate`);
+  for (const { store } of options.childrenOf(from)) assertCopyable(store, options);
 }
 
 function assertComplete({ isRebuilding, replica }: Store): void {

@@ -176,7 +176,7 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "last-batch-leaks",
     file: "packages/sync/src/session.ts",
-    find: 'if (frame.oneofKind === "batch" && this.#options.mayRead?.() === false) continue;',
+    find: "if (isContent && this.#options.mayRead?.() === false) continue;",
     replace: "",
     about: "a session sends what it has queued although the member is removed",
   },

@@ -1,4 +1,6 @@
 import type { Hash, IntentionId, PubKey } from "@lattice/model";
+import type { Cache } from "./cache.ts";
+import type { Presence } from "./presence.ts";
 import type { AuthorRole, Op, StateReader } from "./state.ts";
 
 // Properties, not methods, so that handlers can destructure a context: `{ read, changes }`.
@@ -13,6 +15,10 @@ export interface QueryContext<Payload> {
   readonly op: (id: IntentionId) => Op<Payload> | undefined;
   /** Returns an operation only if it is cut, to follow its references. Absent in a cluster, which has no cuts. */
   readonly cutOp?: (id: IntentionId) => Op<Payload> | undefined;
+  /** Returns a value in memory that matches the state now. Do not change it, and do not keep it across an `await`. */
+  readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
+  /** A method that only sets presence is a query, so readers may call it too. */
+  readonly presence: Presence;
 }
 
 /** The intention that carries a submitted operation. */

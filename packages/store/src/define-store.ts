@@ -19,7 +19,7 @@ import {
 } from "./methods.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
-import type { AppliedOp, AuthorRole, Op, StateTx } from "./state.ts";
+import type { AppliedOp, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
 type Reply<T> = T extends object ? PartialReply<T> : never;
@@ -65,17 +65,24 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
    * and when a node corrects the time of unsent writes. Leave it out if operations contain no ids.
    */
   readonly replaceIds?: (payload: Payload, newIdOf: (id: Uint8Array) => Uint8Array) => Payload;
+  /** Lets `apply` and `applyCut` call `op.hasSeen`. Each node then keeps an index of concurrent writes. */
+  readonly tracksSeen?: boolean;
+  /**
+   * Returns operations that give an empty store this state, for `store copy`. Default: the accepted operations in the order
+   * of their ids. That makes each see all earlier ones, so a type with `tracksSeen` cannot be copied without `recreate`.
+   */
+  readonly recreate?: (read: StateReader) => Iterable<Payload>;
   /**
    * Applies an operation and returns events for streams. Must be synchronous and deterministic: use only `tx`
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
    * the same state. Throw `Refusal` to reject one.
    */
-  apply(tx: StateTx, op: Op<Payload> & { readonly role: AuthorRole }): readonly Event[];
+  apply(tx: StateTx, op: Op<Payload> & Seeing & { readonly role: AuthorRole }): readonly Event[];
   /**
    * Called instead of `apply` for an operation beyond the cut of a revoked member. It must show nowhere, but later
    * operations may refer to it. The rules of `apply` hold. Default: the operation is ignored.
    */
-  readonly applyCut?: (tx: StateTx, op: Op<Payload>) => readonly Event[];
+  readonly applyCut?: (tx: StateTx, op: Op<Payload> & Seeing) => readonly Event[];
   /**
    * Leaves the state as if `op` had never been applied, although later operations were. `applied` returns any other
    * operation that is part of the state. Without `undo`, a revocation that cuts applied operations rebuilds the state.
@@ -149,6 +156,9 @@ export interface StoreType<Client = unknown> {
   readonly tables: readonly string[];
   readonly indexes?: StoreIndexes | undefined;
   readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
+  /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
+  readonly tracksSeen?: boolean | undefined;
+  readonly recreate?: ((read: StateReader) => Iterable<any>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
   readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
@@ -165,19 +175,22 @@ export interface StoreType<Client = unknown> {
  */
 const BRAND = Symbol.for("lattice.store-type");
 const CONTRACT = 1;
+/** The first release refuses this one. It would reject each operation that calls `hasSeen`, and so show another state. */
+const CONTRACT_WITH_SEEN = 2;
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
 const SCHEMA_MAX = 2 ** 30 - 1;
 
 /** Whether `defineStore` made this value, in any copy of this package with the same contract. */
 export function isStoreType(value: unknown): value is StoreType {
-  return typeof value === "object" && value !== null && (value as { [BRAND]?: unknown })[BRAND] === CONTRACT;
+  const contract = typeof value === "object" ? (value as { [BRAND]?: unknown } | null)?.[BRAND] : undefined;
+  return contract === CONTRACT || contract === CONTRACT_WITH_SEEN;
 }
 
 /** Defines a store type. Throws `invalid-argument` if the definition is invalid or a method has no handler. */
 export function defineStore<Client, Payload extends object, Event>(
   definition: StoreDefinition<Client, Payload, Event>,
 ): StoreType<Client> {
-  const { type, schema, schemaOf, layout = 1, payload, tables } = definition;
+  const { type, schema, schemaOf, layout = 1, payload, tables, tracksSeen, applyCut } = definition;
   if (!/^[a-z0-9-]+:[a-z0-9-]+$/.test(type)) {
     throw new LatticeError("invalid-argument", `store type "${type}" must have the form namespace:name`);
   }
@@ -203,13 +216,20 @@ export function defineStore<Client, Payload extends object, Event>(
     payload,
     tables,
     indexes: definition.indexes,
-    apply: (tx, op) => definition.apply(tx, hasRole(op) ? op : { ...op, role: "writer" }),
-    applyCut: definition.applyCut,
+    tracksSeen,
+    recreate: definition.recreate,
+    // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
+    apply: (tx, op) =>
+      definition.apply(
+        tx,
+        (hasRole(op) ? op : { ...op, role: "writer" }) as Op<any> & Seeing & { role: AuthorRole },
+      ),
+    applyCut: applyCut as StoreType["applyCut"],
     undo: definition.undo,
     methods,
     explain: definition.explain,
   };
-  return Object.assign(defined, { [BRAND]: CONTRACT });
+  return Object.assign(defined, { [BRAND]: tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT });
 }
 
 function hasRole(op: Op<any>): op is Op<any> & { readonly role: AuthorRole } {

@@ -1,6 +1,9 @@
 // Re-exported from model, so that a store type needs no other package of Lattice.
 export {
   compareBytes,
+  concatBytes,
+  equalBytes,
+  ID_BYTES,
   LatticeError,
   type ErrorCode,
   type Hash,
@@ -8,6 +11,7 @@ export {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+export { Caches, type Cache, type CacheSource } from "./cache.ts";
 export type * from "./contest.ts";
 export type * from "./context.ts";
 export { damagedState } from "./damaged-state.ts";
@@ -28,10 +32,20 @@ export {
   type ServiceClass,
 } from "./methods.ts";
 export {
+  checkPresence,
+  PRESENCE_KEY_BYTES_MAX,
+  PRESENCE_KEYS_MAX,
+  PRESENCE_LIFE_MS,
+  PRESENCE_VALUE_BYTES_MAX,
+  type Presence,
+  type PresenceEntry,
+} from "./presence.ts";
+export {
   Refusal,
   type AppliedOp,
   type AuthorRole,
   type Op,
+  type Seeing,
   type StateRange,
   type StateReader,
   type StateTable,

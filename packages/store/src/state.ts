@@ -35,7 +35,7 @@ export interface StateTx {
 }
 
 /** An operation from the log, with its payload decoded. */
-export interface Op<Payload> {
+export interface Op<Payload> extends Partial<Seeing> {
   readonly id: IntentionId;
   readonly hash: Hash;
   readonly author: PubKey;
@@ -44,6 +44,12 @@ export interface Op<Payload> {
   /** Its author's role at this place in the log, equal on all nodes. Only `apply` gets it. */
   readonly role?: AuthorRole | undefined;
   readonly payload: Payload;
+}
+
+/** What the author of an operation had seen. Only types with `tracksSeen` may ask. */
+export interface Seeing {
+  /** Whether the operation `id` is in the causal past of this one. The answer is the same on all nodes. */
+  readonly hasSeen: (id: Uint8Array) => boolean;
 }
 
 /** The roles that may write, in ascending order. */

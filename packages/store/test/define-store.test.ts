@@ -1,5 +1,5 @@
 /** Checks how TypeScript lets authors write handlers. `describeStore` tests whether the handlers work. */
-import { defineStore, type Op, type StreamContext } from "@lattice/store";
+import { defineStore, type Op, type QueryContext, type StreamContext } from "@lattice/store";
 import { MessageType, RepeatType, ScalarType } from "@protobuf-ts/runtime";
 import {
   ServiceType,
@@ -64,6 +64,7 @@ const lists = defineStore({
 describe("a handler", () => {
   it("can destructure its context, and return read-only lists", async () => {
     const context: StreamContext<Names, string> = {
+      ...({} as QueryContext<Names>),
       read: {
         table() {
           throw new Error("not asked for");

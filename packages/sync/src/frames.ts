@@ -19,6 +19,8 @@ import {
   FETCH_COUNT_MAX,
   FRAME_FIELD_COUNT_MAX,
   HAVE_COUNT_MAX,
+  PRESENCE_COUNT_MAX,
+  PRESENCE_NOTE_BYTES_MAX,
   REACH_MEMBERS_MAX,
   REACH_RECORDS_MAX,
   RECEIPTS_COUNT_MAX,
@@ -88,6 +90,8 @@ function isWellFormed(frame: Frame): boolean {
         frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
         isList(frame.receipts.wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES)
       );
+    case "presence":
+      return frame.presence.notes.length <= PRESENCE_COUNT_MAX && frame.presence.notes.every(isPresence);
     case "leave":
       return frame.leave.signature.length === SIGNATURE_BYTES;
     case "claim":
@@ -107,6 +111,10 @@ function isBatch({ bodies, signatures }: sync.Batch): boolean {
     bodies.length === signatures.length &&
     signatures.every(({ length }) => length === 0 || length === SIGNATURE_BYTES)
   );
+}
+
+function isPresence({ body, signature }: sync.SignedPresence): boolean {
+  return body.length <= PRESENCE_NOTE_BYTES_MAX && signature.length === SIGNATURE_BYTES;
 }
 
 function isTip({ author, id, seq }: sync.Tip): boolean {

@@ -44,7 +44,7 @@ export interface OpeningOptions {
   readonly clock: Clock;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
-  readonly features: Pick<sync.Hello, "receipts" | "reach" | "tree" | "software" | "appeal">;
+  readonly features: Pick<sync.Hello, "receipts" | "reach" | "tree" | "software" | "appeal" | "presence">;
   /** This node's time, for the hello. */
   readonly ownMs: () => number;
   /** Number of received intentions that were new to this node. */

@@ -28,12 +28,15 @@ import { COMPARE_EVERY_MS, REASON_CHARS_MAX } from "./limits.ts";
 import { Opening } from "./opening.ts";
 import { Outbox } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
+import { PresenceLink } from "./presence-link.ts";
 import type { ReceiptExchange } from "./receipts/receipt-exchange.ts";
 import type { ReceiptLink } from "./receipts/receipt-link.ts";
 import type { PushTree } from "./tree/push-tree.ts";
 import { TreeLink } from "./tree/tree-link.ts";
 
 const VERSION = /^\d[\w.+-]{0,31}$/;
+/** Other frames rely on the batches before them, and wait until those are saved. These interrupt every long transfer. */
+const INDEPENDENT: ReadonlySet<Frame["oneofKind"]> = new Set(["batch", "receipts", "presence"]);
 
 export interface SessionOptions {
   readonly store: Store;
@@ -114,6 +117,7 @@ export class SyncSession {
   /** Each of these is set if both sides have the feature. */
   #receiptLink: ReceiptLink | undefined;
   #treeLink: TreeLink | undefined;
+  #presenceLink: PresenceLink | undefined;
   #receiveReach: ((reach: sync.Reach) => void) | undefined;
   #syncWaiters: Waiter<SyncResult>[] = [];
   #digestWaiters: Waiter<PeerDigest>[] = [];
@@ -139,6 +143,7 @@ export class SyncSession {
       ...parts,
       peer: options.channel.peer,
       features: {
+        presence: true,
         ...(options.receipts && { receipts: true }),
         ...(options.onReach && { reach: true }),
         ...(options.tree && { tree: true }),
@@ -277,6 +282,7 @@ export class SyncSession {
     this.#outbox.close();
     this.#opening.close();
     this.#comparison.close();
+    this.#presenceLink?.close();
     if (this.#receiptLink !== undefined) this.#options.receipts?.disconnect(this.#receiptLink);
     if (this.#treeLink !== undefined) this.#options.tree?.remove(this.#treeLink);
     this.#forgetClaims();
@@ -297,7 +303,9 @@ export class SyncSession {
   async #write(): Promise<void> {
     try {
       for (let frame = await this.#outbox.next(); frame !== undefined; frame = await this.#outbox.next()) {
-        if (frame.oneofKind === "batch" && this.#options.mayRead?.() === false) continue;
+        if (frame.oneofKind === "presence") frame.presence = this.#presenceLink!.take();
+        const isContent = frame.oneofKind === "batch" || frame.oneofKind === "presence";
+        if (isContent && this.#options.mayRead?.() === false) continue;
         if (frame.oneofKind === "reconciled") this.#comparison.noteReconciled("own");
         if (frame.oneofKind === "fingerprint") this.#stamp(frame.fingerprint);
         if (frame.oneofKind === "receipts") frame.receipts = this.#receiptLink!.take();
@@ -320,9 +328,7 @@ export class SyncSession {
     for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
       this.#lastHeardMs = this.#options.clock.now();
       const frame = decodeFrame(next.value);
-      // Other frames rely on the batches before them. Receipts do not, and they interrupt every long transfer.
-      const saved =
-        frame.oneofKind === "batch" || frame.oneofKind === "receipts" ? undefined : this.#intake.saved;
+      const saved = INDEPENDENT.has(frame.oneofKind) ? undefined : this.#intake.saved;
       if (saved !== undefined) await saved;
       if (!this.isClosed) await this.#receive(frame);
       if (this.isClosed) return;
@@ -366,6 +372,8 @@ export class SyncSession {
       case "claim":
         this.#treeLink?.receive(frame);
         return this.#options.tree?.wake();
+      case "presence":
+        return this.#presenceLink?.receive(frame.presence);
       case "leave":
         return this.#options.onLeave?.(frame.leave);
       case "refused":
@@ -385,6 +393,13 @@ export class SyncSession {
     const send = (frame: Frame): void => this.#send(frame);
     if (features.tree === true)
       this.#treeLink = tree && new TreeLink({ store, peer: this.peer, outbox: this.#outbox, send });
+    if (features.presence === true)
+      this.#presenceLink = new PresenceLink({
+        board: store.presence,
+        peer: this.peer,
+        isLazy: () => this.#treeLink?.isLazy ?? false,
+        request: () => send({ oneofKind: "presence", presence: { notes: [] } }),
+      });
     if (features.reach === true)
       this.#receiveReach = onReach?.((reach) => send({ oneofKind: "reach", reach }));
     if (features.receipts !== true) return;

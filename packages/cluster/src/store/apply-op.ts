@@ -1,5 +1,5 @@
 /** Applies an op with its store type: all of its writes, or none, with the same result on every member. */
-import { LatticeError } from "@lattice/model";
+import { compareBytes, LatticeError } from "@lattice/model";
 import { Refusal, type StateTx, type StoreType } from "@lattice/store";
 import { readOp, type PlacedOp } from "./compose-op.ts";
 
@@ -19,7 +19,11 @@ export function applyOp({ type, op: placed, tx, takeBack }: ApplyOptions): reado
   const op = readOp(type, placed);
   if (op === undefined) return [];
   try {
-    return type.apply(tx, op);
+    // Commands run one after the other, and ids rise with each op.
+    return type.apply(
+      tx,
+      type.tracksSeen === true ? { ...op, hasSeen: (id) => compareBytes(id, op.id) < 0 } : op,
+    );
   } catch (error) {
     takeBack();
     // The store is damaged, so the member must not continue.

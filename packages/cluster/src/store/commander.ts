@@ -21,11 +21,12 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import type { CommandContext, StoreMethod, Submitted } from "@lattice/store";
+import type { Caches, CommandContext, StateReader, StoreMethod, Submitted } from "@lattice/store";
 import { applyOp } from "./apply-op.ts";
 import type { StoreChange } from "./apply-store-request.ts";
 import { placeOp } from "./compose-op.ts";
 import { PAYLOAD_BYTES_MAX, PENDING_OPS_MAX, RUNS_MAX } from "./limits.ts";
+import { NO_PRESENCE } from "./no-presence.ts";
 import { Overlay } from "./overlay.ts";
 import type { StoreOp, StoreOutcome } from "./store-request.ts";
 import type { StoreState } from "./store-state.ts";
@@ -36,6 +37,7 @@ export interface CommanderOptions {
   readonly author: PubKey;
   readonly clock: HybridClock;
   /** Resolves when this member has applied the op. Rejects if the outcome is unknown. */
+  readonly caches: Caches;
   readonly propose: (op: StoreOp) => Promise<StoreOutcome>;
   readonly readBarrier: () => Promise<void>;
   /**
@@ -110,11 +112,14 @@ export class Commander {
   }
 
   #contextOf(run: CommandRun): CommandContext<unknown> {
-    const { state, author } = this.#options;
+    const { state, author, caches } = this.#options;
     run.begin(this.#generation, this.#place().seq);
+    const read: StateReader = { table: (name) => this.#overlay.table(name) };
     return {
-      read: { table: (name) => this.#overlay.table(name) },
+      read,
       op: (id) => state.op(id),
+      cached: (cache) => (this.#pending.length === 0 ? caches.get(cache) : cache.build(read)),
+      presence: NO_PRESENCE,
       author,
       role: "owner",
       submit: (payload) => this.#submit(run, payload as object),

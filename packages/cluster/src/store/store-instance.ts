@@ -9,11 +9,20 @@ import {
   type HybridClock,
   type PubKey,
 } from "@lattice/model";
-import type { Change, Gap, Op, QueryContext, StoreMethod, StreamContext } from "@lattice/store";
+import {
+  Caches,
+  type Change,
+  type Gap,
+  type Op,
+  type QueryContext,
+  type StoreMethod,
+  type StreamContext,
+} from "@lattice/store";
 import type { StoreChange } from "./apply-store-request.ts";
 import { Commander } from "./commander.ts";
 import { readOp } from "./compose-op.ts";
 import { CHANGES_PENDING_MAX } from "./limits.ts";
+import { NO_PRESENCE } from "./no-presence.ts";
 import type { StoreOp, StoreOutcome } from "./store-request.ts";
 import type { StoreState } from "./store-state.ts";
 
@@ -38,6 +47,7 @@ export class StoreInstance {
   readonly state: StoreState;
   readonly #ports: StorePorts;
   readonly #commander: Commander;
+  readonly #caches: Caches;
   readonly #changes = new Broadcast<Change<unknown> | Gap>({
     pendingMax: CHANGES_PENDING_MAX,
     gap: ({ position }) => ({ kind: "gap", position }),
@@ -47,7 +57,13 @@ export class StoreInstance {
     this.state = state;
     this.#ports = ports;
     const requireSchema = (schema: number): void => ports.requireSchema(state.type.type, schema);
-    this.#commander = new Commander({ state, ...ports, requireSchema });
+    this.#caches = new Caches({
+      read: { table: (name) => state.read.table(name) },
+      position: () => this.#position(),
+      // Refused ops keep their place in the log, and nothing marks them. So values are built again after each change.
+      opsSince: () => undefined,
+    });
+    this.#commander = new Commander({ state, ...ports, requireSchema, caches: this.#caches });
   }
 
   /** Takes a request message of the method and returns its reply, possibly with missing fields. */
@@ -111,7 +127,12 @@ export class StoreInstance {
   }
 
   #queryContext(): QueryContext<unknown> {
-    return { read: this.state.read, op: (id) => this.state.op(id) };
+    return {
+      read: this.state.read,
+      op: (id) => this.state.op(id),
+      cached: (cache) => this.#caches.get(cache),
+      presence: NO_PRESENCE,
+    };
   }
 
   #streamContext(): StreamContext<unknown, unknown> {

@@ -1,7 +1,8 @@
 /** The log of one store, in which a test decides when proposals are committed. */
-import { HybridClock, type PubKey } from "@lattice/model";
+import { HybridClock, u64be, type PubKey } from "@lattice/model";
 import { MemoryStorage } from "@lattice/storage";
 import { applyStoreRequest, type StoreChange } from "../../src/store/apply-store-request.ts";
+import { Caches } from "@lattice/store";
 import { Commander } from "../../src/store/commander.ts";
 import { STORE_TABLES } from "../../src/store/store-rows.ts";
 import type { StoreOp, StoreOutcome, StoreRequest } from "../../src/store/store-request.ts";
@@ -40,6 +41,11 @@ export class FakeLog {
     this.state = new StoreState({ name: "s", type: tally, tables });
     this.commander = new Commander({
       state: this.state,
+      caches: new Caches({
+        read: this.state.read,
+        position: () => u64be(this.state.row.seq),
+        opsSince: () => undefined,
+      }),
       author: AUTHOR,
       clock: new HybridClock({ now: () => 1_000, after: () => () => undefined }),
       propose: (op) => new Promise((resolve, reject) => this.proposed.push({ op, resolve, reject })),

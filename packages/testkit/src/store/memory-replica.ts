@@ -21,6 +21,7 @@ import {
 } from "@lattice/model";
 import {
   allTables,
+  Caches,
   Refusal,
   type AppliedOp,
   type AuthorRole,
@@ -39,6 +40,7 @@ import { authorNamed } from "../fakes/named-keys.ts";
 import { CHANGES_PENDING_MAX, CLOCK_START, PAYLOAD_BYTES_MAX } from "../limits.ts";
 import { assertEvents } from "./assert-events.ts";
 import { composeOp, readOp, type MemoryOp, type OpRole } from "./memory-op.ts";
+import { MemoryPresence } from "./memory-presence.ts";
 import { MemoryState } from "./memory-state.ts";
 
 export interface ReplicaOptions {
@@ -71,6 +73,7 @@ export class MemoryReplica<Client = unknown> {
    * While true, applied operations count as not durable, and their changes are not published until `flush()`.
    */
   holdsChanges = false;
+  readonly presence: MemoryPresence;
 
   readonly #options: ReplicaOptions;
   readonly #byId = new Map<string, MemoryOp>();
@@ -81,6 +84,11 @@ export class MemoryReplica<Client = unknown> {
     pendingMax: CHANGES_PENDING_MAX,
     gap: ({ position }) => ({ kind: "gap", position }),
   });
+  readonly #caches = new Caches({
+    read: { table: (name) => this.state.reader.table(name) },
+    position: () => this.position(),
+    opsSince: (position) => this.opsSince(position),
+  });
   #state: MemoryState;
   #waiting: Change<unknown>[] = [];
   #clock: bigint;
@@ -88,6 +96,7 @@ export class MemoryReplica<Client = unknown> {
   constructor(type: StoreType<Client>, options: ReplicaOptions) {
     this.type = type;
     this.author = authorNamed(options.author);
+    this.presence = new MemoryPresence(this.author);
     this.#options = options;
     this.#state = new MemoryState(allTables(type));
     this.#clock = options.clock ?? CLOCK_START;
@@ -101,7 +110,7 @@ export class MemoryReplica<Client = unknown> {
 
   /** The number of streams that are subscribed to changes. */
   get subscriptionCount(): number {
-    return this.#subscriptions.size;
+    return this.#subscriptions.size + Number(this.presence.isWatched);
   }
 
   has(id: IntentionId): boolean {
@@ -161,6 +170,7 @@ export class MemoryReplica<Client = unknown> {
       if (op !== undefined) this.state.transaction((tx) => this.type.undo?.(tx, op, applied));
       undone.add(bytesKey(id));
     }
+    this.#caches.clear();
     const entries = changes.map((change) => this.#changeRole(change));
     if (this.type.undo === undefined) this.#state = new MemoryState(allTables(this.type));
     for (const entry of this.type.undo === undefined ? this.log : entries) {
@@ -202,7 +212,9 @@ export class MemoryReplica<Client = unknown> {
       (index) => compareBytes(concatBytes(u64be(0), u64be(index)), position) === 0,
     );
     if (count === undefined) return undefined;
-    return this.log.slice(count).flatMap(({ op }) => this.op(op.id) ?? []);
+    return this.log
+      .slice(count)
+      .flatMap(({ op }) => (this.refused.has(toHex(op.id)) ? [] : (this.op(op.id) ?? [])));
   }
 
   queryContext(): QueryContext<any> {
@@ -210,6 +222,8 @@ export class MemoryReplica<Client = unknown> {
       read: { table: (name) => this.state.reader.table(name) },
       op: (id) => this.op(id),
       cutOp: (id) => this.#cutOp(id),
+      cached: (cache) => this.#caches.get(cache),
+      presence: this.presence,
     };
   }
 
@@ -276,9 +290,11 @@ export class MemoryReplica<Client = unknown> {
 
   #applyToState(entry: MemoryOp): readonly unknown[] {
     const { role = "writer" } = entry;
-    const op = readOp(this.type, entry);
+    const decoded = readOp(this.type, entry);
     try {
-      if (op === undefined) throw new Refusal("undecodable");
+      if (decoded === undefined) throw new Refusal("undecodable");
+      const hasSeen = (id: Uint8Array): boolean => this.#hasSeen(entry, id);
+      const op = { ...decoded, hasSeen };
       return this.state.transaction((tx) => {
         const events: unknown =
           role === "cut" ? (this.type.applyCut?.(tx, op) ?? []) : this.type.apply(tx, { ...op, role });
@@ -290,6 +306,14 @@ export class MemoryReplica<Client = unknown> {
       this.refused.set(toHex(entry.op.id), error.message);
       return [];
     }
+  }
+
+  #hasSeen({ parents }: MemoryOp, id: Uint8Array): boolean {
+    if (this.type.tracksSeen !== true) throw new Error("op.hasSeen needs tracksSeen: true in defineStore");
+    // The loop of a set also visits what is added meanwhile.
+    const past = new Set(parents.map(bytesKey));
+    for (const key of past) for (const parent of this.#byId.get(key)!.parents) past.add(bytesKey(parent));
+    return past.has(bytesKey(id));
   }
 
   #publish(change: Change<unknown>): void {

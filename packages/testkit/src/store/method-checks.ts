@@ -3,7 +3,7 @@
  * kind.
  */
 import { equalBytes, toHex } from "@lattice/model";
-import { allTables } from "@lattice/store";
+import { allTables, type Cache } from "@lattice/store";
 import fc from "fast-check";
 import { LARGE_BYTES, LARGE_CALLS } from "../limits.ts";
 import { inWords } from "../message/in-words.ts";
@@ -78,9 +78,27 @@ async function checkQuery(under: StoreUnderTest, method: MethodOf<"query">): Pro
         `the query ${name} gave different answers to the same request: ${inWords(message)}`,
       );
     }
+    if (!isSame(first, await outcomeOf(method, message, () => askWithWarmCaches(replica, method, message)))) {
+      throw new ContractViolation(
+        `the query ${name} gave another answer with a cached value that was updated instead of built. The request: ${inWords(message)}`,
+      );
+    }
     if ("reply" in first) answeredCount += 1;
   });
   assertAnswered(under, method, answeredCount);
+}
+
+/** Uses each cache of the query after each operation, so that its value results from updates. */
+function askWithWarmCaches(replica: MemoryReplica, method: MethodOf<"query">, message: object): unknown {
+  const cached = <Value>(cache: Cache<any, Value>): Value => {
+    const fresh = new MemoryReplica(replica.type, { author: "reader" });
+    for (const entry of replica.log) {
+      fresh.queryContext().cached(cache);
+      fresh.apply(entry);
+    }
+    return fresh.queryContext().cached(cache);
+  };
+  return method.run({ ...replica.queryContext(), cached }, message);
 }
 
 function isSame(a: Outcome, b: Outcome): boolean {

@@ -22,6 +22,7 @@ export async function checkStreams(under: StoreUnderTest): Promise<void> {
 async function checkStream(under: StoreUnderTest, method: MethodOf<"stream">): Promise<void> {
   let answeredCount = 0;
   let changesTold = 0;
+  let isAboutPresence = false;
   const withWritings = (calls: fc.Arbitrary<CallCase>): fc.Arbitrary<StreamCase> =>
     fc
       .tuple(calls, fc.array(under.ops, { minLength: 1, maxLength: 4 }))
@@ -34,7 +35,9 @@ async function checkStream(under: StoreUnderTest, method: MethodOf<"stream">): P
         read.submit(written(writing, { replica: () => read, world: read.log }));
       }
     };
-    const told = await followToTheEnd(begin(), write);
+    const first = begin();
+    const told = await followToTheEnd(first, write);
+    isAboutPresence ||= first.watchesPresence;
     if (told === undefined) return;
     await leaveAtOnce(begin());
     await begin().abortAndDrain("its signal was aborted before it began");
@@ -43,7 +46,7 @@ async function checkStream(under: StoreUnderTest, method: MethodOf<"stream">): P
     changesTold += told;
   });
   assertAnswered(under, method, answeredCount);
-  if (changesTold === 0) {
+  if (changesTold === 0 && !isAboutPresence) {
     throw new ContractViolation(
       `the stream ${method.info.localName} of ${under.type.type} reported none of the operations that were applied while it was read`,
     );

@@ -19,6 +19,8 @@ export interface Meanwhile {
 /** Waits for an event only as long as other work is ready to run. */
 export class Consumer {
   readonly replica: MemoryReplica;
+  /** Whether the stream has waited for changes of presence. */
+  watchesPresence = false;
   readonly #method: MethodOf<"stream">;
   readonly #message: object;
   readonly #stop = new AbortController();
@@ -51,6 +53,7 @@ export class Consumer {
       meanwhile.run();
     }
     const found = await settledWithin(this.#pending, TURNS_MAX);
+    this.watchesPresence ||= this.replica.presence.isWatched;
     if (found === undefined) return { kind: "waiting" };
     this.#pending = undefined;
     return found;

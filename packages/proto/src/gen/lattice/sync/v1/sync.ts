@@ -133,6 +133,12 @@ export interface Frame {
          */
         leave: Leave;
     } | {
+        oneofKind: "presence";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Presence presence = 21
+         */
+        presence: Presence;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -210,6 +216,12 @@ export interface Hello {
      * @generated from protobuf field: lattice.sync.v1.Batch appeal = 12
      */
     appeal?: Batch;
+    /**
+     * The sender exchanges Presence.
+     *
+     * @generated from protobuf field: optional bool presence = 13
+     */
+    presence?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -668,6 +680,63 @@ export interface ReceiptBody {
     tips: Tip[];
 }
 /**
+ * Short-lived values of members, which are never stored.
+ *
+ * @generated from protobuf message lattice.sync.v1.Presence
+ */
+export interface Presence {
+    /**
+     * @generated from protobuf field: repeated lattice.sync.v1.SignedPresence notes = 1
+     */
+    notes: SignedPresence[];
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.SignedPresence
+ */
+export interface SignedPresence {
+    /**
+     * An encoded PresenceNote.
+     *
+     * @generated from protobuf field: bytes body = 1
+     */
+    body: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes signature = 2
+     */
+    signature: Uint8Array;
+    /**
+     * How much longer the note lasts.
+     *
+     * @generated from protobuf field: uint32 life_ms = 3
+     */
+    lifeMs: number;
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.PresenceNote
+ */
+export interface PresenceNote {
+    /**
+     * @generated from protobuf field: bytes author = 1
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: string key = 2
+     */
+    key: string;
+    /**
+     * A note replaces those of its author and key with lower numbers.
+     *
+     * @generated from protobuf field: uint64 serial = 3 [jstype = JS_NUMBER]
+     */
+    serial: number;
+    /**
+     * Absent if the value has ended.
+     *
+     * @generated from protobuf field: optional bytes value = 4
+     */
+    value?: Uint8Array;
+}
+/**
  * @generated from protobuf message lattice.sync.v1.Refused
  */
 export interface Refused {
@@ -880,7 +949,8 @@ class Frame$Type extends MessageType<Frame> {
             { no: 17, name: "graft", kind: "message", oneof: "frame", T: () => Graft },
             { no: 18, name: "have", kind: "message", oneof: "frame", T: () => Have },
             { no: 19, name: "claim", kind: "message", oneof: "frame", T: () => Claim },
-            { no: 20, name: "leave", kind: "message", oneof: "frame", T: () => Leave }
+            { no: 20, name: "leave", kind: "message", oneof: "frame", T: () => Leave },
+            { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -1009,6 +1079,12 @@ class Frame$Type extends MessageType<Frame> {
                         leave: Leave.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).leave)
                     };
                     break;
+                case /* lattice.sync.v1.Presence presence */ 21:
+                    message.frame = {
+                        oneofKind: "presence",
+                        presence: Presence.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).presence)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1078,6 +1154,9 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Leave leave = 20; */
         if (message.frame.oneofKind === "leave")
             Leave.internalBinaryWrite(message.frame.leave, writer.tag(20, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Presence presence = 21; */
+        if (message.frame.oneofKind === "presence")
+            Presence.internalBinaryWrite(message.frame.presence, writer.tag(21, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1103,7 +1182,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 9, name: "reach", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 12, name: "appeal", kind: "message", T: () => Batch }
+            { no: 12, name: "appeal", kind: "message", T: () => Batch },
+            { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1159,6 +1239,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* lattice.sync.v1.Batch appeal */ 12:
                     message.appeal = Batch.internalBinaryRead(reader, reader.uint32(), options, message.appeal);
                     break;
+                case /* optional bool presence */ 13:
+                    message.presence = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1207,6 +1290,9 @@ class Hello$Type extends MessageType<Hello> {
         /* lattice.sync.v1.Batch appeal = 12; */
         if (message.appeal)
             Batch.internalBinaryWrite(message.appeal, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool presence = 13; */
+        if (message.presence !== undefined)
+            writer.tag(13, WireType.Varint).bool(message.presence);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2685,6 +2771,186 @@ class ReceiptBody$Type extends MessageType<ReceiptBody> {
  * @generated MessageType for protobuf message lattice.sync.v1.ReceiptBody
  */
 export const ReceiptBody = /* @__PURE__ */ new ReceiptBody$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Presence$Type extends MessageType<Presence> {
+    constructor() {
+        super("lattice.sync.v1.Presence", [
+            { no: 1, name: "notes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedPresence }
+        ]);
+    }
+    create(value?: PartialMessage<Presence>): Presence {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.notes = [];
+        if (value !== undefined)
+            reflectionMergePartial<Presence>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Presence): Presence {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.sync.v1.SignedPresence notes */ 1:
+                    message.notes.push(SignedPresence.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Presence, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.sync.v1.SignedPresence notes = 1; */
+        for (let i = 0; i < message.notes.length; i++)
+            SignedPresence.internalBinaryWrite(message.notes[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Presence
+ */
+export const Presence = /* @__PURE__ */ new Presence$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SignedPresence$Type extends MessageType<SignedPresence> {
+    constructor() {
+        super("lattice.sync.v1.SignedPresence", [
+            { no: 1, name: "body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "life_ms", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SignedPresence>): SignedPresence {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.body = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        message.lifeMs = 0;
+        if (value !== undefined)
+            reflectionMergePartial<SignedPresence>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SignedPresence): SignedPresence {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes body */ 1:
+                    message.body = reader.bytes();
+                    break;
+                case /* bytes signature */ 2:
+                    message.signature = reader.bytes();
+                    break;
+                case /* uint32 life_ms */ 3:
+                    message.lifeMs = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SignedPresence, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes body = 1; */
+        if (message.body.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.body);
+        /* bytes signature = 2; */
+        if (message.signature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.signature);
+        /* uint32 life_ms = 3; */
+        if (message.lifeMs !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.lifeMs);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.SignedPresence
+ */
+export const SignedPresence = /* @__PURE__ */ new SignedPresence$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PresenceNote$Type extends MessageType<PresenceNote> {
+    constructor() {
+        super("lattice.sync.v1.PresenceNote", [
+            { no: 1, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "key", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "serial", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 4, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PresenceNote>): PresenceNote {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.author = new Uint8Array(0);
+        message.key = "";
+        message.serial = 0;
+        if (value !== undefined)
+            reflectionMergePartial<PresenceNote>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PresenceNote): PresenceNote {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes author */ 1:
+                    message.author = reader.bytes();
+                    break;
+                case /* string key */ 2:
+                    message.key = reader.string();
+                    break;
+                case /* uint64 serial = 3 [jstype = JS_NUMBER] */ 3:
+                    message.serial = reader.uint64().toNumber();
+                    break;
+                case /* optional bytes value */ 4:
+                    message.value = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PresenceNote, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes author = 1; */
+        if (message.author.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
+        /* string key = 2; */
+        if (message.key !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.key);
+        /* uint64 serial = 3 [jstype = JS_NUMBER]; */
+        if (message.serial !== 0)
+            writer.tag(3, WireType.Varint).uint64(message.serial);
+        /* optional bytes value = 4; */
+        if (message.value !== undefined)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.value);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.PresenceNote
+ */
+export const PresenceNote = /* @__PURE__ */ new PresenceNote$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Refused$Type extends MessageType<Refused> {
     constructor() {

@@ -1,0 +1,101 @@
+import type { Store } from "@lattice/kernel";
+import { toHex, utf8 } from "@lattice/model";
+import { PRESENCE_KEYS_MAX, PRESENCE_LIFE_MS, PRESENCE_VALUE_BYTES_MAX } from "@lattice/store";
+import { describe, expect, it } from "vitest";
+import { Club, connect, setOf } from "./stores.ts";
+import { atRest } from "./wire.ts";
+
+function shown({ presence }: Store): string[] {
+  return presence.list().map(({ key, value }) => `${key}=${new TextDecoder().decode(value)}`);
+}
+
+function signedBy({ presence }: Store) {
+  return presence.toSigned(presence.all()[0]!)!;
+}
+
+async function three() {
+  const club = await Club.of(3);
+  return { club, a: await club.store(0), b: await club.store(1), c: await club.store(2) };
+}
+
+describe("presence", () => {
+  it("reaches members through others, also those that connect later, and is not stored", async () => {
+    const { club, a, b, c } = await three();
+    const before = setOf(a);
+    const ab = connect(a, b, club.clock);
+    a.presence.set("tab", utf8("1"));
+    await atRest(ab.wire);
+    const bc = connect(b, c, club.clock);
+    await atRest(ab.wire, bc.wire);
+    expect(shown(c)).toEqual(["tab=1"]);
+    expect(toHex(c.presence.list()[0]!.author)).toBe(toHex(a.author));
+    const changes = c.presence.changes(new AbortController().signal)[Symbol.asyncIterator]();
+    a.presence.set("tab", undefined);
+    await changes.next();
+    expect([a, b, c].map(shown)).toEqual([[], [], []]);
+    expect([a, b, c].map(setOf)).toEqual([before, before, before]);
+    await Promise.all([ab.end(), bc.end()]);
+  });
+
+  it("sends only the latest of many quick changes, and does not circle", async () => {
+    const { club, a, b, c } = await three();
+    const talks = [connect(a, b, club.clock), connect(b, c, club.clock), connect(c, a, club.clock)];
+    const wires = talks.map(({ wire }) => wire);
+    await atRest(...wires);
+    for (let at = 1; at <= 1_000; at++) a.presence.set("tab", utf8(`${at}`));
+    await atRest(...wires);
+    expect([b, c].map(shown)).toEqual([["tab=1000"], ["tab=1000"]]);
+    expect(wires.reduce((sum, wire) => sum + wire.count("presence"), 0)).toBeLessThanOrEqual(4);
+    await Promise.all(talks.map(({ end }) => end()));
+  });
+
+  it("ends a value that is not set again, and a late copy does not bring it back", async () => {
+    const { club, a, b } = await three();
+    a.presence.set("tab", utf8("1"));
+    const note = signedBy(a);
+    b.presence.receive({ ...note, lifeMs: 2 ** 31 }, a.author);
+    const changes = b.presence.changes(new AbortController().signal)[Symbol.asyncIterator]();
+    club.clock.advance(PRESENCE_LIFE_MS - 1);
+    expect(shown(b)).toEqual(["tab=1"]);
+    club.clock.advance(1);
+    await changes.next();
+    b.presence.receive(note, a.author);
+    expect([a, b].map(shown)).toEqual([[], []]);
+    club.clock.advance(PRESENCE_LIFE_MS);
+    expect(b.presence.all()).toEqual([]);
+  });
+
+  it("does not go to a peer that may not read", async () => {
+    const { club, a, b } = await three();
+    const { wire, end } = connect(a, b, club.clock, [{ mayRead: () => false }, {}]);
+    a.presence.set("tab", utf8("1"));
+    await atRest(wire);
+    expect(shown(b)).toEqual([]);
+    await end();
+  });
+
+  it("cannot be forged, and is ignored from non-members", async () => {
+    const { a, b, c } = await three();
+    a.presence.set("tab", utf8("1"));
+    const note = signedBy(a);
+    const changed = note.body.with(-1, "2".charCodeAt(0));
+    expect(() => c.presence.receive({ ...note, body: changed }, b.author)).toThrow("wrong signature");
+    expect(() => c.presence.receive({ ...note, body: utf8("junk") }, b.author)).toThrow("malformed");
+    const alone = await (await Club.of(1)).store(0);
+    b.presence.set("tab", utf8("1"));
+    alone.presence.receive(signedBy(b), b.author);
+    expect([shown(c), alone.presence.all()]).toEqual([[], []]);
+  });
+
+  it("is bounded for each member", async () => {
+    const { a } = await three();
+    expect(() => a.presence.set("tab", new Uint8Array(PRESENCE_VALUE_BYTES_MAX + 1))).toThrow(
+      "over the limit",
+    );
+    for (let at = 0; at < PRESENCE_KEYS_MAX; at++) a.presence.set(`${at}`, utf8(""));
+    expect(() => a.presence.set("more", utf8(""))).toThrow("end one first");
+    a.presence.set("0", undefined);
+    a.presence.set("more", utf8(""));
+    expect(a.presence.all()).toHaveLength(PRESENCE_KEYS_MAX);
+  });
+});
