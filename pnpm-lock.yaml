@@ -458,6 +458,22 @@ importers:
         specifier: 2.11.1
         version: 2.11.1
 
+  packages/counter:
+    dependencies:
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/etcd-proto:
     dependencies:
       '@lattice/model':
@@ -595,6 +611,22 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/list:
+    dependencies:
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/logstore:
     dependencies:
       '@lattice/model':
@@ -705,6 +737,9 @@ importers:
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../kvstore
+      '@lattice/set':
+        specifier: workspace:*
+        version: link:../set
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -827,6 +862,22 @@ importers:
         specifier: workspace:*
         version: link:../proto
 
+  packages/set:
+    dependencies:
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/sim:
     dependencies:
       '@lattice/check':
@@ -884,6 +935,12 @@ importers:
         specifier: workspace:*
         version: link:../systemstore
     devDependencies:
+      '@lattice/list':
+        specifier: workspace:*
+        version: link:../list
+      '@lattice/set':
+        specifier: workspace:*
+        version: link:../set
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit

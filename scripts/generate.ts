@@ -1,7 +1,7 @@
 /**
  * Generates TypeScript from every .proto, and the [references](reference) of the docs.
  *
- *     pnpm generate              everything: packages, and examples with a folder `proto`
+ *     pnpm generate              everything: packages, and store types with a folder `proto` of their own
  *     pnpm generate FOLDER       FOLDER/src/gen from FOLDER/proto, for a package anywhere
  *     pnpm generate --into BASE  everything, but below BASE, so that `pnpm verify` can compare it
  *
@@ -39,7 +39,7 @@ function generateAll(base: string): void {
       keepsDescriptor: output.package === "proto",
     });
   }
-  for (const proto of globSync("examples/*/proto", { cwd: root })) {
+  for (const proto of globSync("{packages,examples}/*/proto", { cwd: root })) {
     const example = join(proto, "..");
     generatePackage(join(root, example), { protos, into: join(base, example, "src/gen") });
   }

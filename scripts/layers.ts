@@ -84,6 +84,9 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     systemstore: ["model", "proto", "store"],
     kvstore: ["model", "store"],
     logstore: ["model", "store"],
+    set: ["store"],
+    counter: ["store"],
+    list: ["store"],
   },
   {
     storage: ["model"],

@@ -9,17 +9,18 @@ import { LatticeError, utf8 } from "../packages/model/src/index.ts";
 import { openRuntime, shippedStoreTypes } from "../packages/runtime/src/index.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { counter } from "../examples/counter-store/src/index.ts";
+import { set } from "../packages/set/src/index.ts";
 import { freePorts } from "../packages/testkit/src/clusters/index.ts";
 
 type StoreType = (typeof shippedStoreTypes)[number];
 
-const TYPES: readonly StoreType[] = [...shippedStoreTypes, counter];
+const TYPES: readonly StoreType[] = [...shippedStoreTypes, counter, set];
 
 async function onNode(): Promise<LatticeClient> {
   const runtime = await openRuntime({
     dataDirectory: temporaryDirectory(),
     listen: [{ host: "127.0.0.1" }],
-    types: [counter],
+    types: [counter, set],
     serve: false,
   });
   onTestFinished(() => runtime.close());
@@ -130,6 +131,13 @@ function codeOf(call: Promise<unknown>): Promise<string> {
 const text = (bytes: Uint8Array | bigint): string => Buffer.from(bytes as Uint8Array).toString();
 
 describe.each(places)("on %s", (_place, open) => {
+  test("a removal from a set has seen the earlier additions", async () => {
+    const tags = await Called.make(await open(), set.type, "tags");
+    await tags.call("add", { name: "tags", elements: ["red", "blue"] });
+    await tags.call("remove", { name: "tags", elements: ["red"] });
+    expect(await tags.call("list", { name: "tags" })).toMatchObject({ elements: ["blue"] });
+  });
+
   test("keys and values can be written, read, listed, compared and watched", async () => {
     const client = await open();
     const { types } = await client.node.listTypes({});

@@ -23,6 +23,9 @@ export const LIBRARIES: readonly string[] = [
   "api",
   "runtime",
   "testkit",
+  "set",
+  "counter",
+  "list",
 ];
 
 /** Runs a node, which must have both transports. */

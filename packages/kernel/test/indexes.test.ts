@@ -1,7 +1,6 @@
 import { HybridClock, utf8 } from "@lattice/model";
 import { kvstore, type kvstoreV1 } from "@lattice/kvstore";
-import type { StateTable, StoreType } from "@lattice/store";
-import type { QueryContext } from "@lattice/store";
+import type { QueryContext, StateTable, StoreType } from "@lattice/store";
 import { expect, it } from "vitest";
 import { Role } from "@lattice/systemstore";
 import { Replica, WitnessLog } from "../src/index.ts";

@@ -10,11 +10,10 @@ import {
   type Signer,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import type { StoreType } from "@lattice/store";
+import type { QueryContext, StoreType } from "@lattice/store";
 import { revocationName, Role, VoidReason } from "@lattice/systemstore";
 import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
-import type { QueryContext } from "@lattice/store";
 import { describe, expect, it } from "vitest";
 import { PoisonReason, type Replica } from "../src/index.ts";
 import { memoryLog, memoryState, picture, put, signerNamed, system, World, type Forged } from "./world.ts";

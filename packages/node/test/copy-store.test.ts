@@ -1,4 +1,6 @@
+import type { Store } from "@lattice/kernel";
 import { utf8 } from "@lattice/model";
+import { set, type SetsClient } from "@lattice/set";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { createRoot, eventually, get, join2, Mesh, put, until } from "./mesh.ts";
@@ -52,4 +54,25 @@ it("a copy has the writes of all members, and the same conflicts", async () => {
     };
     return heads.map(({ value }) => value && new TextDecoder().decode(value));
   }
+});
+
+it("a copy keeps an addition that a later removal had not seen, and is refused to a type that cannot", async () => {
+  await using mesh = new Mesh();
+  const types = [set, { ...set, type: "test:set", recreate: undefined }];
+  const [ann, ben] = [await mesh.node("ann", { types }), await mesh.node("ben", { types })];
+  const sets = (store: Store | undefined) => (store as unknown as Store<SetsClient>).methods;
+  await join2(ann, await createRoot(ann), ben);
+  await ben.close();
+  await sets(ann.open("notes")).add({ name: "tags", elements: ["red"] });
+  await ann.close();
+  const back = await mesh.node("ben", { types });
+  await sets(back.open("notes")).clear({ name: "tags" });
+  await mesh.node("ann", { types });
+  await eventually(() => back.open("notes").replica.projection.app.table("additions").count() === 1);
+  const { store: copy } = await back.copyStore(back.open("notes"), { name: "copy" });
+  expect((await sets(copy).list({ name: "tags" })).elements).toEqual(["red"]);
+  await back.createStore({ name: "child", type: "test:set", parent: copy });
+  const count = back.entries().length;
+  await expect(back.copyStore(copy!, { name: "again" })).rejects.toThrow("must define recreate");
+  expect(back.entries()).toHaveLength(count);
 });

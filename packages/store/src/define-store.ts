@@ -182,7 +182,8 @@ const SCHEMA_MAX = 2 ** 30 - 1;
 
 /** Whether `defineStore` made this value, in any copy of this package with the same contract. */
 export function isStoreType(value: unknown): value is StoreType {
-  const contract = typeof value === "object" ? (value as { [BRAND]?: unknown } | null)?.[BRAND] : undefined;
+  if (typeof value !== "object" || value === null) return false;
+  const contract = (value as { [BRAND]?: unknown })[BRAND];
   return contract === CONTRACT || contract === CONTRACT_WITH_SEEN;
 }
 

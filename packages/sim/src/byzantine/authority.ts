@@ -7,6 +7,9 @@ import { placeOf, type Forgery } from "./forger.ts";
 import type { Attacks, Liar } from "./liar.ts";
 import { POISON, UNAUTHORISED } from "./marks.ts";
 
+/** No honest node writes this key, so no later write hides a wrong head. */
+const QUIET_KEY = 99;
+
 export const AUTHORITY: Attacks = {
   "by a stranger": async (liar) => {
     const signer = liar.stranger();
@@ -105,11 +108,11 @@ export const AUTHORITY: Attacks = {
     // Unknown ids, and the id of a write that arrives later: both operations are valid, and the later write
     // is superseded on arrival.
     const nobodys = forger.forge({ ops: forger.write(undefined, [forger.noId(), forger.noId()]) });
-    const victim = forger.forge({ ops: forger.write(undefined, [], 0) });
+    const victim = forger.forge({ ops: forger.write(undefined, [], QUIET_KEY) });
     const before = forger.forge({
       prev: placeOf(nobodys),
       timestamp: victim.intention.timestamp + 2n,
-      ops: forger.write(undefined, [victim.intention.id], 0),
+      ops: forger.write(undefined, [victim.intention.id], QUIET_KEY),
     });
     const poison = isKv(liar) ? [ahead, short, many] : [];
     await liar.send([...poison, nobodys, before]);

@@ -341,10 +341,13 @@ export class MemoryReplica<Client = unknown> {
     switch (method.kind) {
       case "stream":
         return (request: object, options?: { signal?: AbortSignal }) =>
-          method.run(
-            this.streamContext(),
-            info.I.create(request),
-            options?.signal ?? new AbortController().signal,
+          completed(
+            info.O,
+            method.run(
+              this.streamContext(),
+              info.I.create(request),
+              options?.signal ?? new AbortController().signal,
+            ),
           );
       case "command":
         return async (request: object) =>
@@ -354,6 +357,13 @@ export class MemoryReplica<Client = unknown> {
           info.O.create(await method.run(this.queryContext(), info.I.create(request)));
     }
   }
+}
+
+async function* completed(
+  type: StoreMethod["info"]["O"],
+  events: AsyncIterable<object>,
+): AsyncIterable<object> {
+  for await (const event of events) yield type.create(event) as object;
 }
 
 /** Includes the errors of the storage for rows that are too large. */

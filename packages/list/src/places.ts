@@ -1,0 +1,54 @@
+/**
+ * Orders items without naming their neighbours, so a removed item leaves nothing behind.
+ *
+ * A write carries a *position*. The *place* of an item is that position and a suffix that no other item has. Places are compared
+ * as bytes, and read as fractions with 32-bit digits.
+ */
+import { concatBytes } from "@lattice/store";
+
+const DIGIT_BYTES = 4;
+const BASE = 2 ** 32;
+/** Leaves room between the items of a run, and room for a long run. */
+const STEP = 2 ** 12;
+const HASH_BYTES = 16;
+
+/** `at` counts the items of one write. The last byte is not 0, so there is room between any two places. */
+export function placeOf(position: Uint8Array, hash: Uint8Array, at: number): Uint8Array {
+  return concatBytes(position, hash.subarray(0, HASH_BYTES), Uint8Array.of(at >> 8, at & 0xff, 0x80));
+}
+
+export interface Gap {
+  /** Undefined at that end of the list. */
+  readonly left: Uint8Array | undefined;
+  readonly right: Uint8Array | undefined;
+  /** The next insertion is probably beside this one, on its other side. So staying near the newer neighbour keeps positions short. */
+  readonly near: "left" | "right";
+}
+
+/** Returns a position that lies in the gap with any suffix. */
+export function positionIn({ left, right, near }: Gap): Uint8Array {
+  const digits: number[] = [];
+  for (let bound = right; ;) {
+    const low = digitOf(left, digits.length);
+    const high = bound === undefined ? BASE : digitOf(bound, digits.length);
+    if (high - low > 1) {
+      const half = Math.floor((high - low) / 2);
+      const step = high - low === BASE ? half : Math.min(STEP, half);
+      return bytesOf([...digits, near === "left" ? low + step : high - step]);
+    }
+    digits.push(low);
+    if (high > low) bound = undefined;
+  }
+}
+
+function digitOf(place: Uint8Array | undefined, index: number): number {
+  let digit = 0;
+  for (let at = 0; at < DIGIT_BYTES; at++) digit = digit * 256 + (place?.[index * DIGIT_BYTES + at] ?? 0);
+  return digit;
+}
+
+function bytesOf(digits: readonly number[]): Uint8Array {
+  const view = new DataView(new ArrayBuffer(digits.length * DIGIT_BYTES));
+  digits.forEach((digit, at) => view.setUint32(at * DIGIT_BYTES, digit));
+  return new Uint8Array(view.buffer);
+}

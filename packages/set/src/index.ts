@@ -1,0 +1,3 @@
+export { set } from "./set.ts";
+export { SetsClient } from "./gen/lattice/set/v1/set.client.ts";
+export * as setV1 from "./gen/lattice/set/v1/set.ts";
