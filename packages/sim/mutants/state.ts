@@ -71,6 +71,7 @@ export const stateMutants: readonly Mutant[] = [
     find: "if (handedOn === undefined) register.addToGrave(id);",
     replace: "if (handedOn === undefined) continue;",
     about: "a write that was superseded before it arrived still becomes a head",
+    escapes: "too few plans deliver a write after one that supersedes it; the property tests of kvstore do",
   },
   {
     name: "grave-not-counted",
