@@ -153,6 +153,8 @@ export class MemoryReplica<Client = unknown> {
   apply(entry: MemoryOp): boolean {
     if (this.has(entry.op.id)) return false;
     this.#note(entry);
+    // `applyCut` may write rows, and a cache is not told of cut operations.
+    if (entry.role === "cut") this.#caches.clear();
     this.#publish({ kind: "change", events: this.#applyToState(entry), position: this.position() });
     return true;
   }
