@@ -155,3 +155,12 @@ it("says which indexes exist", async () => {
   await expect(ann.methods.remove({ name })).rejects.toThrow("give the index or the id");
   await expect(ann.methods.move({ name, index: 0, to: 2 })).rejects.toThrow("at most 1, not 2");
 });
+
+it("follows an insertion whose id has changed", async () => {
+  const [ann, ben] = pair();
+  await ann.methods.append({ name, values: ["a", "b"].map(bytes) });
+  await ann.methods.remove({ name, index: 1 });
+  const { op } = ben.submit(ann.log[0]!.op.payload);
+  ben.submit(list.replaceIds!(ann.log[1]!.op.payload, () => op.id));
+  expect(await shown(ben)).toEqual(["a"]);
+});

@@ -23,6 +23,7 @@ export {
   type StoreType,
 } from "./define-store.ts";
 export { allTables, type StoreIndexes } from "./indexes.ts";
+export { interleave } from "./interleave.ts";
 export { mayCall, neededRole, type MemberRole } from "./method-role.ts";
 export {
   checkingRequests,

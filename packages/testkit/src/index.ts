@@ -25,6 +25,7 @@ export type { StorageUnderTest } from "./storage/storage-under-test.ts";
 export * from "./store/apply-checks.ts";
 export { ContractViolation } from "./store/contract-violation.ts";
 export { describeStore, storeChecks } from "./store/describe-store.ts";
+export { checkIds } from "./store/id-checks.ts";
 export { checkIndexes } from "./store/index-checks.ts";
 export type { MemoryOp, OpRole } from "./store/memory-op.ts";
 export { MemoryReplica, type ReplicaOptions, type RoleChange } from "./store/memory-replica.ts";

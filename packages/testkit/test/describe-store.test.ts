@@ -8,6 +8,7 @@ import {
   Refusal,
   type CommandContext,
   type QueryContext,
+  type StateReader,
   type StateTable,
   type StoreMethod,
   type StoreType,
@@ -20,6 +21,7 @@ import {
   checkDefinition,
   checkDeterminism,
   checkHostileOps,
+  checkIds,
   checkIndexes,
   checkOpsCount,
   checkQueries,
@@ -256,7 +258,11 @@ describe("applies operations synchronously", () => {
     await Promise.resolve();
     return applyNote(...given);
   }) as never);
-  const { "has valid names and a handler for every method": _, ...applying } = storeChecks({
+  const {
+    "has valid names and a handler for every method": _,
+    "replaces the ids in its payloads when they change": __,
+    ...applying
+  } = storeChecks({
     type: late,
     ops: anyNote,
   });
@@ -673,6 +679,37 @@ describe("begins streams with the current state, and cleans up at their end", ()
     };
     expect((await failureOf(checkStreams, stream(refusing))).message).toMatch(/all requests to watch/);
   });
+});
+
+describe("a type whose payloads name other operations", () => {
+  const ops = fc.constant((_: unknown, world: readonly Uint8Array[]) => ({
+    name: "a",
+    text: world[0] ?? NAME,
+  }));
+
+  it("must replace their ids", async () => {
+    expect((await failureOf(checkIds, notes, { ops })).message).toContain("the type has no replaceIds");
+    const lazy = { ...notes, replaceIds: (note: Note) => note };
+    expect((await failureOf(checkIds, lazy, { ops })).message).toContain("replaceIds keeps it");
+    const replaceIds: StoreType["replaceIds"] = (note: Note, newIdOf) => ({
+      ...note,
+      text: newIdOf(note.text),
+    });
+    await checkIds({ type: { ...notes, replaceIds }, ops });
+  });
+});
+
+it("finds a query that trusts presence, and a cache that is updated wrongly", async () => {
+  const trusting = withMethod("read", ({ presence }: QueryContext<Note>) =>
+    notes.payload.fromBinary(presence.list()[0]!.value),
+  );
+  expect((await failureOf(checkQueries, trusting)).message).toContain("read");
+  const cache = {
+    build: (read: StateReader) => ({ name: `${read.table("notes").count()}` }),
+    update: () => undefined,
+  };
+  const stale = withMethod("read", ({ cached }: QueryContext<Note>) => cached(cache));
+  expect((await failureOf(checkQueries, stale)).message).toContain("updated instead of built");
 });
 
 it("has no checks for kinds of methods that a type does not have", () => {

@@ -17,6 +17,7 @@ import {
 } from "./apply-checks.ts";
 import { checkCommands, checkDefinition, checkQueries } from "./method-checks.ts";
 import { methodsOf } from "./method-call.ts";
+import { checkIds } from "./id-checks.ts";
 import { checkIndexes } from "./index-checks.ts";
 import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./order-checks.ts";
 import { checkRoles, checkUndo } from "./role-checks.ts";
@@ -43,13 +44,14 @@ export function storeChecks(under: StoreUnderTest): Checks<StoreUnderTest> {
     "continues from a snapshot": checkSnapshot,
     "reaches the same state without a revoked author": checkRevocation,
     "reaches the same state in every causal order with mixed roles and cut operations": checkRoles,
+    "replaces the ids in its payloads when they change": checkIds,
     ...(under.type.undo !== undefined && {
       "undoes operations as if they had never been applied": checkUndo,
     }),
     ...(under.type.indexes !== undefined && {
       "can rebuild its indexes from its other tables": checkIndexes,
     }),
-    ...(has("query") && { "does not write in queries": checkQueries }),
+    ...(has("query") && { "does not write in queries, and repeats their answers": checkQueries }),
     ...(has("command") && {
       "writes valid operations in commands, or fails with a clear error": checkCommands,
     }),

@@ -196,11 +196,12 @@ export class MemoryReplica<Client = unknown> {
     if (events.length > 0) this.#changes.publish({ kind: "change", events, position });
   }
 
-  /** Simulates a restart: returns a replica with the same log and rows, and nothing else. */
+  /** Simulates a restart: returns a replica with the same log, rows and presence, and nothing else. */
   reopen(): MemoryReplica<Client> {
     const next = new MemoryReplica(this.type, this.#options);
     for (const entry of this.log) next.#note(entry);
     for (const [id, reason] of this.refused) next.refused.set(id, reason);
+    for (const { author, key, value } of this.presence.list()) next.presence.receive(author, key, value);
     next.#state = new MemoryState(allTables(this.type), this.state.rows());
     return next;
   }

@@ -2,6 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import type { StoreMethod } from "@lattice/store";
 import fc from "fast-check";
+import { authorNamed } from "../fakes/named-keys.ts";
 import { anyMessage } from "../message/any-message.ts";
 import { inWords } from "../message/in-words.ts";
 import { ContractViolation, errorInWords } from "./contract-violation.ts";
@@ -56,7 +57,7 @@ function requestCases(under: StoreUnderTest, method: StoreMethod): fc.Arbitrary<
   return fc.oneof(...requests);
 }
 
-/** Returns a replica that has applied all operations, and the request message. */
+/** Returns a replica that has applied all operations and has a malicious presence value, and the request message. */
 export function beginCall(
   under: StoreUnderTest,
   method: StoreMethod,
@@ -64,6 +65,7 @@ export function beginCall(
 ): { replica: MemoryReplica; message: object } {
   const replica = new MemoryReplica(under.type, { author: "reader" });
   for (const entry of writeOps(under.type, nodes)) replica.apply(entry);
+  replica.presence.receive(authorNamed("mallory"), "", Uint8Array.of(0xff, 0xff, 0xff));
   return { replica, message: method.info.I.create(request(replica)) as object };
 }
 
