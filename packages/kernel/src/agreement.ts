@@ -26,6 +26,11 @@ function setSchema(schema: number): weaver.Ops["op"] {
   return { oneofKind: "system", system: { schema: 1, op } };
 }
 
+/** Throws what a write of this schema would throw. */
+export function assertMayUseSchema(replica: Replica, type: string, schema: number): void {
+  if (schema > replica.system.schemaNow()) assertMayRaiseAlone(replica, type, schema);
+}
+
 /** Throws `failed-precondition` unless this node is an admin and the only member. */
 export function assertMayRaiseAlone({ roles, self, system }: Replica, type: string, schema: number): void {
   if (roles.memberCount?.() === 1 && mayAdminister(roles.roleNow(self))) return;

@@ -36,7 +36,7 @@ export interface NewGenesis {
 export function createGenesis({ type, signer, hlc, random, parent }: NewGenesis): Offered & { hash: Hash } {
   const genesis = {
     storeType: type.type,
-    schema: type.schema,
+    schema: type.firstSchema ?? type.schema,
     nonce: random.bytes(NONCE_BYTES),
     parent: parent ?? new Uint8Array(0),
   };

@@ -1,3 +1,4 @@
+export { assertMayUseSchema } from "./agreement.ts";
 export { admit, parseRole, type RoleName } from "./admit.ts";
 export { inPastOf, parentsOf } from "./causal-past.ts";
 export { createGenesis, parseGenesis, verifyGenesis, type NewGenesis } from "./genesis.ts";

@@ -35,7 +35,9 @@ import {
 export type Random = (bound: number) => number;
 
 /** Supports schemas up to 3. */
-export const kvstore3 = { ...kvstore, schema: 3 };
+export const kvstore3 = { ...kvstore, schema: 3, firstSchema: 3 };
+/** The store type of a program that knows only the first schema. */
+export const kvstore1 = { ...kvstore, schema: 1 };
 
 interface Author {
   readonly signer: Signer;

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { createGenesis, LOG_TABLES, Replica, stateTables } from "../src/index.ts";
 import { begin } from "../src/open-store.ts";
 import { Projection } from "../src/projection.ts";
-import { kvstore3 } from "./oracle.ts";
+import { kvstore1, kvstore3 } from "./oracle.ts";
 import {
   admitOps,
   app,
@@ -133,11 +133,11 @@ describe("a projection that needs a newer program", () => {
   it("waits, reports what it needs, and continues after the update", () => {
     const log = memoryLog(world);
     const state = memoryState(kvstore);
-    const old = openReplica({ world, log, state });
+    const old = openReplica({ world, log, state, type: kvstore1 });
     old.ingest([admitAlice, raise, newer, after]);
     expect(old.projection.paused).toContain("newer core:kvstore (schema 2, this node has 1)");
     expect(old.log.head.wseq).toBe(5);
-    expect(openReplica({ world, log, state }).projection.paused).toBe(old.projection.paused);
+    expect(openReplica({ world, log, state, type: kvstore1 }).projection.paused).toBe(old.projection.paused);
     const updated = openReplica({ world, log, state, type: kvstore3 });
     expect(updated.projection.paused).toBe("");
     expect(picture(updated)).toEqual(picture(ingested([raise, newer, after], kvstore3)));
@@ -145,21 +145,21 @@ describe("a projection that needs a newer program", () => {
 
   it("does not stop replication or the admission of members", () => {
     const bob = signerNamed("bob");
-    const made = openReplica({ world });
+    const made = openReplica({ world, type: kvstore1 });
     made.ingest([admitAlice, raise, newer]);
     const admitBob = world.admit(bob, Role.WRITER, raise.intention);
     const { report } = made.ingest([admitBob, world.forge(bob, first)]);
     expect(report.witnessed).toHaveLength(2);
     expect(made.projection.paused).not.toBe("");
     expect(made.system.roleNow(bob.publicKey)).toBe(Role.WRITER);
-    const again = new Projection({ storage: memoryState(kvstore), log: made.log, type: kvstore });
+    const again = new Projection({ storage: memoryState(kvstore), log: made.log, type: kvstore1 });
     while (again.isBehind) again.advance(1);
     expect(again.digest()).toEqual(made.projection.digest());
   });
 
   it("continues if the operation that it waits for is rolled back", () => {
     const log = memoryLog(world);
-    const made = openReplica({ world, log });
+    const made = openReplica({ world, log, type: kvstore1 });
     made.ingest([admitAlice, raise]);
     return log.flush().then(() => {
       made.ingest([newer]);

@@ -14,7 +14,7 @@ import {
 } from "../src/index.ts";
 import { OWN_CHAIN_PATIENCE_MS, PIPELINE_STEP_COUNT } from "../src/limits.ts";
 import { begin } from "../src/open-store.ts";
-import { kvstore3 } from "./oracle.ts";
+import { kvstore1, kvstore3 } from "./oracle.ts";
 import {
   FakeClock,
   ms,
@@ -541,7 +541,7 @@ describe("a restored backup", () => {
 
 describe("a store", () => {
   it("reports that it waits for an update, and continues after it", async () => {
-    const { store, log, state } = await open();
+    const { store, log, state } = await open({ type: kvstore1 });
     const told = heard(store);
     const raise = world.forge(owner, first, { ops: setSchemaOps(2) });
     await store.ingest([raise, world.forge(owner, raise.intention, { ops: put("k", "new", 2) })]);

@@ -21,6 +21,7 @@ import {
   World,
   type Forged,
 } from "./world.ts";
+import { kvstore1 } from "./oracle.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -38,7 +39,7 @@ const newer: Kv = {
 };
 
 async function open(given: { type?: Kv; log?: Storage; state?: Storage; clock?: FakeClock } = {}) {
-  const { type = kvstore, clock = new FakeClock() } = given;
+  const { type = kvstore1, clock = new FakeClock() } = given;
   const log = given.log ?? new MemoryStorage({ tables: LOG_TABLES });
   if (given.log === undefined) begin(log, world.genesis, noRandom);
   const state = given.state ?? new MemoryStorage({ tables: stateTables(type) });

@@ -1,9 +1,10 @@
 /** Size limits of requests. */
-import { LatticeError } from "@lattice/model";
+import { isFileRef, LatticeError, type FileRef } from "@lattice/model";
 import { formatBytes } from "./format-bytes.ts";
 import type { KvWrite } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import {
   BATCH_BYTES_MAX,
+  FILE_FIELD_BYTES,
   KEY_BYTES_MAX,
   SUPERSEDED_BYTES,
   VALUE_BYTES_MAX,
@@ -34,11 +35,19 @@ export function checkValue(key: Uint8Array, value: Uint8Array): void {
   }
 }
 
+export function checkFile(key: Uint8Array, { value, file }: { value: Uint8Array; file?: FileRef }): void {
+  if (file === undefined) return;
+  if (value.length > 0)
+    throw new LatticeError("invalid-argument", `give ${formatBytes(key)} either a value or a file, not both`);
+  if (!isFileRef(file))
+    throw new LatticeError("invalid-argument", "a file needs a hash of 32 bytes and a size of at most 1 GiB");
+}
+
 export function checkWrites(writes: readonly KvWrite[]): void {
   let bytes = 0;
   for (const write of writes) {
     bytes += write.key.length + (write.value?.length ?? 0) + WRITE_OVERHEAD_BYTES;
-    bytes += write.supersedes.length * SUPERSEDED_BYTES;
+    bytes += write.supersedes.length * SUPERSEDED_BYTES + (write.file === undefined ? 0 : FILE_FIELD_BYTES);
   }
   if (bytes > BATCH_BYTES_MAX) {
     throw new LatticeError(

@@ -6,8 +6,9 @@ import { readRegisters } from "./registers/register-tables.ts";
 import type { Head } from "./registers/head.ts";
 import { LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
-import { checkKey, checkValue, checkWrites } from "./check-request.ts";
+import { checkFile, checkKey, checkValue, checkWrites } from "./check-request.ts";
 import { checkCondition, chooseHead } from "./choose-head.ts";
+import { contentFields, REMOVAL, type Content } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
 import type {
   BatchRequest,
@@ -32,9 +33,10 @@ export function put(context: Context, request: PutRequest): Promise<Written> {
   const { key, value } = request;
   checkKey(key);
   checkValue(key, value);
+  checkFile(key, request);
   const heads = headsOf(context, key);
   checkCondition({ key, heads }, request.if);
-  return submit(context, [replace(key, heads, value)]);
+  return submit(context, [replace(key, heads, request)]);
 }
 
 export function remove(context: Context, request: DeleteRequest): Promise<Written> {
@@ -42,7 +44,7 @@ export function remove(context: Context, request: DeleteRequest): Promise<Writte
   checkKey(key);
   const heads = headsOf(context, key);
   checkCondition({ key, heads }, request.if);
-  return submit(context, isGone(heads) ? [] : [replace(key, heads, undefined)]);
+  return submit(context, isGone(heads) ? [] : [replace(key, heads, REMOVAL)]);
 }
 
 export function batch(context: Context, request: BatchRequest): Promise<Written> {
@@ -53,8 +55,8 @@ export function batch(context: Context, request: BatchRequest): Promise<Written>
   const writes: KvWrite[] = [];
   for (const write of latestWrites(request.writes)) {
     const heads = headsOf(context, write.key);
-    if (!write.delete) writes.push(replace(write.key, heads, write.value));
-    else if (!isGone(heads)) writes.push(replace(write.key, heads, undefined));
+    if (!write.delete) writes.push(replace(write.key, heads, write));
+    else if (!isGone(heads)) writes.push(replace(write.key, heads, REMOVAL));
   }
   return submit(context, writes);
 }
@@ -70,14 +72,15 @@ export function resolve(context: Context, request: ResolveRequest): Promise<Writ
   if (heads.length < 2) {
     throw new LatticeError("failed-precondition", `${formatBytes(key)} has no conflict to resolve`);
   }
-  const kept = value ?? chooseHead({ key, heads }, head).value;
+  const kept = value === undefined ? chooseHead({ key, heads }, head) : { value };
   return submit(context, [replace(key, heads, kept)]);
 }
 
 function checkBatchWrite(write: Write): void {
   checkKey(write.key);
   checkValue(write.key, write.value);
-  if (write.delete && write.value.length > 0) {
+  checkFile(write.key, write);
+  if (write.delete && (write.value.length > 0 || write.file !== undefined)) {
     throw new LatticeError(
       "invalid-argument",
       `the batch both sets and removes ${formatBytes(write.key)} in one write`,
@@ -93,8 +96,9 @@ function isGone(heads: readonly Head[]): boolean {
   return heads.length === 0 || (heads.length === 1 && heads[0]!.value === undefined);
 }
 
-function replace(key: Uint8Array, heads: readonly Head[], value: Uint8Array | undefined): KvWrite {
+function replace(key: Uint8Array, heads: readonly Head[], { value, file }: Content): KvWrite {
   const supersedes = heads.map((head) => head.id);
+  if (file !== undefined) return { key, ...contentFields({ file }), supersedes };
   return value === undefined ? { key, supersedes } : { key, value, supersedes };
 }
 
@@ -119,11 +123,11 @@ function mergeHeads(context: Context, { key, supersedes }: KvWrite): Promise<unk
   const merges: Promise<unknown>[] = [];
   for (let left = loserCount + 1; left > HEAD_COUNT_MAX; left -= HEAD_COUNT_MAX - 2) {
     const [, ...hidden] = headsOf(context, key);
-    merges.push(context.submit({ writes: [replace(key, hidden, undefined)] }));
+    merges.push(context.submit({ writes: [replace(key, hidden, REMOVAL)] }));
   }
   return merges;
 }
 
-function supersedeAll(context: Context, { key, value }: KvWrite): KvWrite {
-  return replace(key, headsOf(context, key), value);
+function supersedeAll(context: Context, write: KvWrite): KvWrite {
+  return replace(write.key, headsOf(context, write.key), write);
 }

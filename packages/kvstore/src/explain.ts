@@ -1,7 +1,7 @@
 import { readHeads } from "./registers/read-registers.ts";
 import { readRegisters } from "./registers/register-tables.ts";
 import type { Head } from "./registers/head.ts";
-import { idHash, toHex } from "@lattice/model";
+import { idHash, sizeText, toHex, utf8, type FileRef } from "@lattice/model";
 import type { Contest, ContestResolution, QueryContext } from "@lattice/store";
 import { checkKey } from "./check-request.ts";
 import type { KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
@@ -20,15 +20,23 @@ export function explain(context: QueryContext<KvOp>, key: Uint8Array): Contest {
   checkKey(key);
   const heads = readHeads(readRegisters(context.read, KEYS), key, HEAD_COUNT_MAX);
   return {
-    heads: heads.map(({ id, value }) => ({ id, value })),
+    heads: heads.map(({ id, value, file }) => ({
+      id,
+      value: file === undefined ? value : utf8(`(${fileText(file)})`),
+    })),
     rule: RULE,
     resolutions: heads.length < 2 ? [] : heads.map((head) => keep(key, head, heads)),
   };
 }
 
 function keep(key: Uint8Array, head: Head, heads: readonly Head[]): ContestResolution {
-  const text = head.value === undefined ? "keep it deleted" : `keep ${formatBytes(head.value)}`;
+  const kept = head.file === undefined ? head.value && formatBytes(head.value) : `the ${fileText(head.file)}`;
+  const text = `keep ${kept ?? "it deleted"}`;
   return { method: "resolve", request: { key, head: shortHash(head, heads) }, text };
+}
+
+function fileText({ size, hash }: FileRef): string {
+  return `file ${toHex(hash).slice(0, SHORT_DIGITS)}, ${sizeText(size)}`;
 }
 
 function shortHash(head: Head, heads: readonly Head[]): string {

@@ -115,5 +115,6 @@ function pastWrite(context: Context, id: IntentionId, key: Uint8Array): PastWrit
   const write: KvWrite | undefined = op.payload.writes.findLast((each) => equalBytes(each.key, key));
   if (write === undefined) return undefined;
   const supersedes = write.supersedes as IntentionId[];
-  return { id: op.id, author: op.author, value: write.value, supersedes, isCut: counted === undefined };
+  const { value, file } = write;
+  return { id: op.id, author: op.author, value, file, supersedes, isCut: counted === undefined };
 }

@@ -4,7 +4,7 @@ import { takeBackWrite, type AppliedWrite } from "./registers/take-back.ts";
 import { compareHeads } from "./registers/head.ts";
 import { isConflicted, type Register } from "./registers/read-registers.ts";
 import { openRegisters } from "./registers/register-tables.ts";
-import { bytesKey, type IntentionId } from "@lattice/model";
+import { bytesKey, isFileRef, type IntentionId } from "@lattice/model";
 import { Refusal, type AppliedOp, type Op, type StateTx } from "@lattice/store";
 import type { KvOp, KvWrite } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./limits.ts";
@@ -21,13 +21,14 @@ export interface KvEvent {
 /** Why an op is rejected; undefined if it is valid. Takes untrusted input; depends only on the op. */
 export function refusalOfOp(op: Pick<Op<KvOp>, "id" | "payload">): string | undefined {
   if (op.payload.writes.length === 0) return "it writes nothing";
-  for (const { key, value, supersedes } of op.payload.writes) {
+  for (const { key, value, file, supersedes } of op.payload.writes) {
     if (key.length === 0) return "a key is empty";
     if (key.length > KEY_BYTES_MAX)
       return `a key has ${key.length} bytes; at most ${KEY_BYTES_MAX} are allowed`;
     if (value !== undefined && value.length > VALUE_BYTES_MAX) {
       return `a value has ${value.length} bytes; at most ${VALUE_BYTES_MAX} are allowed`;
     }
+    if (file !== undefined && (value?.length !== 0 || !isFileRef(file))) return "a file is invalid";
     const refusal = refusalOfWrite({ id: op.id, supersedes });
     if (refusal !== undefined) return refusal;
   }
@@ -47,8 +48,8 @@ function applyWrites(tx: StateTx, op: Op<KvOp>, apply: typeof applyWrite): reado
   if (refusal !== undefined) throw new Refusal(refusal);
   const registers = openRegisters(tx, KEYS);
   const events: KvEvent[] = [];
-  for (const { key, value, supersedes } of latestWrites(op.payload.writes)) {
-    const change = apply(registers, key, { id: op.id, author: op.author, value, supersedes });
+  for (const { key, value, file, supersedes } of latestWrites(op.payload.writes)) {
+    const change = apply(registers, key, { id: op.id, author: op.author, value, file, supersedes });
     if (change.after !== undefined && isVisible(change.before, change.after))
       events.push({ key, register: change.after });
   }
@@ -77,9 +78,9 @@ function writesByKey(
   if (op === undefined) return new Map();
   const { id, author, isCut, payload } = op;
   return new Map(
-    payload.writes.map(({ key, value, supersedes }) => [
+    payload.writes.map(({ key, value, file, supersedes }) => [
       bytesKey(key),
-      { id, author, isCut, key, value, supersedes },
+      { id, author, isCut, key, value, file, supersedes },
     ]),
   );
 }
@@ -87,6 +88,10 @@ function writesByKey(
 /** Without this, redated writes of one author to one key would conflict with each other. */
 export function replaceIds({ writes }: KvOp, newIdOf: (id: Uint8Array) => Uint8Array): KvOp {
   return { writes: writes.map((write) => ({ ...write, supersedes: write.supersedes.map(newIdOf) })) };
+}
+
+export function namesFile({ writes }: KvOp): boolean {
+  return writes.some(({ file }) => file !== undefined);
 }
 
 /** Keeps only the last write of each key. */

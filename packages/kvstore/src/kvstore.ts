@@ -1,22 +1,33 @@
 import { registerIndexes } from "./registers/register-indexes.ts";
-import { registerTables } from "./registers/register-tables.ts";
+import { headFiles } from "./registers/head-files.ts";
+import { readRegisters, registerTables } from "./registers/register-tables.ts";
 import { defineStore } from "@lattice/store";
 import { batch, put, remove, resolve } from "./commands.ts";
 import { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
 import { KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
-import { applyCutOp, applyOp, KEYS, replaceIds, undoOp } from "./kv-op.ts";
+import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
 import { conflicts, count, get, inspect, list } from "./queries.ts";
 import { watch } from "./watch.ts";
 
+/** The first release knows only schema 1, and would take a file for an empty value. */
+const FILES_SCHEMA = 2;
+
 export const kvstore = defineStore({
   type: "core:kvstore",
-  schema: 1,
+  schema: FILES_SCHEMA,
+  firstSchema: 1,
+  schemaOf: (op) => (namesFile(op) ? FILES_SCHEMA : 1),
   service: KvStoreClient,
   payload: KvOp,
   tables: registerTables(KEYS),
   indexes: registerIndexes(KEYS),
+  files: {
+    schema: FILES_SCHEMA,
+    inOp: namesFile,
+    inState: (read) => headFiles(readRegisters(read, KEYS).files),
+  },
   replaceIds,
   apply: applyOp,
   applyCut: applyCutOp,

@@ -7,6 +7,8 @@ export const VALUE_BYTES_MAX = 512 << 10;
 export const BATCH_BYTES_MAX = OPS_BYTES_MAX - 1024;
 /** Tags and lengths of a write, without its key, value and superseded ids. */
 export const WRITE_OVERHEAD_BYTES = 24;
+/** A reference to a file, with its tags and lengths. */
+export const FILE_FIELD_BYTES = 42;
 /** An id with its tag and length. */
 export const SUPERSEDED_BYTES = 42;
 

@@ -5,7 +5,7 @@
 import { LatticeError } from "@lattice/model/errors";
 import type { CallOptions, Methods } from "@lattice/store/methods";
 import type { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
-import { WatchEvent_Kind as Kind, type WatchEvent } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { WatchEvent_Kind as Kind, type File, type WatchEvent } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { decodeText, encodeText, encodeValue, type MapValue } from "./map-value.ts";
 
 /** Selects keys. Default: all. */
@@ -29,9 +29,9 @@ export interface MapConflict {
   readonly key: string;
   /**
    * All versions, first the one that `get` returns. Undefined is a delete, and a version that is not text is a
-   * `Uint8Array`.
+   * `Uint8Array`, or the reference to a file.
    */
-  readonly values: readonly (string | Uint8Array | undefined)[];
+  readonly values: readonly (string | Uint8Array | File | undefined)[];
 }
 
 /** Returns a map over the methods of a `core:kvstore`, such as `store.methods` or those of `methodsOfStore`. */
@@ -80,13 +80,14 @@ export class KvMap {
     }
   }
 
-  /** Undefined if there is no such key. */
+  /** Undefined if there is no such key. Throws `failed-precondition` if the key has a file. */
   async getBytes(key: string, options?: CallOptions): Promise<Uint8Array | undefined> {
-    return (await this.#methods.get({ key: encodeText("key", key) }, options)).value;
+    const { value, file } = await this.#methods.get({ key: encodeText("key", key) }, options);
+    return file === undefined ? value : refuseFile(key);
   }
 
   async has(key: string, options?: CallOptions): Promise<boolean> {
-    return (await this.getBytes(key, options)) !== undefined;
+    return (await this.#methods.get({ key: encodeText("key", key) }, options)).value !== undefined;
   }
 
   /** Returns whether there was something to delete. Ends a conflict of the key. */
@@ -100,9 +101,9 @@ export class KvMap {
     let cursor: Uint8Array | undefined;
     while (cursor?.length !== 0) {
       const page = await this.#methods.list({ prefix, ...(cursor && { cursor }) }, options);
-      for (const { key, value } of page.entries) {
+      for (const { key, ...content } of page.entries) {
         const name = keyOf(key);
-        yield withText([name, ""] as [string, string], 1, name, value);
+        yield withText([name, ""] as [string, string], 1, name, content);
       }
       cursor = page.next;
     }
@@ -150,7 +151,7 @@ export class KvMap {
         const { heads } = await this.#methods.inspect({ key }, options);
         // The conflict may have ended since.
         if (heads.length < 2) continue;
-        const values = heads.map(({ value }) => value && (decodeText(value) ?? value));
+        const values = heads.map(({ value, file }) => file ?? (value && (decodeText(value) ?? value)));
         yield { key: keyOf(key), values };
       }
       cursor = page.next;
@@ -162,18 +163,24 @@ function rangeOf({ prefix = "", signal }: MapRange): { prefix: Uint8Array; optio
   return { prefix: encodeText("prefix", prefix), options: signal === undefined ? {} : { signal } };
 }
 
-function changeOf({ kind, key, value, conflicted }: WatchEvent): MapChange {
+function changeOf({ kind, key, conflicted, ...content }: WatchEvent): MapChange {
   const change = { key: keyOf(key), value: undefined, conflicted };
-  return kind === Kind.DELETE ? change : withText(change as MapChange, "value", change.key, value);
+  return kind === Kind.DELETE ? change : withText(change as MapChange, "value", change.key, content);
 }
 
 /**
  * Sets a property to the text of a value. If the value is not text, only reading the property throws, so that
  * one value of another program does not end a loop over all keys.
  */
-function withText<T extends object>(target: T, name: keyof T, key: string, value: Uint8Array): T {
-  const text = decodeText(value);
-  const property = text === undefined ? { get: () => textOf(key, value) } : { value: text, writable: true };
+function withText<T extends object>(
+  target: T,
+  name: keyof T,
+  key: string,
+  { value, file }: { value: Uint8Array; file?: File },
+): T {
+  const text = file === undefined ? decodeText(value) : undefined;
+  const get = (): string => (file === undefined ? textOf(key, value) : refuseFile(key));
+  const property = text === undefined ? { get } : { value: text, writable: true };
   return Object.defineProperty(target, name, { ...property, enumerable: true, configurable: true });
 }
 
@@ -181,6 +188,10 @@ function textOf(key: string, value: Uint8Array): string {
   const text = decodeText(value);
   if (text !== undefined) return text;
   throw new LatticeError("failed-precondition", `the value of "${key}" is not text: read it with getBytes`);
+}
+
+function refuseFile(key: string): never {
+  throw new LatticeError("failed-precondition", `"${key}" is a file: read it with downloadFile`);
 }
 
 function keyOf(key: Uint8Array): string {

@@ -12,6 +12,7 @@ import type { Head as RegisterHead } from "./registers/head.ts";
 import { idHash, idTimestamp } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
 import { checkKey, checkKeyBound } from "./check-request.ts";
+import { contentFields } from "./content.ts";
 import type {
   ConflictsReply,
   ConflictsRequest,
@@ -34,7 +35,8 @@ type Context = QueryContext<KvOp>;
 
 export function get(context: Context, request: GetRequest): GetReply {
   checkKey(request.key);
-  const { value, conflicted } = readValue(context.read, KEYS, request.key);
+  const { value, file, conflicted } = readValue(context.read, KEYS, request.key);
+  if (file !== undefined) return { ...contentFields({ file }), conflicted };
   return value === undefined ? { conflicted } : { value, conflicted };
 }
 
@@ -46,6 +48,7 @@ export function list(context: Context, request: ListRequest): ListReply {
   const entries = rows.map(([key, register]) => ({
     key,
     value: register.shown.value!,
+    ...(register.shown.file && { file: register.shown.file }),
     conflicted: isConflicted(register),
   }));
   return { entries, next: next ?? new Uint8Array() };
@@ -85,7 +88,6 @@ export function inspect(context: Context, request: InspectRequest): InspectReply
 }
 
 export function headMessage(head: RegisterHead): Head {
-  const { id, author, value } = head;
-  const message = { hash: idHash(id), author, timestamp: idTimestamp(id) };
-  return value === undefined ? message : { ...message, value };
+  const { id, author } = head;
+  return { hash: idHash(id), author, timestamp: idTimestamp(id), ...contentFields(head) };
 }

@@ -216,8 +216,8 @@ function eventOf(kind: WatchEvent_Kind): WatchEvent {
 }
 
 function stateEvent(key: Uint8Array, register: Register): WatchEvent {
-  const { value } = register.shown;
+  const { value, file } = register.shown;
   const conflicted = isConflicted(register);
   if (value === undefined) return { ...eventOf(WatchEvent_Kind.DELETE), key, conflicted };
-  return { ...eventOf(WatchEvent_Kind.PUT), key, value, conflicted };
+  return { ...eventOf(WatchEvent_Kind.PUT), key, value, conflicted, ...(file && { file }) };
 }

@@ -16,19 +16,26 @@ function headsOf(on: KvReplica, at: Uint8Array): readonly IntentionId[] {
 const named = fc.option(fc.array(fc.nat(), { maxLength: 4 }), { nil: undefined, freq: 3 });
 const write = fc.record({ key, value: fc.option(fc.nat(99), { nil: undefined, freq: 3 }), named });
 
+/** Every third value is one of a few files. */
+function contentOf(number: number) {
+  const file = { size: BigInt(number % 2), hash: new Uint8Array(32) };
+  return number % 3 === 0 ? { value: new Uint8Array(), file } : { value: utf8(`${number}`) };
+}
+
 const writes = fc
   .array(write, { minLength: 1, maxLength: 3 })
   .map((all) => (on: KvReplica, world: readonly IntentionId[]) => ({
     writes: all.map((each) => {
       const pool = [...world, ...PHANTOM_IDS];
       const picked = each.named?.map((pick) => pool[pick % pool.length]!);
-      const value = each.value === undefined ? {} : { value: utf8(`${each.value}`) };
+      const value = each.value === undefined ? {} : contentOf(each.value);
       return { key: each.key, ...value, supersedes: picked ?? headsOf(on, each.key) };
     }),
   }));
 
 const outOfBounds = fc.constantFrom(
   { writes: [] },
+  { writes: [{ key: utf8("a"), value: new Uint8Array(), file: { size: 1n, hash: utf8("short") } }] },
   { writes: [{ key: new Uint8Array(KEY_BYTES_MAX + 1) }] },
   { writes: [{ key: utf8("a"), value: new Uint8Array(VALUE_BYTES_MAX + 1) }] },
   {

@@ -8,6 +8,7 @@ export { didYouMean, nearest } from "./did-you-mean.ts";
 export { cutText } from "./cut-text.ts";
 export { durationText } from "./duration-text.ts";
 export * from "./errors.ts";
+export * from "./file-ref.ts";
 export * from "./hash.ts";
 export * from "./hlc.ts";
 export { idBytes, idText } from "./id-text.ts";

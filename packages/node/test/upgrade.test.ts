@@ -13,9 +13,12 @@ import { createRoot, eventually, get, join2, Mesh, put, until } from "./mesh.ts"
 const newer: StoreType<KvStoreClient> = {
   ...kvstore,
   schema: 2,
+  firstSchema: 2,
   schemaOf: ({ writes }: { writes: { value?: Uint8Array }[] }) =>
     writes.some(({ value }) => value?.[0] === 0x32) ? 2 : 1,
 };
+
+const older: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
 
 describe("an upgrade", () => {
   it("lists which members would have to wait, and which are ready", async () => {
@@ -23,7 +26,7 @@ describe("an upgrade", () => {
     const [ann, bob, eve] = [
       await mesh.node("ann", { types: [newer] }),
       await mesh.node("bob", { types: [newer] }),
-      await mesh.node("eve"),
+      await mesh.node("eve", { types: [older] }),
     ];
     const store = await createRoot(ann);
     await join2(ann, store, bob);
@@ -102,7 +105,7 @@ describe("a new member whose software is too old", () => {
 describe("nodes with different versions of a store type", () => {
   it("report when they show different states", async () => {
     await using mesh = new Mesh();
-    const [ann, eve] = [await mesh.node("ann"), await mesh.node("eve")];
+    const [ann, eve] = [await mesh.node("ann"), await mesh.node("eve", { types: [older] })];
     const store = await createRoot(ann);
     const old = await join2(ann, store, eve);
     await put(store, "k", "1");

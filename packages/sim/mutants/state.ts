@@ -61,8 +61,8 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "loser-counted-on",
     file: OPEN_REGISTER,
-    find: "removeLoser(this.#registers, this.#keyHash, id)) this.#loserCount -= 1;",
-    replace: "removeLoser(this.#registers, this.#keyHash, id)) return true;",
+    find: "if (loser !== undefined) this.#loserCount -= 1;",
+    replace: "",
     about: "a key remains in conflict after its losing values are gone",
   },
   {
@@ -91,8 +91,8 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "delete-keeps-losers",
     file: COMMANDS,
-    find: "isGone(heads) ? [] : [replace(key, heads, undefined)]",
-    replace: "isGone(heads) ? [] : [replace(key, heads.slice(0, 1), undefined)]",
+    find: "isGone(heads) ? [] : [replace(key, heads, REMOVAL)]",
+    replace: "isGone(heads) ? [] : [replace(key, heads.slice(0, 1), REMOVAL)]",
     about: "removing a key leaves its conflicting values",
   },
   {

@@ -17,6 +17,7 @@ import {
   type UnaryReply,
   type UnaryRequest,
 } from "./methods.ts";
+import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
 import type { AppliedOp, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
@@ -47,6 +48,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
    * for an update after any write by newer code.
    */
   readonly schemaOf?: (payload: Payload) => number;
+  /** The schema of new stores, if older code must be able to join them. It needs `schemaOf`. Default: `schema`. */
+  readonly firstSchema?: number;
   /**
    * Version of the rows that `apply` writes, from 1 (the default). Raise it when they change, and every node
    * rebuilds its state.
@@ -60,6 +63,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
   readonly tables: readonly string[];
   /** Additional tables that only speed up queries. They can be added later. */
   readonly indexes?: StoreIndexes;
+  /** Lets operations refer to files of up to 1 GiB. */
+  readonly files?: FileUse<Payload>;
   /**
    * Returns the payload with each intention id replaced by `newIdOf(id)`. Ids change when a store is copied,
    * and when a node corrects the time of unsent writes. Leave it out if operations contain no ids.
@@ -149,12 +154,15 @@ export interface StoreType<Client = unknown> {
   readonly schema: number;
   /** Undefined if every operation needs `schema`, as in types made by older copies of this package. */
   readonly schemaOf?: ((payload: any) => number) | undefined;
+  /** Default: `schema`. */
+  readonly firstSchema?: number | undefined;
   /** Default: 1. */
   readonly layout?: number | undefined;
   readonly service: ServiceInfo;
   readonly payload: IMessageType<any>;
   readonly tables: readonly string[];
   readonly indexes?: StoreIndexes | undefined;
+  readonly files?: FileUse<any> | undefined;
   readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
   /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
   readonly tracksSeen?: boolean | undefined;
@@ -204,6 +212,13 @@ export function defineStore<Client, Payload extends object, Event>(
   if (!Number.isInteger(layout) || layout < 1) {
     throw new LatticeError("invalid-argument", `layout of ${type} must be a whole number from 1 up`);
   }
+  const { firstSchema = schema } = definition;
+  if (!Number.isInteger(firstSchema) || firstSchema < 1 || firstSchema > schema) {
+    throw new LatticeError(
+      "invalid-argument",
+      `firstSchema of ${type} must be a whole number from 1 to ${schema}`,
+    );
+  }
   const service = serviceInfoOf(definition.service);
   const methods = new Map<string, StoreMethod>();
   for (const info of service.methods) methods.set(info.localName, methodOf(definition, info));
@@ -211,12 +226,14 @@ export function defineStore<Client, Payload extends object, Event>(
     type,
     schema,
     schemaOf,
+    firstSchema,
     replaceIds: definition.replaceIds,
     layout,
     service,
     payload,
     tables,
     indexes: definition.indexes,
+    files: definition.files,
     tracksSeen,
     recreate: definition.recreate,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.

@@ -4,8 +4,10 @@ export {
   concatBytes,
   equalBytes,
   ID_BYTES,
+  isFileRef,
   LatticeError,
   type ErrorCode,
+  type FileRef,
   type Hash,
   type Hlc,
   type IntentionId,
@@ -22,6 +24,7 @@ export {
   type StoreMethod,
   type StoreType,
 } from "./define-store.ts";
+export type { FileUse } from "./file-use.ts";
 export { allTables, type StoreIndexes } from "./indexes.ts";
 export { interleave } from "./interleave.ts";
 export { mayCall, neededRole, type MemberRole } from "./method-role.ts";

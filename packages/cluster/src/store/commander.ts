@@ -174,6 +174,12 @@ export class Commander {
         `${PENDING_OPS_MAX} writes of this store are in progress; try again`,
       );
     }
+    if (type.files?.inOp(message) === true) {
+      throw new LatticeError(
+        "unimplemented",
+        "a cluster keeps no files: store a value, or use a store of a node",
+      );
+    }
     const schema = type.schemaOf?.(message) ?? type.schema;
     if (schema > state.row.schema) this.#options.requireSchema(schema);
     const { seq, timestamp: last } = this.#place();

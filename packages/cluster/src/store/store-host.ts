@@ -130,10 +130,10 @@ export class StoreHost {
         `the name of a store must have 1 to ${STORE_NAME_BYTES_MAX} bytes`,
       );
     }
-    const { schema, layout = 1 } = type;
+    const { firstSchema: schema = type.schema, layout = 1 } = type;
     // Another member may have created it, or an earlier request whose answer was lost.
     if (!this.#has(name)) await this.#options.readBarrier();
-    if (!this.#has(name)) this.#options.requireMakeable(type);
+    if (!this.#has(name)) this.#options.requireMakeable({ ...type, schema });
     await this.#options.propose({
       kind: "create",
       name,

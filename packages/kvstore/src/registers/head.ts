@@ -5,13 +5,18 @@
  *   row    kind u8 ‖ losers u32 ‖ id [40] ‖ author [32] ‖ value
  *   loser  kind u8 ‖ author [32] ‖ value            (the id is in the key)
  *
- * kind is 1 for a value and 0 for a removal, which has no value bytes. Each head has exactly one encoding.
+ * kind is 1 for a value, 0 for a removal, which has no value bytes, and 2 for a file, whose reference takes their place.
+ * Each head has exactly one encoding.
  */
 import {
   compareBytes,
+  decodeFileRef,
+  encodeFileRef,
+  FILE_REF_BYTES,
   ID_BYTES,
   newBytes,
   PUBKEY_BYTES,
+  type FileRef,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
@@ -20,8 +25,9 @@ import { damagedState } from "@lattice/store";
 export interface Head {
   readonly id: IntentionId;
   readonly author: PubKey;
-  /** Undefined for a removal. */
+  /** Undefined for a removal, and empty for a file. */
   readonly value: Uint8Array | undefined;
+  readonly file?: FileRef | undefined;
 }
 
 export interface Row {
@@ -31,6 +37,9 @@ export interface Row {
 
 const KIND_REMOVAL = 0;
 const KIND_VALUE = 1;
+const KIND_FILE = 2;
+
+const EMPTY = new Uint8Array();
 
 const LOSERS_AT = 1;
 const ROW_ID_AT = LOSERS_AT + 4;
@@ -42,15 +51,16 @@ const LOSER_VALUE_AT = LOSER_AUTHOR_AT + PUBKEY_BYTES;
 
 export function encodeRow(row: Row): Uint8Array {
   const { winner, loserCount } = row;
-  const out = newBytes(ROW_VALUE_AT + (winner.value?.length ?? 0));
-  out[0] = winner.value === undefined ? KIND_REMOVAL : KIND_VALUE;
+  const content = contentOf(winner);
+  const out = newBytes(ROW_VALUE_AT + content.length);
+  out[0] = kindOf(winner);
   out[LOSERS_AT] = loserCount >>> 24;
   out[LOSERS_AT + 1] = loserCount >>> 16;
   out[LOSERS_AT + 2] = loserCount >>> 8;
   out[LOSERS_AT + 3] = loserCount;
   out.set(winner.id, ROW_ID_AT);
   out.set(winner.author, ROW_AUTHOR_AT);
-  if (winner.value !== undefined) out.set(winner.value, ROW_VALUE_AT);
+  out.set(content, ROW_VALUE_AT);
   return out;
 }
 
@@ -62,6 +72,7 @@ export function decodeRow(bytes: Uint8Array): Row {
       id: bytes.subarray(ROW_ID_AT, ROW_AUTHOR_AT) as IntentionId,
       author: bytes.subarray(ROW_AUTHOR_AT, ROW_VALUE_AT) as PubKey,
       value: rowValue(bytes),
+      file: rowFile(bytes),
     },
     loserCount: rowLoserCount(bytes),
   };
@@ -70,7 +81,12 @@ export function decodeRow(bytes: Uint8Array): Row {
 /** Decodes only the winner's value. Throws `corrupt` if the row is invalid. */
 export function rowValue(bytes: Uint8Array): Uint8Array | undefined {
   checkRow(bytes, ROW_VALUE_AT);
-  return bytes[0] === KIND_VALUE ? bytes.subarray(ROW_VALUE_AT) : undefined;
+  return valueAt(bytes, ROW_VALUE_AT);
+}
+
+/** Requires a valid row. */
+export function rowFile(bytes: Uint8Array): FileRef | undefined {
+  return fileAt(bytes, ROW_VALUE_AT);
 }
 
 export function rowLoserCount(bytes: Uint8Array): number {
@@ -80,10 +96,11 @@ export function rowLoserCount(bytes: Uint8Array): number {
 }
 
 export function encodeLoser(head: Head): Uint8Array {
-  const out = new Uint8Array(LOSER_VALUE_AT + (head.value?.length ?? 0));
-  out[0] = head.value === undefined ? KIND_REMOVAL : KIND_VALUE;
+  const content = contentOf(head);
+  const out = new Uint8Array(LOSER_VALUE_AT + content.length);
+  out[0] = kindOf(head);
   out.set(head.author, LOSER_AUTHOR_AT);
-  if (head.value !== undefined) out.set(head.value, LOSER_VALUE_AT);
+  out.set(content, LOSER_VALUE_AT);
   return out;
 }
 
@@ -93,13 +110,34 @@ export function decodeLoser(id: IntentionId, bytes: Uint8Array): Head {
   return {
     id,
     author: bytes.subarray(LOSER_AUTHOR_AT, LOSER_VALUE_AT) as PubKey,
-    value: bytes[0] === KIND_VALUE ? bytes.subarray(LOSER_VALUE_AT) : undefined,
+    value: valueAt(bytes, LOSER_VALUE_AT),
+    file: fileAt(bytes, LOSER_VALUE_AT),
   };
 }
 
-function checkRow(bytes: Uint8Array, valueAt: number): void {
+function kindOf({ value, file }: Head): number {
+  return file !== undefined ? KIND_FILE : value === undefined ? KIND_REMOVAL : KIND_VALUE;
+}
+
+function contentOf({ value, file }: Head): Uint8Array {
+  return file === undefined ? (value ?? EMPTY) : encodeFileRef(file);
+}
+
+function valueAt(bytes: Uint8Array, at: number): Uint8Array | undefined {
+  if (bytes[0] === KIND_VALUE) return bytes.subarray(at);
+  return bytes[0] === KIND_FILE ? EMPTY : undefined;
+}
+
+function fileAt(bytes: Uint8Array, at: number): FileRef | undefined {
+  return bytes[0] === KIND_FILE ? decodeFileRef(bytes.subarray(at)) : undefined;
+}
+
+function checkRow(bytes: Uint8Array, contentAt: number): void {
+  const length = bytes.length - contentAt;
   const isWhole =
-    bytes[0] === KIND_VALUE ? bytes.length >= valueAt : bytes[0] === KIND_REMOVAL && bytes.length === valueAt;
+    bytes[0] === KIND_VALUE
+      ? length >= 0
+      : (bytes[0] === KIND_REMOVAL && length === 0) || (bytes[0] === KIND_FILE && length === FILE_REF_BYTES);
   if (!isWhole) throw damagedState(`a register's row of ${bytes.length} bytes is invalid`);
 }
 

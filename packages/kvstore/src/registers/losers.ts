@@ -26,13 +26,19 @@ export function addLoser(tables: Losers, keyHash: Uint8Array, head: Head): void 
   addRival(tables, keyHash, head);
 }
 
-/** Returns whether the loser existed. */
-export function removeLoser({ losers, rivals }: Losers, keyHash: Uint8Array, id: IntentionId): boolean {
+/** Returns the loser, if it existed. */
+export function removeLoser(
+  { losers, rivals }: Losers,
+  keyHash: Uint8Array,
+  id: IntentionId,
+): Head | undefined {
   const at = concatBytes(keyHash, id);
   const stored = losers.get(at);
-  if (stored === undefined) return false;
-  rivals.delete(rivalKey(keyHash, decodeLoser(id, stored)));
-  return losers.delete(at);
+  if (stored === undefined) return undefined;
+  const loser = decodeLoser(id, stored);
+  rivals.delete(rivalKey(keyHash, loser));
+  losers.delete(at);
+  return loser;
 }
 
 /** Ignores removals. */

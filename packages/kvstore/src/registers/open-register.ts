@@ -10,6 +10,7 @@ import {
 } from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
+import { addHeadFile, removeHeadFile } from "./head-files.ts";
 import { addLoser, losersOf, removeLoser } from "./losers.ts";
 import { isConflicted, toRegister, type Register } from "./read-registers.ts";
 import type { Registers } from "./register-tables.ts";
@@ -42,6 +43,7 @@ export class OpenRegister {
   }
 
   addHead(head: Head): void {
+    addHeadFile(this.#registers, this.#key, head);
     // A head that is later than the former winner beats all losers.
     if (this.#before !== undefined && compareTime(head.id, this.#before.winner.id) <= 0) this.#promoteLoser();
     const winner = this.#winner;
@@ -54,10 +56,18 @@ export class OpenRegister {
 
   /** Returns whether it was a head. */
   removeHead(id: IntentionId): boolean {
-    if (this.#winner !== undefined && equalBytes(this.#winner.id, id)) this.#winner = undefined;
-    else if (this.#loserCount > 0 && removeLoser(this.#registers, this.#keyHash, id)) this.#loserCount -= 1;
-    else return false;
+    const isWinner = this.#winner !== undefined && equalBytes(this.#winner.id, id);
+    const head = isWinner ? this.#winner : this.#takeLoser(id);
+    if (head === undefined) return false;
+    if (isWinner) this.#winner = undefined;
+    removeHeadFile(this.#registers, this.#key, head);
     return true;
+  }
+
+  #takeLoser(id: IntentionId): Head | undefined {
+    const loser = this.#loserCount > 0 ? removeLoser(this.#registers, this.#keyHash, id) : undefined;
+    if (loser !== undefined) this.#loserCount -= 1;
+    return loser;
   }
 
   addToGrave(id: IntentionId): void {
@@ -119,7 +129,7 @@ export class OpenRegister {
       if (best === undefined || compareHeads(loser, best) > 0) best = loser;
     }
     if (best === undefined) throw damagedState("a key counts heads that are missing");
-    this.removeHead(best.id);
+    this.#takeLoser(best.id);
     this.#winner = best;
   }
 

@@ -1,7 +1,7 @@
 /** Reads registers. Core; no I/O. */
-import { equalBytes } from "@lattice/model";
+import { equalBytes, type FileRef } from "@lattice/model";
 import { damagedState, type StateRange, type StateReader } from "@lattice/store";
-import { compareHeads, decodeRow, rowLoserCount, rowValue, type Head, type Row } from "./head.ts";
+import { compareHeads, decodeRow, rowFile, rowLoserCount, rowValue, type Head, type Row } from "./head.ts";
 import { greatestRival, losersOf, type LoserReader } from "./losers.ts";
 import { readRegisters, type RegisterReader } from "./register-tables.ts";
 
@@ -28,18 +28,21 @@ export function toRegister(losers: LoserReader, key: Uint8Array, row: Row): Regi
 
 export interface ShownValue {
   readonly value: Uint8Array | undefined;
+  readonly file: FileRef | undefined;
   readonly conflicted: boolean;
 }
 
-const ABSENT: ShownValue = { value: undefined, conflicted: false };
+const ABSENT: ShownValue = { value: undefined, file: undefined, conflicted: false };
 
 /** The hot path: without a conflict, it decodes only the value. `name` is that of the registers. */
 export function readValue(state: StateReader, name: string, key: Uint8Array): ShownValue {
   const stored = state.table(name).get(key);
   if (stored === undefined) return ABSENT;
   const value = rowValue(stored);
-  if (rowLoserCount(stored) === 0) return { value, conflicted: false };
-  return { value: value ?? greatestRival(readRegisters(state, name), key)?.value, conflicted: true };
+  const conflicted = rowLoserCount(stored) > 0;
+  if (value !== undefined || !conflicted) return { value, file: rowFile(stored), conflicted };
+  const rival = greatestRival(readRegisters(state, name), key);
+  return { value: rival?.value, file: rival?.file, conflicted };
 }
 
 export function isConflicted(row: Row | undefined): boolean {

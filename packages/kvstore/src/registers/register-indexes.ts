@@ -2,6 +2,7 @@
 import { sha256 } from "@lattice/model";
 import type { StoreIndexes } from "@lattice/store";
 import { decodeRow, rowLoserCount } from "./head.ts";
+import { addHeadFile } from "./head-files.ts";
 import { addRival, losersOf } from "./losers.ts";
 import { toRegister } from "./read-registers.ts";
 import { openRegisters, type Registers } from "./register-tables.ts";
@@ -12,19 +13,22 @@ const STEP_COUNT = 500;
 
 export function registerIndexes(name: string): StoreIndexes {
   return {
-    tables: [`${name}-conflicts`, `${name}-rivals`, `${name}-revived`],
+    tables: [`${name}-conflicts`, `${name}-rivals`, `${name}-revived`, `${name}-files`],
     fill: (tx, after) => fill(openRegisters(tx, name), after),
   };
 }
 
 function fill(registers: Registers, after: Uint8Array | undefined): Uint8Array | undefined {
-  if (registers.losers.count() === 0) return undefined;
   let last: Uint8Array | undefined;
   let count = 0;
   for (const [key, stored] of registers.rows.range({ ...(after && { gt: after }), limit: STEP_COUNT })) {
+    addHeadFile(registers, key, decodeRow(stored).winner);
     if (rowLoserCount(stored) > 0) {
       const keyHash = sha256(key);
-      for (const loser of losersOf(registers.losers, key)) addRival(registers, keyHash, loser);
+      for (const loser of losersOf(registers.losers, key)) {
+        addRival(registers, keyHash, loser);
+        addHeadFile(registers, key, loser);
+      }
       noteConflict(registers, key, {
         before: undefined,
         after: toRegister(registers, key, decodeRow(stored)),

@@ -7,6 +7,7 @@ export interface RegisterReader extends LoserReader {
   readonly removed: StateTableReader;
   readonly conflicts: StateTableReader;
   readonly revived: StateTableReader;
+  readonly files: StateTableReader;
 }
 
 export interface Registers extends Losers {
@@ -15,6 +16,7 @@ export interface Registers extends Losers {
   readonly graves: StateTable;
   readonly conflicts: StateTable;
   readonly revived: StateTable;
+  readonly files: StateTable;
 }
 
 export function registerTables(name: string): readonly string[] {
@@ -67,6 +69,10 @@ class Tables<Table> {
 
   get revived(): Table {
     return this.#state.table(`${this.#name}-revived`);
+  }
+
+  get files(): Table {
+    return this.#state.table(`${this.#name}-files`);
   }
 
   get graves(): Table {

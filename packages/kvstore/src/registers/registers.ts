@@ -7,10 +7,11 @@
  *   graves   SHA-256(key) ‖ id → count; ids that were named while they were not live
  *            SHA-256(key) ‖ id ‖ 01 → ids; a dormant write and what it supersedes
  *   removed  key → nothing; keys whose winner is a removal, so that counting keys is free
- * and three indexes, which are not part of the digest:
+ * and four indexes, which are not part of the digest:
  *   conflicts  key → nothing; keys with more than one head
  *   rivals     the losers that have a value; see losers.ts
  *   revived    key → nothing; keys that show a value although their winner is a removal
+ *   files      the heads that are files; see head-files.ts
  * An ordinary write touches only the first table. Losers have their own rows because one author can create any
  * number of heads of one key, and a single row with all of them could exceed the limit of the storage.
  *

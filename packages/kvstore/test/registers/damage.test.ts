@@ -28,6 +28,7 @@ function registersOf(stored: { row?: Uint8Array; loser?: Uint8Array; grave?: Uin
     conflicts: table(undefined),
     rivals: table(undefined),
     revived: table(undefined),
+    files: table(undefined),
   };
 }
 

@@ -14,13 +14,13 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import { kvstore, kvstoreV1, type KvStoreClient } from "@lattice/kvstore";
+import { kvstoreV1, type KvStoreClient } from "@lattice/kvstore";
 import type { Store } from "@lattice/kernel";
 import type { Prng } from "../prng.ts";
 import { headLeft } from "../checks/superseded.ts";
 import { Violation } from "../violation.ts";
 import { appPayload } from "./app-payload.ts";
-import { MARK, newerKvstore, withoutMark } from "./newer-kvstore.ts";
+import { MARK, newerKvstore, olderKvstore, withoutMark } from "./newer-kvstore.ts";
 import type { Mirror, Workload } from "./workload.ts";
 
 const KEY_COUNT = 12;
@@ -203,7 +203,7 @@ class KvMirror implements Mirror {
 
 export const kvWorkload: Workload = {
   type: newerKvstore,
-  older: kvstore,
+  older: olderKvstore,
   write,
   check,
   mirror: () => new KvMirror(),

@@ -9,9 +9,13 @@ import type { Op, StoreType } from "@lattice/store";
 export const MARK = "+";
 const [MARK_BYTE] = utf8(MARK);
 
+/** The first release, which has no files. */
+export const olderKvstore: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
+
 export const newerKvstore: StoreType<KvStoreClient> = {
   ...kvstore,
   schema: 2,
+  firstSchema: 2,
   schemaOf: ({ writes }: kvstoreV1.KvOp) => (writes.some(({ value }) => isMarked(value)) ? 2 : 1),
   apply: (tx, op) => kvstore.apply(tx, unmarked(op)),
   undo: (tx, op, applied) =>

@@ -13,6 +13,22 @@ import type { PartialMessage } from "@protobuf-ts/runtime";
 import { reflectionMergePartial } from "@protobuf-ts/runtime";
 import { MessageType } from "@protobuf-ts/runtime";
 /**
+ * Names content of up to 1 GiB that is kept beside the log. `StoreService.PutFile` returns it, and `StoreService.ReadFile`
+ * reads it. A message with a file has an empty `value`.
+ *
+ * @generated from protobuf message lattice.kvstore.v1.File
+ */
+export interface File {
+    /**
+     * @generated from protobuf field: uint64 size = 1
+     */
+    size: bigint;
+    /**
+     * @generated from protobuf field: bytes hash = 2
+     */
+    hash: Uint8Array;
+}
+/**
  * @generated from protobuf message lattice.kvstore.v1.PutRequest
  */
 export interface PutRequest {
@@ -31,6 +47,12 @@ export interface PutRequest {
      * @generated from protobuf field: repeated string if = 3
      */
     if: string[];
+    /**
+     * Instead of a value.
+     *
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 4
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.PutReply
@@ -92,6 +114,10 @@ export interface Write {
      * @generated from protobuf field: bool delete = 3
      */
     delete: boolean;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 4
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.BatchReply
@@ -127,6 +153,10 @@ export interface GetReply {
      * @generated from protobuf field: bool conflicted = 2
      */
     conflicted: boolean;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 3
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.ListRequest
@@ -194,6 +224,10 @@ export interface Entry {
      * @generated from protobuf field: bool conflicted = 3
      */
     conflicted: boolean;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 4
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.CountRequest
@@ -310,6 +344,10 @@ export interface Head {
      * @generated from protobuf field: optional bytes value = 4
      */
     value?: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 5
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.HistoryRequest
@@ -418,6 +456,10 @@ export interface WatchEvent {
      * @generated from protobuf field: bytes resume = 5
      */
     resume: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 6
+     */
+    file?: File;
 }
 /**
  * @generated from protobuf enum lattice.kvstore.v1.WatchEvent.Kind
@@ -483,14 +525,76 @@ export interface KvWrite {
      * @generated from protobuf field: repeated bytes supersedes = 3
      */
     supersedes: Uint8Array[];
+    /**
+     * Needs schema 2, and an empty `value`.
+     *
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 4
+     */
+    file?: File;
 }
+// @generated message type with reflection information, may provide speed optimized methods
+class File$Type extends MessageType<File> {
+    constructor() {
+        super("lattice.kvstore.v1.File", [
+            { no: 1, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<File>): File {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.size = 0n;
+        message.hash = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<File>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: File): File {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint64 size */ 1:
+                    message.size = reader.uint64().toBigInt();
+                    break;
+                case /* bytes hash */ 2:
+                    message.hash = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: File, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint64 size = 1; */
+        if (message.size !== 0n)
+            writer.tag(1, WireType.Varint).uint64(message.size);
+        /* bytes hash = 2; */
+        if (message.hash.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.hash);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.File
+ */
+export const File = /* @__PURE__ */ new File$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class PutRequest$Type extends MessageType<PutRequest> {
     constructor() {
         super("lattice.kvstore.v1.PutRequest", [
             { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
             { no: 2, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "if", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "write only if the key has these heads", "lattice.options.v1.named": true } }
+            { no: 3, name: "if", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "write only if the key has these heads", "lattice.options.v1.named": true } },
+            { no: 4, name: "file", kind: "message", T: () => File, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<PutRequest>): PutRequest {
@@ -516,6 +620,9 @@ class PutRequest$Type extends MessageType<PutRequest> {
                 case /* repeated string if */ 3:
                     message.if.push(reader.string());
                     break;
+                case /* lattice.kvstore.v1.File file */ 4:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -537,6 +644,9 @@ class PutRequest$Type extends MessageType<PutRequest> {
         /* repeated string if = 3; */
         for (let i = 0; i < message.if.length; i++)
             writer.tag(3, WireType.LengthDelimited).string(message.if[i]);
+        /* lattice.kvstore.v1.File file = 4; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -749,7 +859,8 @@ class Write$Type extends MessageType<Write> {
         super("lattice.kvstore.v1.Write", [
             { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "delete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "delete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<Write>): Write {
@@ -775,6 +886,9 @@ class Write$Type extends MessageType<Write> {
                 case /* bool delete */ 3:
                     message.delete = reader.bool();
                     break;
+                case /* lattice.kvstore.v1.File file */ 4:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -796,6 +910,9 @@ class Write$Type extends MessageType<Write> {
         /* bool delete = 3; */
         if (message.delete !== false)
             writer.tag(3, WireType.Varint).bool(message.delete);
+        /* lattice.kvstore.v1.File file = 4; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -905,7 +1022,8 @@ class GetReply$Type extends MessageType<GetReply> {
     constructor() {
         super("lattice.kvstore.v1.GetReply", [
             { no: 1, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "this key has several versions; explain shows them and how to resolve the conflict" } }
+            { no: 2, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "this key has several versions; explain shows them and how to resolve the conflict" } },
+            { no: 3, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<GetReply>): GetReply {
@@ -926,6 +1044,9 @@ class GetReply$Type extends MessageType<GetReply> {
                 case /* bool conflicted */ 2:
                     message.conflicted = reader.bool();
                     break;
+                case /* lattice.kvstore.v1.File file */ 3:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -944,6 +1065,9 @@ class GetReply$Type extends MessageType<GetReply> {
         /* bool conflicted = 2; */
         if (message.conflicted !== false)
             writer.tag(2, WireType.Varint).bool(message.conflicted);
+        /* lattice.kvstore.v1.File file = 3; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(3, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1102,7 +1226,8 @@ class Entry$Type extends MessageType<Entry> {
         super("lattice.kvstore.v1.Entry", [
             { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<Entry>): Entry {
@@ -1128,6 +1253,9 @@ class Entry$Type extends MessageType<Entry> {
                 case /* bool conflicted */ 3:
                     message.conflicted = reader.bool();
                     break;
+                case /* lattice.kvstore.v1.File file */ 4:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1149,6 +1277,9 @@ class Entry$Type extends MessageType<Entry> {
         /* bool conflicted = 3; */
         if (message.conflicted !== false)
             writer.tag(3, WireType.Varint).bool(message.conflicted);
+        /* lattice.kvstore.v1.File file = 4; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1535,7 +1666,8 @@ class Head$Type extends MessageType<Head> {
             { no: 1, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 4, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<Head>): Head {
@@ -1564,6 +1696,9 @@ class Head$Type extends MessageType<Head> {
                 case /* optional bytes value */ 4:
                     message.value = reader.bytes();
                     break;
+                case /* lattice.kvstore.v1.File file */ 5:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1588,6 +1723,9 @@ class Head$Type extends MessageType<Head> {
         /* optional bytes value = 4; */
         if (message.value !== undefined)
             writer.tag(4, WireType.LengthDelimited).bytes(message.value);
+        /* lattice.kvstore.v1.File file = 5; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1896,7 +2034,8 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
             { no: 2, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 5, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<WatchEvent>): WatchEvent {
@@ -1930,6 +2069,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
                 case /* bytes resume */ 5:
                     message.resume = reader.bytes();
                     break;
+                case /* lattice.kvstore.v1.File file */ 6:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1957,6 +2099,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
         /* bytes resume = 5; */
         if (message.resume.length)
             writer.tag(5, WireType.LengthDelimited).bytes(message.resume);
+        /* lattice.kvstore.v1.File file = 6; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(6, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2020,7 +2165,8 @@ class KvWrite$Type extends MessageType<KvWrite> {
         super("lattice.kvstore.v1.KvWrite", [
             { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "supersedes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "supersedes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "file", kind: "message", T: () => File }
         ]);
     }
     create(value?: PartialMessage<KvWrite>): KvWrite {
@@ -2045,6 +2191,9 @@ class KvWrite$Type extends MessageType<KvWrite> {
                 case /* repeated bytes supersedes */ 3:
                     message.supersedes.push(reader.bytes());
                     break;
+                case /* lattice.kvstore.v1.File file */ 4:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2066,6 +2215,9 @@ class KvWrite$Type extends MessageType<KvWrite> {
         /* repeated bytes supersedes = 3; */
         for (let i = 0; i < message.supersedes.length; i++)
             writer.tag(3, WireType.LengthDelimited).bytes(message.supersedes[i]);
+        /* lattice.kvstore.v1.File file = 4; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
