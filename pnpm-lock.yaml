@@ -372,6 +372,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel
@@ -485,6 +488,22 @@ importers:
       '@protobuf-ts/runtime-rpc':
         specifier: 2.11.1
         version: 2.11.1
+
+  packages/files:
+    dependencies:
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../net
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/grpc-front:
     dependencies:
@@ -709,6 +728,9 @@ importers:
 
   packages/node:
     dependencies:
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel
@@ -809,6 +831,9 @@ importers:
       '@lattice/api':
         specifier: workspace:*
         version: link:../api
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
       '@lattice/http':
         specifier: workspace:*
         version: link:../http

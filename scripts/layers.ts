@@ -25,7 +25,19 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     bench: ["*"],
   },
   {
-    runtime: ["model", "storage", "store", "kvstore", "logstore", "kernel", "net", "node", "api", "http"],
+    runtime: [
+      "model",
+      "storage",
+      "store",
+      "kvstore",
+      "logstore",
+      "kernel",
+      "net",
+      "files",
+      "node",
+      "api",
+      "http",
+    ],
   },
   {
     cluster: [
@@ -46,7 +58,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     "http-client": ["model", "store", "api"],
   },
   {
-    api: ["model", "proto", "store", "systemstore", "kernel", "node"],
+    api: ["model", "proto", "store", "systemstore", "kernel", "files", "node"],
     sim: [
       "model",
       "proto",
@@ -70,11 +82,12 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {
-    node: ["model", "proto", "storage", "store", "systemstore", "kernel", "sync", "net"],
+    node: ["model", "proto", "storage", "store", "systemstore", "kernel", "sync", "net", "files"],
     testkit: ["model", "storage", "store", "net", "raft", "etcd-proto"],
     "raft-log": ["model", "raft"],
     "raft-net": ["model", "raft"],
   },
+  { files: ["model", "kernel", "net"] },
   { sync: ["model", "proto", "kernel"], net: ["model"] },
   {
     kernel: ["model", "proto", "storage", "store", "systemstore"],

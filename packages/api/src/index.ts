@@ -9,6 +9,7 @@ export {
   type ServiceHandlers,
 } from "./handlers.ts";
 export { inProcessClient, type LatticeHandlers } from "./in-process-client.ts";
+export { downloadFile, uploadFile, type DownloadOptions, type UploadOptions } from "./files.ts";
 export { methodsOfStore, type StoreOfType } from "./methods-of-store.ts";
 export { connect } from "./remote-client.ts";
 export { checkedSocketPath } from "./unix-socket.ts";

@@ -151,6 +151,8 @@ describe("a descriptor set", () => {
         // The JSON form omits custom options.
         for (const method of each.service.flatMap((service) => service.method)) delete method.options;
       }
+      // How code is generated does not concern clients.
+      delete wanted.options;
       expect(descriptor.FileDescriptorProto.toJson(own!)).toEqual(
         descriptor.FileDescriptorProto.toJson(wanted),
       );

@@ -14,6 +14,7 @@ export interface CopyOptions {
   readonly create: (options: { name: string; type: string; parent: Store | undefined }) => Promise<Store>;
   /** Returns the stores directly below a store, with their names. Throws if one of them is not open. */
   readonly childrenOf: (store: Store) => readonly { name: string; store: Store }[];
+  readonly copyFiles?: (from: Store, to: Store) => Promise<void> | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -29,6 +30,7 @@ export async function copyStore(from: Store, name: string, options: CopyOptions)
 async function copyAll(from: Store, to: Store, options: CopyOptions): Promise<void> {
   assertComplete(from);
   await (from.type.recreate === undefined ? copyWrites : recreateState)(from, to, options.signal);
+  await options.copyFiles?.(from, to);
   for (const { name, store } of options.childrenOf(from)) {
     const child = await options.create({ name, type: store.type.type, parent: to });
     await copyAll(store, child, options);

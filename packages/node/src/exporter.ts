@@ -34,6 +34,8 @@ interface ExportOptions extends Omit<daemon.ExportRequest, "store"> {
 
 interface Export {
   readonly header: daemon.ExportHeader;
+  /** In the order of the header. */
+  readonly stores: readonly Store[];
   readonly batches: AsyncIterable<daemon.ExportBatch>;
   readonly signer: Signer;
   readonly warnings: string[];
@@ -72,7 +74,7 @@ export class Exporter {
       stores: contents.map((content) => this.#describe(content)),
       peers: addressBook(top),
     };
-    return { header, batches: batchesOf(contents), signer, warnings };
+    return { header, stores: family, batches: batchesOf(contents), signer, warnings };
   }
 
   /** Parents come before their children. Throws if a store with data is not open. */
@@ -103,6 +105,7 @@ export class Exporter {
       tips: tips.map(({ author, seq, id }) => ({ author, seq: BigInt(seq), id })),
       base: [...base],
       intentionCount: BigInt(count),
+      files: new Uint8Array(0),
     };
   }
 }
@@ -133,7 +136,7 @@ async function* batchesOf(contents: readonly ExportContent[]): AsyncIterable<dae
     const { store } = content;
     for (const { items } of toBatches(store.log, content.records())) {
       const signatures = items.map(({ signature }) => signature ?? NO_SIGNATURE);
-      yield { storeIndex, bodies: items.map(({ body }) => body), signatures };
+      yield { storeIndex, bodies: items.map(({ body }) => body), signatures, chunks: [] };
       await store.turn();
     }
   }

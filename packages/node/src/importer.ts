@@ -17,6 +17,7 @@ import {
   type Intention,
   type IntentionId,
 } from "@lattice/model";
+import type { Files } from "@lattice/files";
 import { parseGenesis, verifyGenesis, type Offered, type Store } from "@lattice/kernel";
 import type { daemon, weaver } from "@lattice/proto";
 import { isAddressBook } from "@lattice/sync";
@@ -34,6 +35,7 @@ interface ImporterOptions {
   readonly membership: Membership;
   readonly reach: Reach;
   readonly connector: Connector;
+  readonly files?: Files | undefined;
 }
 
 export class Importer {
@@ -70,6 +72,7 @@ export class Importer {
       signal.throwIfAborted();
       newCount += await ingestAll(store, step);
     }
+    if (batch.chunks.length > 0) await this.#options.files?.restore(store, batch.chunks);
     return newCount;
   }
 

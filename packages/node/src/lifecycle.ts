@@ -6,6 +6,7 @@
  * writes are not lost.
  */
 import { decodeIntention, equalBytes, LatticeError, type Hash, type PubKey } from "@lattice/model";
+import type { Files } from "@lattice/files";
 import { assertEffect, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import { mayAdminister, Role, VoidReason } from "@lattice/systemstore";
@@ -38,6 +39,7 @@ export interface LifecycleOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly holdings: Holdings;
+  readonly files?: Files | undefined;
   /** Whether this node has left a root store or was removed from it. */
   readonly isOutside: (root: Store) => boolean;
 }
@@ -146,7 +148,19 @@ export class Lifecycle {
         "failed-precondition",
         `some writes in "${catalog.nameOf(unsafe)}" may exist only on this node: let it sync, save them with "store export", or add --force`,
       );
+    if (!force && !isDestroyed) await this.#assertFilesElsewhere(entries);
     await stores.remove(entries);
+  }
+
+  async #assertFilesElsewhere(entries: readonly Entry[]): Promise<void> {
+    const { catalog, files } = this.#options;
+    for (const entry of entries) {
+      if (!(await files?.onlyHereCount(entry.store!, { asks: true }))) continue;
+      throw new LatticeError(
+        "failed-precondition",
+        `some files in "${catalog.nameOf(entry)}" may exist only on this node: run "store wait 2", save them with "store export", or add --force`,
+      );
+    }
   }
 
   /** Chooses the children of a store that this node fetches. Copies that are here already stay. */

@@ -12,6 +12,7 @@ import {
   type Signer,
   type StoreId,
 } from "@lattice/model";
+import type { Files, FilesHost } from "@lattice/files";
 import type { Store, StorePlace } from "@lattice/kernel";
 import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
@@ -69,6 +70,8 @@ export interface NodeOptions {
   readonly relayQuotaBytes?: number | undefined;
   /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
   readonly opensChildrenLater?: boolean | undefined;
+  /** Creates the part that keeps the content of files. Default: this node has only the references to them. */
+  readonly openFiles?: ((host: FilesHost) => Files) | undefined;
 }
 
 export class NodeParts {
@@ -103,6 +106,7 @@ export class NodeParts {
   readonly lifecycle: Lifecycle;
   readonly exporter: Exporter;
   readonly importer: Importer;
+  readonly files: Files | undefined;
 
   constructor(options: NodeOptions) {
     const { clock } = options;
@@ -117,15 +121,16 @@ export class NodeParts {
       catalog: this.catalog,
       clocks: this.clocks,
       inventory: this.inventory,
-      letGo: (store) => {
+      letGo: async (store) => {
         this.receipts.drop(store);
-        return this.connector.drop(store);
+        await Promise.all([this.connector.drop(store), this.files?.drop(store)]);
       },
       onSystemChanged: (store) => this.#onSystemChanged(store),
       onTakenBack: (store) => this.#enforceSystem(store),
       onOpened: (store) => {
         this.returns.guard(store);
         this.lifecycle.guard(store);
+        this.files?.add(store);
       },
       onBegun: () => this.reach.evaluate(),
       emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
@@ -174,7 +179,7 @@ export class NodeParts {
         peersOf: (store) => this.#peersToDial(store),
       },
     });
-    const parts = {
+    const base = {
       ...options,
       inventory: this.inventory,
       catalog: this.catalog,
@@ -188,6 +193,8 @@ export class NodeParts {
       upgrades: this.upgrades,
       seenMs: (peer: PubKey) => this.seenMs(peer),
     };
+    this.files = options.openFiles?.(base);
+    const parts = { ...base, files: this.files };
     this.holdings = new Holdings(parts);
     this.childCuts = new ChildCuts(parts);
     this.roles = new RoleChanges({ ...parts, childCuts: this.childCuts });
@@ -239,7 +246,7 @@ export class NodeParts {
     this.#cancelReconsider?.();
     this.events.close();
     this.reach.close();
-    await this.connector.close();
+    await Promise.all([this.connector.close(), this.files?.close()]);
     this.receipts.close();
     this.lastSeen.close();
     await this.options.transport.close();
@@ -300,6 +307,7 @@ export class NodeParts {
     const about = { storeId: store.id, peer };
     if (change === "started") {
       limitHold(store);
+      this.files?.noteMember(store);
       this.events.publish({ kind: "peer-connected", text: `${name} is connected`, ...about });
     }
     if (change === "ended" && this.connector.session(store, peer) === undefined)

@@ -7,6 +7,7 @@ import {
   type UpkeepOptions,
   type Verification,
 } from "@lattice/kernel";
+import type { Files } from "@lattice/files";
 import type { StoreType } from "@lattice/store";
 import type { Receipt } from "@lattice/sync";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
@@ -50,6 +51,8 @@ export class Node implements AsyncDisposable {
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
+  /** Undefined if this node keeps no content of files. */
+  readonly files: Files | undefined;
 
   private constructor(options: NodeOptions) {
     this.startedMs = options.clock.now();
@@ -63,6 +66,7 @@ export class Node implements AsyncDisposable {
     this.lifecycle = parts.lifecycle;
     this.exporter = parts.exporter;
     this.importer = parts.importer;
+    this.files = parts.files;
   }
 
   static async start(options: NodeOptions): Promise<Node> {

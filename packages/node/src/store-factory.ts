@@ -7,6 +7,7 @@ import {
   type Random,
   type Signer,
 } from "@lattice/model";
+import type { Files } from "@lattice/files";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { describeVoid } from "@lattice/systemstore";
 import type { ClockRepair } from "./clock-repair.ts";
@@ -29,6 +30,7 @@ export interface StoreFactoryOptions {
   readonly name: NodeName;
   readonly clockRepair: ClockRepair;
   readonly warnings: Warnings;
+  readonly files?: Files | undefined;
 }
 
 export interface NewStore {
@@ -75,6 +77,7 @@ export class StoreFactory {
     const copy = await copyStore(from, name, {
       create: async (wanted) => (await this.create(wanted)).store!,
       childrenOf: (store) => catalog.childrenOf(store),
+      copyFiles: (source, target) => this.#options.files?.copy(source, target, signal),
       signal,
     });
     return catalog.entryOf(copy)!;

@@ -2,6 +2,7 @@
  * A complete node in one call, for applications and the daemon: data directory, lock, identity, inventory,
  * transport, stores, services and socket. Service.
  */
+import { join } from "node:path";
 import {
   checkedSocketPath,
   inProcessClient,
@@ -12,9 +13,19 @@ import {
   type LatticeClient,
   type Tracing,
 } from "@lattice/api";
+import { Files } from "@lattice/files";
+import { DirectoryStorage } from "@lattice/files/directory";
 import type { HttpServer } from "@lattice/http";
 import { loadIdentitySeed } from "@lattice/kernel";
-import { LatticeError, signerFromSeed, systemClock, systemRandom, toHex, type Log } from "@lattice/model";
+import {
+  formatStoreId,
+  LatticeError,
+  signerFromSeed,
+  systemClock,
+  systemRandom,
+  toHex,
+  type Log,
+} from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { INVENTORY_TABLES, Inventory, Node, placesIn } from "@lattice/node";
 import { openLmdbStorage, type Storage } from "@lattice/storage";
@@ -220,5 +231,10 @@ function startNode(
     version: VERSION,
     relayQuotaBytes: options.relayQuotaBytes,
     opensChildrenLater: options.opensChildrenLater,
+    openFiles: (host) =>
+      new Files(
+        host,
+        (id) => new DirectoryStorage(join(options.dataDirectory, "stores", formatStoreId(id), "files")),
+      ),
   });
 }

@@ -33,7 +33,9 @@ export async function importExport(
   let intentionCount = 0;
   let newCount = 0;
   for (let batch = await reader.batch(header); batch !== undefined; batch = await reader.batch(header)) {
-    const reply = await client.store.import({ target: header.stores[batch.storeIndex]!, batch }, call);
+    // The list of files can be long, and only a later export needs it.
+    const target = { ...header.stores[batch.storeIndex]!, files: new Uint8Array(0) };
+    const reply = await client.store.import({ target, batch }, call);
     newCount += Number(reply.newCount);
     intentionCount += batch.bodies.length;
     onProgress?.(intentionCount);

@@ -4,14 +4,30 @@ import type { Store } from "@lattice/kernel";
 import type { MemberHolding, Node, StoreHoldings } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 
-/** `awayMs` is 0 for the default. */
-export function receiptsReply(node: Node, store: Store, awayMs = 0): daemon.ReceiptsReply {
+/** A directory of files that cannot be read must not hide the rest of a status. `store files` reports it. */
+export async function onlyHereFileCount(
+  node: Node,
+  store: Store,
+  how: { asks?: boolean } = {},
+): Promise<number> {
+  return (await node.files?.onlyHereCount(store, how).catch(() => 0)) ?? 0;
+}
+
+/** `awayMs` is 0 for the default. `fileCount` is that of `onlyHereFileCount`. */
+export function receiptsReply(
+  node: Node,
+  store: Store,
+  { awayMs = 0, fileCount }: { awayMs?: number; fileCount: number },
+): daemon.ReceiptsReply {
   const holdings = node.holdings.of(store, { awayMs: awayMs || undefined });
   const members = node.membersOf(store);
   // Members end their sessions before they confirm a step down.
   const hasLeft = node.departures.stateOf(store)?.kind === "left" && !node.holdings.isOnlyHere(store);
+  const writes = hasLeft ? "the members have all your writes" : storeSummary(holdings, store);
+  const namesFiles = fileCount > 0 && holdings.members.length > 0;
   return {
-    summary: hasLeft ? "the members have all your writes" : storeSummary(holdings, store),
+    summary: namesFiles ? `${writes}; ${counted(fileCount, "file")} may exist only on this node` : writes,
+    onlyHereFileCount: fileCount,
     unconfirmedCount: BigInt(hasLeft ? 0 : holdings.unconfirmedCount),
     members: holdings.members.map(toMemberReceipt),
     stableFrontier: holdings.stableFrontier.map(({ author, seq, id }) => ({

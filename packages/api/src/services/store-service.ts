@@ -20,12 +20,13 @@ import { mayAdminister, NAME_BYTES_MAX, Role, roleName } from "@lattice/systemst
 import { implementService, type ServiceHandlers } from "../handlers.ts";
 import { backupHandlers } from "./backup-handlers.ts";
 import { explain } from "./explain.ts";
+import { fileHandlers } from "./file-handlers.ts";
 import { lifecycleHandlers } from "./lifecycle-handlers.ts";
 import { memberHandlers } from "./member-handlers.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { listPeers, why } from "./peers.ts";
 import { pipeline } from "./pipeline.ts";
-import { receiptsReply } from "./receipts-reply.ts";
+import { onlyHereFileCount, receiptsReply } from "./receipts-reply.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
 import { waitForMembers } from "./wait-for-members.ts";
@@ -53,6 +54,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     },
     pipeline: (request, { signal }) => pipeline(node, request, signal),
     ...backupHandlers(node),
+    ...fileHandlers(node),
     ...memberHandlers(node),
     ...lifecycleHandlers(node),
     list: async (wish) => {
@@ -62,7 +64,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     resolve: async ({ store }) => toStore(node, node.resolve(store)),
     status: async ({ store }) => {
       await node.noticeClock();
-      return statusOf(node, store);
+      return statusOf(node, store, await onlyHereFileCount(node, node.open(store)));
     },
     setName: async ({ store, name }) => {
       checkName(name);
@@ -155,7 +157,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     receipts: async ({ store, awayMs, refresh }) => {
       if (refresh) await node.holdings.refresh(node.open(store));
       await node.whenSwitched(store);
-      return receiptsReply(node, node.open(store), Number(awayMs));
+      const fileCount = await onlyHereFileCount(node, node.open(store), { asks: refresh });
+      return receiptsReply(node, node.open(store), { awayMs: Number(awayMs), fileCount });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
@@ -175,7 +178,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
   });
 }
 
-function statusOf(node: Node, text: string): daemon.StoreStatus {
+function statusOf(node: Node, text: string, fileCount: number): daemon.StoreStatus {
   const entry = node.resolve(text);
   const store = node.open(text);
   const { log, system, replica } = store;
@@ -202,7 +205,7 @@ function statusOf(node: Node, text: string): daemon.StoreStatus {
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
     writesPaused: node.returns.whyPaused(store),
-    receipts: receiptsReply(node, store),
+    receipts: receiptsReply(node, store, { fileCount }),
     level: system.levelNow(),
     rebuilding: store.isRebuilding,
     rejected: Object.fromEntries(

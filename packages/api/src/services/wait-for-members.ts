@@ -1,10 +1,11 @@
 /** Implements `StoreService.Wait`. */
-import { bytesKey, counted, LatticeError, type PubKey } from "@lattice/model";
+import { bytesKey, counted, equalBytes, LatticeError, type FileRef, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { Member } from "@lattice/systemstore";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
+import { checkedFile, filesOf } from "./file-handlers.ts";
 import { findMember } from "./find-member.ts";
 import { memberLabel, memberSummary } from "./receipts-reply.ts";
 
@@ -20,6 +21,11 @@ interface Quorum {
   readonly named: ReadonlySet<string>;
 }
 
+interface WaitLimit {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
 export async function waitForMembers(
   node: Node,
   request: daemon.WaitRequest,
@@ -30,14 +36,48 @@ export async function waitForMembers(
   const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
   if (timeoutMs > WAIT_MS_MAX)
     throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
+  const named = request.files.map(checkedFile);
   if (request.dryRun) return { holders: [] };
   const isEnough = (holders: readonly PubKey[]): boolean => heldCount(quorum, holders) === quorum.count;
-  const holders = await node.holdings.wait(store, isEnough, { timeoutMs, signal });
-  if (isEnough(holders)) return { holders };
+  const endMs = performance.now() + timeoutMs;
+  const limit = (): WaitLimit => ({ timeoutMs: Math.max(1, endMs - performance.now()), signal });
+  const holders = await node.holdings.wait(store, isEnough, limit());
+  if (isEnough(holders))
+    return { holders: await waitForFiles(node, store, { quorum, holders, named, limit }) };
   const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
   throw new LatticeError(
     "timeout",
     `written here, held by ${held} of ${wanted}: ${explain(node, store, { quorum, holders })}; the write stays and syncs later, so do not repeat it`,
+    { details: { written: "true", held, wanted } },
+  );
+}
+
+/** A write is worth nothing without its file. Returns those that have both. */
+async function waitForFiles(
+  node: Node,
+  store: Store,
+  wish: { quorum: Quorum; holders: PubKey[]; named: readonly FileRef[]; limit: () => WaitLimit },
+): Promise<PubKey[]> {
+  const { quorum, named, limit } = wish;
+  const keepsFiles = node.files !== undefined && store.type.files !== undefined;
+  if (quorum.count === 1 || (!keepsFiles && named.length === 0)) return wish.holders;
+  const { copies } = await filesOf(node, store);
+  await store.rebuilt();
+  const files = [...named, ...(await copies.onlyHere())];
+  if (files.length === 0) return wish.holders;
+  const shortfall = (others: readonly PubKey[]): number =>
+    quorum.count - heldCount(quorum, [node.self, ...others]);
+  const keepers = await copies.spread(files, { ...limit(), shortfall });
+  const keeping = (holders: readonly PubKey[]): PubKey[] =>
+    keepers.filter((keeper) => holders.some((key) => equalBytes(key, keeper)));
+  const both = keeping(
+    await node.holdings.wait(store, (holders) => shortfall(keeping(holders)) === 0, limit()),
+  );
+  if (shortfall(both) === 0) return [node.self, ...both];
+  const [held, wanted] = [String(quorum.count - shortfall(both)), String(quorum.count)];
+  throw new LatticeError(
+    "timeout",
+    `written here, but only ${held} of ${wanted} members hold the content of the files; a transfer that has begun goes on: see "store files", or wait longer with "store wait"`,
     { details: { written: "true", held, wanted } },
   );
 }

@@ -3,7 +3,7 @@
  *
  *   member → leaving --(another member has its writes)--> announced --(a member confirms)--> left --(30 days)--> deleted
  *
- * It announces only after its writes are safe, because members close their sessions at once. If it turns out to have a role
+ * It announces only after its writes and files are safe, because members close their sessions at once. If it turns out to have a role
  * after all, as the later of two last owners or after a readmission, it is a member again.
  */
 import {
@@ -15,6 +15,7 @@ import {
   type Random,
   type Signer,
 } from "@lattice/model";
+import type { Files } from "@lattice/files";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import { REMOVED } from "@lattice/sync";
@@ -41,6 +42,7 @@ export interface DeparturesOptions {
   readonly connector: Connector;
   readonly holdings: Holdings;
   readonly lifecycle: Lifecycle;
+  readonly files?: Files | undefined;
 }
 
 export class Departures {
@@ -68,13 +70,15 @@ export class Departures {
       await this.#save(root, { nonce: random.bytes(NONCE_BYTES) });
     }
     await withTimeout({ clock, timeoutMs: LEAVE_WAIT_MS, signal }, async (over) => {
+      // Handing over files can take much longer.
+      const ended = new Promise((resolve) => over.addEventListener("abort", resolve));
       const syncAll = (stores: readonly Store[]): Promise<unknown> =>
         Promise.all(
           stores.flatMap((store) => {
             connector.retryNow(store);
             return membership.peersOf(store).map(async (peer) => {
               await syncWithPeer(store, peer, { clock, connector, signal: over });
-              await this.advance(root);
+              await Promise.race([this.advance(root), ended]);
             });
           }),
         );
@@ -86,11 +90,16 @@ export class Departures {
   /** Takes the next step if one is due. Never rejects; a later call tries again. */
   async advance(store: Store): Promise<void> {
     const root = this.#options.catalog.rootOf(store)?.store;
-    const leaving = root && this.#leaving(root);
-    if (leaving !== undefined) await this.#advance(root!, leaving).catch(() => undefined);
+    if (root === undefined || this.#leaving(root) === undefined) return;
+    const { files, catalog } = this.#options;
+    const stores = [root, ...catalog.below(root)];
+    const handed = files === undefined ? [] : await Promise.all(stores.map((each) => files.handOver(each)));
+    const leaving = this.#leaving(root);
+    const areFilesSafe = !handed.includes(false);
+    if (leaving !== undefined) await this.#advance(root, leaving, { areFilesSafe }).catch(() => undefined);
   }
 
-  async #advance(root: Store, leaving: Leaving): Promise<void> {
+  async #advance(root: Store, leaving: Leaving, { areFilesSafe }: { areFilesSafe: boolean }): Promise<void> {
     const { catalog, connector, holdings, lifecycle, clock, signer } = this.#options;
     const { nonce, leftMs } = leaving;
     const role = root.system.roleNow(root.author);
@@ -108,12 +117,15 @@ export class Departures {
       if (isReadmitted && this.#refusedBy(root) === undefined) return await this.#save(root, undefined);
       const isDue =
         clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => each && !holdings.isOnlyHere(each));
-      return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: true }) : undefined;
+      return isDue && areFilesSafe
+        ? await lifecycle.delete(catalog.entryOf(root)!, { force: true })
+        : undefined;
     }
     const isTold = isAnnounced ? this.#refusedBy(root) !== undefined : this.#isShutOut(root);
     if (isTold || (isAnnounced && sessions.some(({ isSame }) => isSame)))
       return await this.#save(root, { nonce, leftMs: clock.now() });
     if (role === Role.UNSPECIFIED || stores.some((each) => !each || holdings.hasUnsentWrites(each))) return;
+    if (!areFilesSafe) return;
     if (mayWrite(role)) return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of sessions) session.sendLeave({ nonce, signature });

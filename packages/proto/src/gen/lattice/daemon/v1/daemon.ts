@@ -3,14 +3,6 @@
 // tslint:disable
 // @ts-nocheck
 import { ServiceType } from "@protobuf-ts/runtime-rpc";
-import { WireType } from "@protobuf-ts/runtime";
-import type { BinaryWriteOptions } from "@protobuf-ts/runtime";
-import type { IBinaryWriter } from "@protobuf-ts/runtime";
-import type { BinaryReadOptions } from "@protobuf-ts/runtime";
-import type { IBinaryReader } from "@protobuf-ts/runtime";
-import { UnknownFieldHandler } from "@protobuf-ts/runtime";
-import type { PartialMessage } from "@protobuf-ts/runtime";
-import { reflectionMergePartial } from "@protobuf-ts/runtime";
 import { MessageType } from "@protobuf-ts/runtime";
 /**
  * @generated from protobuf message lattice.daemon.v1.GetStatusRequest
@@ -571,6 +563,12 @@ export interface ExportedStore {
      * @generated from protobuf field: uint64 intention_count = 6
      */
     intentionCount: bigint;
+    /**
+     * The first 16 bytes of the hash of each stored file whose content is in this export or an earlier one.
+     *
+     * @generated from protobuf field: bytes files = 7
+     */
+    files: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExportedTip
@@ -624,6 +622,12 @@ export interface ExportBatch {
      * @generated from protobuf field: repeated bytes signatures = 3
      */
     signatures: Uint8Array[];
+    /**
+     * Chunks and chunk lists of stored files.
+     *
+     * @generated from protobuf field: repeated bytes chunks = 4
+     */
+    chunks: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CheckImportReply
@@ -670,6 +674,238 @@ export interface FinishImportReply {
      * @generated from protobuf field: repeated string warnings = 2
      */
     warnings: string[];
+}
+/**
+ * Names content that is kept beside the log. The node frees it unless a write refers to it.
+ *
+ * @generated from protobuf message lattice.daemon.v1.File
+ */
+export interface File {
+    /**
+     * @generated from protobuf field: uint64 size = 1
+     */
+    size: bigint;
+    /**
+     * @generated from protobuf field: bytes hash = 2
+     */
+    hash: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PutChunkRequest
+ */
+export interface PutChunkRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Exactly 1 MiB, except in the last chunk of a file.
+     *
+     * @generated from protobuf field: bytes data = 2
+     */
+    data: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PutChunkReply
+ */
+export interface PutChunkReply {
+    /**
+     * @generated from protobuf field: bytes hash = 1
+     */
+    hash: Uint8Array;
+}
+/**
+ * When the call returns, the file is on disk.
+ *
+ * @generated from protobuf message lattice.daemon.v1.PutFileRequest
+ */
+export interface PutFileRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * At most 1 GiB.
+     *
+     * @generated from protobuf field: uint64 size = 2
+     */
+    size: bigint;
+    /**
+     * @generated from protobuf field: repeated bytes chunk_hashes = 3
+     */
+    chunkHashes: Uint8Array[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ReadFileRequest
+ */
+export interface ReadFileRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.File file = 2
+     */
+    file?: File;
+    /**
+     * @generated from protobuf field: uint64 offset = 3
+     */
+    offset: bigint;
+    /**
+     * 0 for the rest of the file.
+     *
+     * @generated from protobuf field: uint64 length = 4
+     */
+    length: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FilePart
+ */
+export interface FilePart {
+    /**
+     * The next bytes, verified; at most 1 MiB.
+     *
+     * @generated from protobuf field: bytes data = 1
+     */
+    data: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListFilesRequest
+ */
+export interface ListFilesRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * As in `ListRequest`.
+     *
+     * @generated from protobuf field: uint32 limit = 2
+     */
+    limit: number;
+    /**
+     * @generated from protobuf field: bytes cursor = 3
+     */
+    cursor: Uint8Array;
+    /**
+     * First gives connected members up to 2 seconds to say what they hold.
+     *
+     * @generated from protobuf field: bool refresh = 4
+     */
+    refresh: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListFilesReply
+ */
+export interface ListFilesReply {
+    /**
+     * The files that the present state refers to.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.StoredFile files = 1
+     */
+    files: StoredFile[];
+    /**
+     * @generated from protobuf field: bytes next = 2
+     */
+    next: Uint8Array;
+    /**
+     * on-demand or always.
+     *
+     * @generated from protobuf field: string fetch = 3
+     */
+    fetch: string;
+    /**
+     * The files on all pages, those that are complete here, and those of them that no other member is known to hold.
+     *
+     * @generated from protobuf field: uint32 file_count = 4
+     */
+    fileCount: number;
+    /**
+     * @generated from protobuf field: uint32 here_count = 5
+     */
+    hereCount: number;
+    /**
+     * @generated from protobuf field: uint32 only_here_count = 6
+     */
+    onlyHereCount: number;
+    /**
+     * Bytes of all content on this node, and of the part that nothing refers to.
+     *
+     * @generated from protobuf field: uint64 stored_size = 7
+     */
+    storedSize: bigint;
+    /**
+     * @generated from protobuf field: uint64 unused_size = 8
+     */
+    unusedSize: bigint;
+    /**
+     * Why this node cannot store what it fetches in the background; empty if it can.
+     *
+     * @generated from protobuf field: string problem = 9
+     */
+    problem: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.StoredFile
+ */
+export interface StoredFile {
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.File file = 1
+     */
+    file?: File;
+    /**
+     * What refers to it, such as keys; at most four.
+     *
+     * @generated from protobuf field: repeated bytes names = 2
+     */
+    names: Uint8Array[];
+    /**
+     * Bytes of it on this node.
+     *
+     * @generated from protobuf field: uint64 held_size = 3
+     */
+    heldSize: bigint;
+    /**
+     * @generated from protobuf field: bool here = 4
+     */
+    here: boolean;
+    /**
+     * Names of the other members that have said that they hold it.
+     *
+     * @generated from protobuf field: repeated string holders = 5
+     */
+    holders: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FileFetchingRequest
+ */
+export interface FileFetchingRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * on-demand or always.
+     *
+     * @generated from protobuf field: string fetch = 2
+     */
+    fetch: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FileFetchingReply
+ */
+export interface FileFetchingReply {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.FreeFilesReply
+ */
+export interface FreeFilesReply {
+    /**
+     * Bytes freed.
+     *
+     * @generated from protobuf field: uint64 size = 1
+     */
+    size: bigint;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CopyStoreRequest
@@ -2140,6 +2376,12 @@ export interface ReceiptsReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.AuthorTip stable_frontier = 4
      */
     stableFrontier: AuthorTip[];
+    /**
+     * Files on this node that no other member is known to hold.
+     *
+     * @generated from protobuf field: uint32 only_here_file_count = 5
+     */
+    onlyHereFileCount: number;
 }
 /**
  * The writes that a member holds, according to its latest receipt.
@@ -2216,6 +2458,12 @@ export interface WaitRequest {
      * @generated from protobuf field: bool dry_run = 4
      */
     dryRun: boolean;
+    /**
+     * The members must also hold these files, and those that exist only on this node. They are asked to fetch them.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.File files = 5
+     */
+    files: File[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.WaitReply
@@ -2563,34 +2811,6 @@ class GetStatusRequest$Type extends MessageType<GetStatusRequest> {
     constructor() {
         super("lattice.daemon.v1.GetStatusRequest", []);
     }
-    create(value?: PartialMessage<GetStatusRequest>): GetStatusRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<GetStatusRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: GetStatusRequest): GetStatusRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: GetStatusRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.GetStatusRequest
@@ -2613,111 +2833,6 @@ class NodeStatus$Type extends MessageType<NodeStatus> {
             { no: 11, name: "clock_ahead_ms", kind: "scalar", T: 18 /*ScalarType.SINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
-    create(value?: PartialMessage<NodeStatus>): NodeStatus {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.publicKey = new Uint8Array(0);
-        message.name = "";
-        message.dataDirectory = "";
-        message.version = "";
-        message.storeCount = 0;
-        message.addresses = [];
-        message.peerCount = 0;
-        message.pid = 0;
-        message.startedMs = 0n;
-        message.warnings = [];
-        message.clockAheadMs = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<NodeStatus>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: NodeStatus): NodeStatus {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes public_key */ 1:
-                    message.publicKey = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string data_directory */ 3:
-                    message.dataDirectory = reader.string();
-                    break;
-                case /* string version */ 4:
-                    message.version = reader.string();
-                    break;
-                case /* uint32 store_count */ 5:
-                    message.storeCount = reader.uint32();
-                    break;
-                case /* repeated string addresses */ 6:
-                    message.addresses.push(reader.string());
-                    break;
-                case /* uint32 peer_count */ 7:
-                    message.peerCount = reader.uint32();
-                    break;
-                case /* uint32 pid */ 8:
-                    message.pid = reader.uint32();
-                    break;
-                case /* uint64 started_ms */ 9:
-                    message.startedMs = reader.uint64().toBigInt();
-                    break;
-                case /* repeated string warnings */ 10:
-                    message.warnings.push(reader.string());
-                    break;
-                case /* sint64 clock_ahead_ms */ 11:
-                    message.clockAheadMs = reader.sint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: NodeStatus, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes public_key = 1; */
-        if (message.publicKey.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.publicKey);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string data_directory = 3; */
-        if (message.dataDirectory !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.dataDirectory);
-        /* string version = 4; */
-        if (message.version !== "")
-            writer.tag(4, WireType.LengthDelimited).string(message.version);
-        /* uint32 store_count = 5; */
-        if (message.storeCount !== 0)
-            writer.tag(5, WireType.Varint).uint32(message.storeCount);
-        /* repeated string addresses = 6; */
-        for (let i = 0; i < message.addresses.length; i++)
-            writer.tag(6, WireType.LengthDelimited).string(message.addresses[i]);
-        /* uint32 peer_count = 7; */
-        if (message.peerCount !== 0)
-            writer.tag(7, WireType.Varint).uint32(message.peerCount);
-        /* uint32 pid = 8; */
-        if (message.pid !== 0)
-            writer.tag(8, WireType.Varint).uint32(message.pid);
-        /* uint64 started_ms = 9; */
-        if (message.startedMs !== 0n)
-            writer.tag(9, WireType.Varint).uint64(message.startedMs);
-        /* repeated string warnings = 10; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(10, WireType.LengthDelimited).string(message.warnings[i]);
-        /* sint64 clock_ahead_ms = 11; */
-        if (message.clockAheadMs !== 0n)
-            writer.tag(11, WireType.Varint).sint64(message.clockAheadMs);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.NodeStatus
@@ -2730,41 +2845,6 @@ class SetNodeNameRequest$Type extends MessageType<SetNodeNameRequest> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<SetNodeNameRequest>): SetNodeNameRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.name = "";
-        if (value !== undefined)
-            reflectionMergePartial<SetNodeNameRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SetNodeNameRequest): SetNodeNameRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string name */ 1:
-                    message.name = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SetNodeNameRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string name = 1; */
-        if (message.name !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.name);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.SetNodeNameRequest
@@ -2775,34 +2855,6 @@ class SetNodeNameReply$Type extends MessageType<SetNodeNameReply> {
     constructor() {
         super("lattice.daemon.v1.SetNodeNameReply", []);
     }
-    create(value?: PartialMessage<SetNodeNameReply>): SetNodeNameReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<SetNodeNameReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SetNodeNameReply): SetNodeNameReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SetNodeNameReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.SetNodeNameReply
@@ -2812,34 +2864,6 @@ export const SetNodeNameReply = /* @__PURE__ */ new SetNodeNameReply$Type();
 class ListTypesRequest$Type extends MessageType<ListTypesRequest> {
     constructor() {
         super("lattice.daemon.v1.ListTypesRequest", []);
-    }
-    create(value?: PartialMessage<ListTypesRequest>): ListTypesRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<ListTypesRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTypesRequest): ListTypesRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListTypesRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -2852,41 +2876,6 @@ class ListTypesReply$Type extends MessageType<ListTypesReply> {
         super("lattice.daemon.v1.ListTypesReply", [
             { no: 1, name: "types", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoreType }
         ]);
-    }
-    create(value?: PartialMessage<ListTypesReply>): ListTypesReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.types = [];
-        if (value !== undefined)
-            reflectionMergePartial<ListTypesReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTypesReply): ListTypesReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.StoreType types */ 1:
-                    message.types.push(StoreType.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListTypesReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.StoreType types = 1; */
-        for (let i = 0; i < message.types.length; i++)
-            StoreType.internalBinaryWrite(message.types[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -2901,48 +2890,6 @@ class StoreType$Type extends MessageType<StoreType> {
             { no: 2, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
-    create(value?: PartialMessage<StoreType>): StoreType {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.type = "";
-        message.schema = 0;
-        if (value !== undefined)
-            reflectionMergePartial<StoreType>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreType): StoreType {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string type */ 1:
-                    message.type = reader.string();
-                    break;
-                case /* uint32 schema */ 2:
-                    message.schema = reader.uint32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: StoreType, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string type = 1; */
-        if (message.type !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.type);
-        /* uint32 schema = 2; */
-        if (message.schema !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.schema);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.StoreType
@@ -2954,41 +2901,6 @@ class EventsRequest$Type extends MessageType<EventsRequest> {
         super("lattice.daemon.v1.EventsRequest", [
             { no: 1, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<EventsRequest>): EventsRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.resume = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<EventsRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: EventsRequest): EventsRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes resume */ 1:
-                    message.resume = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: EventsRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes resume = 1; */
-        if (message.resume.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.resume);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3007,76 +2919,6 @@ class NodeEvent$Type extends MessageType<NodeEvent> {
             { no: 6, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<NodeEvent>): NodeEvent {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.kind = 0;
-        message.timeMs = 0n;
-        message.storeId = new Uint8Array(0);
-        message.peer = new Uint8Array(0);
-        message.text = "";
-        message.resume = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<NodeEvent>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: NodeEvent): NodeEvent {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.NodeEvent.Kind kind */ 1:
-                    message.kind = reader.int32();
-                    break;
-                case /* uint64 time_ms */ 2:
-                    message.timeMs = reader.uint64().toBigInt();
-                    break;
-                case /* bytes store_id */ 3:
-                    message.storeId = reader.bytes();
-                    break;
-                case /* bytes peer */ 4:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string text */ 5:
-                    message.text = reader.string();
-                    break;
-                case /* bytes resume */ 6:
-                    message.resume = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: NodeEvent, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.NodeEvent.Kind kind = 1; */
-        if (message.kind !== 0)
-            writer.tag(1, WireType.Varint).int32(message.kind);
-        /* uint64 time_ms = 2; */
-        if (message.timeMs !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.timeMs);
-        /* bytes store_id = 3; */
-        if (message.storeId.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.storeId);
-        /* bytes peer = 4; */
-        if (message.peer.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.peer);
-        /* string text = 5; */
-        if (message.text !== "")
-            writer.tag(5, WireType.LengthDelimited).string(message.text);
-        /* bytes resume = 6; */
-        if (message.resume.length)
-            writer.tag(6, WireType.LengthDelimited).bytes(message.resume);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.NodeEvent
@@ -3088,41 +2930,6 @@ class JoinStoreRequest$Type extends MessageType<JoinStoreRequest> {
         super("lattice.daemon.v1.JoinStoreRequest", [
             { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<JoinStoreRequest>): JoinStoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.token = "";
-        if (value !== undefined)
-            reflectionMergePartial<JoinStoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: JoinStoreRequest): JoinStoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string token */ 1:
-                    message.token = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: JoinStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string token = 1; */
-        if (message.token !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.token);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3139,61 +2946,6 @@ class JoinProgress$Type extends MessageType<JoinProgress> {
             { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<JoinProgress>): JoinProgress {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.stage = 0;
-        message.intentionCount = 0n;
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<JoinProgress>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: JoinProgress): JoinProgress {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.JoinProgress.Stage stage */ 1:
-                    message.stage = reader.int32();
-                    break;
-                case /* lattice.daemon.v1.Store store */ 2:
-                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
-                    break;
-                case /* uint64 intention_count */ 3:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* repeated string warnings */ 4:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: JoinProgress, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.JoinProgress.Stage stage = 1; */
-        if (message.stage !== 0)
-            writer.tag(1, WireType.Varint).int32(message.stage);
-        /* lattice.daemon.v1.Store store = 2; */
-        if (message.store)
-            Store.internalBinaryWrite(message.store, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        /* uint64 intention_count = 3; */
-        if (message.intentionCount !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.intentionCount);
-        /* repeated string warnings = 4; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(4, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.JoinProgress
@@ -3203,34 +2955,6 @@ export const JoinProgress = /* @__PURE__ */ new JoinProgress$Type();
 class WebLinkRequest$Type extends MessageType<WebLinkRequest> {
     constructor() {
         super("lattice.daemon.v1.WebLinkRequest", []);
-    }
-    create(value?: PartialMessage<WebLinkRequest>): WebLinkRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<WebLinkRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WebLinkRequest): WebLinkRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WebLinkRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3244,41 +2968,6 @@ class WebLinkReply$Type extends MessageType<WebLinkReply> {
             { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<WebLinkReply>): WebLinkReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.link = "";
-        if (value !== undefined)
-            reflectionMergePartial<WebLinkReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WebLinkReply): WebLinkReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string link */ 1:
-                    message.link = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WebLinkReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string link = 1; */
-        if (message.link !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.link);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.WebLinkReply
@@ -3288,34 +2977,6 @@ export const WebLinkReply = /* @__PURE__ */ new WebLinkReply$Type();
 class ClusterStatusRequest$Type extends MessageType<ClusterStatusRequest> {
     constructor() {
         super("lattice.daemon.v1.ClusterStatusRequest", []);
-    }
-    create(value?: PartialMessage<ClusterStatusRequest>): ClusterStatusRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<ClusterStatusRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ClusterStatusRequest): ClusterStatusRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ClusterStatusRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3329,48 +2990,6 @@ class ClusterStatusReply$Type extends MessageType<ClusterStatusReply> {
             { no: 1, name: "endpoints", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ClusterMember }
         ]);
-    }
-    create(value?: PartialMessage<ClusterStatusReply>): ClusterStatusReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.endpoints = [];
-        message.members = [];
-        if (value !== undefined)
-            reflectionMergePartial<ClusterStatusReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ClusterStatusReply): ClusterStatusReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated string endpoints */ 1:
-                    message.endpoints.push(reader.string());
-                    break;
-                case /* repeated lattice.daemon.v1.ClusterMember members */ 2:
-                    message.members.push(ClusterMember.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ClusterStatusReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated string endpoints = 1; */
-        for (let i = 0; i < message.endpoints.length; i++)
-            writer.tag(1, WireType.LengthDelimited).string(message.endpoints[i]);
-        /* repeated lattice.daemon.v1.ClusterMember members = 2; */
-        for (let i = 0; i < message.members.length; i++)
-            ClusterMember.internalBinaryWrite(message.members[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3396,125 +3015,6 @@ class ClusterMember$Type extends MessageType<ClusterMember> {
             { no: 13, name: "away", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<ClusterMember>): ClusterMember {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.clusterId = 0n;
-        message.id = 0n;
-        message.name = "";
-        message.endpoint = "";
-        message.role = 0;
-        message.version = "";
-        message.term = 0n;
-        message.committedIndex = 0n;
-        message.appliedIndex = 0n;
-        message.diskBytes = 0n;
-        message.usedBytes = 0n;
-        message.errors = [];
-        message.away = "";
-        if (value !== undefined)
-            reflectionMergePartial<ClusterMember>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ClusterMember): ClusterMember {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint64 cluster_id */ 1:
-                    message.clusterId = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 id */ 2:
-                    message.id = reader.uint64().toBigInt();
-                    break;
-                case /* string name */ 3:
-                    message.name = reader.string();
-                    break;
-                case /* string endpoint */ 4:
-                    message.endpoint = reader.string();
-                    break;
-                case /* lattice.daemon.v1.ClusterMember.Role role */ 5:
-                    message.role = reader.int32();
-                    break;
-                case /* string version */ 6:
-                    message.version = reader.string();
-                    break;
-                case /* uint64 term */ 7:
-                    message.term = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 committed_index */ 8:
-                    message.committedIndex = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 applied_index */ 9:
-                    message.appliedIndex = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 disk_bytes */ 10:
-                    message.diskBytes = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 used_bytes */ 11:
-                    message.usedBytes = reader.uint64().toBigInt();
-                    break;
-                case /* repeated string errors */ 12:
-                    message.errors.push(reader.string());
-                    break;
-                case /* string away */ 13:
-                    message.away = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ClusterMember, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint64 cluster_id = 1; */
-        if (message.clusterId !== 0n)
-            writer.tag(1, WireType.Varint).uint64(message.clusterId);
-        /* uint64 id = 2; */
-        if (message.id !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.id);
-        /* string name = 3; */
-        if (message.name !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.name);
-        /* string endpoint = 4; */
-        if (message.endpoint !== "")
-            writer.tag(4, WireType.LengthDelimited).string(message.endpoint);
-        /* lattice.daemon.v1.ClusterMember.Role role = 5; */
-        if (message.role !== 0)
-            writer.tag(5, WireType.Varint).int32(message.role);
-        /* string version = 6; */
-        if (message.version !== "")
-            writer.tag(6, WireType.LengthDelimited).string(message.version);
-        /* uint64 term = 7; */
-        if (message.term !== 0n)
-            writer.tag(7, WireType.Varint).uint64(message.term);
-        /* uint64 committed_index = 8; */
-        if (message.committedIndex !== 0n)
-            writer.tag(8, WireType.Varint).uint64(message.committedIndex);
-        /* uint64 applied_index = 9; */
-        if (message.appliedIndex !== 0n)
-            writer.tag(9, WireType.Varint).uint64(message.appliedIndex);
-        /* uint64 disk_bytes = 10; */
-        if (message.diskBytes !== 0n)
-            writer.tag(10, WireType.Varint).uint64(message.diskBytes);
-        /* uint64 used_bytes = 11; */
-        if (message.usedBytes !== 0n)
-            writer.tag(11, WireType.Varint).uint64(message.usedBytes);
-        /* repeated string errors = 12; */
-        for (let i = 0; i < message.errors.length; i++)
-            writer.tag(12, WireType.LengthDelimited).string(message.errors[i]);
-        /* string away = 13; */
-        if (message.away !== "")
-            writer.tag(13, WireType.LengthDelimited).string(message.away);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ClusterMember
@@ -3526,41 +3026,6 @@ class StoreRequest$Type extends MessageType<StoreRequest> {
         super("lattice.daemon.v1.StoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<StoreRequest>): StoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        if (value !== undefined)
-            reflectionMergePartial<StoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreRequest): StoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: StoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3576,55 +3041,6 @@ class ListRequest$Type extends MessageType<ListRequest> {
             { no: 3, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<ListRequest>): ListRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.limit = 0;
-        message.cursor = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ListRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListRequest): ListRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* uint32 limit */ 2:
-                    message.limit = reader.uint32();
-                    break;
-                case /* bytes cursor */ 3:
-                    message.cursor = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* uint32 limit = 2; */
-        if (message.limit !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.limit);
-        /* bytes cursor = 3; */
-        if (message.cursor.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.cursor);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ListRequest
@@ -3639,55 +3055,6 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
             { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<CreateStoreRequest>): CreateStoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.name = "";
-        message.type = "";
-        message.parent = "";
-        if (value !== undefined)
-            reflectionMergePartial<CreateStoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CreateStoreRequest): CreateStoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string name */ 1:
-                    message.name = reader.string();
-                    break;
-                case /* string type */ 2:
-                    message.type = reader.string();
-                    break;
-                case /* string parent */ 3:
-                    message.parent = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: CreateStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string name = 1; */
-        if (message.name !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.name);
-        /* string type = 2; */
-        if (message.type !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.type);
-        /* string parent = 3; */
-        if (message.parent !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.parent);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.CreateStoreRequest
@@ -3701,54 +3068,6 @@ class ExportRequest$Type extends MessageType<ExportRequest> {
             { no: 2, name: "since", kind: "message", T: () => ExportHeader },
             { no: 3, name: "accept_ahead", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
-    }
-    create(value?: PartialMessage<ExportRequest>): ExportRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.acceptAhead = false;
-        if (value !== undefined)
-            reflectionMergePartial<ExportRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportRequest): ExportRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* lattice.daemon.v1.ExportHeader since */ 2:
-                    message.since = ExportHeader.internalBinaryRead(reader, reader.uint32(), options, message.since);
-                    break;
-                case /* bool accept_ahead */ 3:
-                    message.acceptAhead = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* lattice.daemon.v1.ExportHeader since = 2; */
-        if (message.since)
-            ExportHeader.internalBinaryWrite(message.since, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        /* bool accept_ahead = 3; */
-        if (message.acceptAhead !== false)
-            writer.tag(3, WireType.Varint).bool(message.acceptAhead);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3765,62 +3084,6 @@ class ExportPart$Type extends MessageType<ExportPart> {
             { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<ExportPart>): ExportPart {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.data = new Uint8Array(0);
-        message.intentionCount = 0n;
-        message.totalCount = 0n;
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExportPart>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportPart): ExportPart {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes data */ 1:
-                    message.data = reader.bytes();
-                    break;
-                case /* uint64 intention_count */ 2:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 total_count */ 3:
-                    message.totalCount = reader.uint64().toBigInt();
-                    break;
-                case /* repeated string warnings */ 4:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportPart, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes data = 1; */
-        if (message.data.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.data);
-        /* uint64 intention_count = 2; */
-        if (message.intentionCount !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.intentionCount);
-        /* uint64 total_count = 3; */
-        if (message.totalCount !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.totalCount);
-        /* repeated string warnings = 4; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(4, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportPart
@@ -3836,62 +3099,6 @@ class ExportHeader$Type extends MessageType<ExportHeader> {
             { no: 4, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedPeer }
         ]);
     }
-    create(value?: PartialMessage<ExportHeader>): ExportHeader {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.exporter = new Uint8Array(0);
-        message.createdMs = 0n;
-        message.stores = [];
-        message.peers = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExportHeader>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportHeader): ExportHeader {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes exporter */ 1:
-                    message.exporter = reader.bytes();
-                    break;
-                case /* uint64 created_ms */ 2:
-                    message.createdMs = reader.uint64().toBigInt();
-                    break;
-                case /* repeated lattice.daemon.v1.ExportedStore stores */ 3:
-                    message.stores.push(ExportedStore.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated lattice.daemon.v1.ExportedPeer peers */ 4:
-                    message.peers.push(ExportedPeer.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportHeader, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes exporter = 1; */
-        if (message.exporter.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.exporter);
-        /* uint64 created_ms = 2; */
-        if (message.createdMs !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.createdMs);
-        /* repeated lattice.daemon.v1.ExportedStore stores = 3; */
-        for (let i = 0; i < message.stores.length; i++)
-            ExportedStore.internalBinaryWrite(message.stores[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
-        /* repeated lattice.daemon.v1.ExportedPeer peers = 4; */
-        for (let i = 0; i < message.peers.length; i++)
-            ExportedPeer.internalBinaryWrite(message.peers[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportHeader
@@ -3906,78 +3113,9 @@ class ExportedStore$Type extends MessageType<ExportedStore> {
             { no: 3, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedTip },
             { no: 5, name: "base", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 6, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 7, name: "files", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ExportedStore>): ExportedStore {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.genesis = new Uint8Array(0);
-        message.genesisSignature = new Uint8Array(0);
-        message.name = "";
-        message.tips = [];
-        message.base = [];
-        message.intentionCount = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<ExportedStore>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedStore): ExportedStore {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes genesis */ 1:
-                    message.genesis = reader.bytes();
-                    break;
-                case /* bytes genesis_signature */ 2:
-                    message.genesisSignature = reader.bytes();
-                    break;
-                case /* string name */ 3:
-                    message.name = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.ExportedTip tips */ 4:
-                    message.tips.push(ExportedTip.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated bytes base */ 5:
-                    message.base.push(reader.bytes());
-                    break;
-                case /* uint64 intention_count */ 6:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportedStore, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes genesis = 1; */
-        if (message.genesis.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.genesis);
-        /* bytes genesis_signature = 2; */
-        if (message.genesisSignature.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.genesisSignature);
-        /* string name = 3; */
-        if (message.name !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.name);
-        /* repeated lattice.daemon.v1.ExportedTip tips = 4; */
-        for (let i = 0; i < message.tips.length; i++)
-            ExportedTip.internalBinaryWrite(message.tips[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
-        /* repeated bytes base = 5; */
-        for (let i = 0; i < message.base.length; i++)
-            writer.tag(5, WireType.LengthDelimited).bytes(message.base[i]);
-        /* uint64 intention_count = 6; */
-        if (message.intentionCount !== 0n)
-            writer.tag(6, WireType.Varint).uint64(message.intentionCount);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -3993,55 +3131,6 @@ class ExportedTip$Type extends MessageType<ExportedTip> {
             { no: 3, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<ExportedTip>): ExportedTip {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.author = new Uint8Array(0);
-        message.seq = 0n;
-        message.id = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ExportedTip>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedTip): ExportedTip {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes author */ 1:
-                    message.author = reader.bytes();
-                    break;
-                case /* uint64 seq */ 2:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                case /* bytes id */ 3:
-                    message.id = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportedTip, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes author = 1; */
-        if (message.author.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
-        /* uint64 seq = 2; */
-        if (message.seq !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.seq);
-        /* bytes id = 3; */
-        if (message.id.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.id);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportedTip
@@ -4055,48 +3144,6 @@ class ExportedPeer$Type extends MessageType<ExportedPeer> {
             { no: 2, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<ExportedPeer>): ExportedPeer {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.addresses = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExportedPeer>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportedPeer): ExportedPeer {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* repeated string addresses */ 2:
-                    message.addresses.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportedPeer, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* repeated string addresses = 2; */
-        for (let i = 0; i < message.addresses.length; i++)
-            writer.tag(2, WireType.LengthDelimited).string(message.addresses[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportedPeer
@@ -4108,57 +3155,9 @@ class ExportBatch$Type extends MessageType<ExportBatch> {
         super("lattice.daemon.v1.ExportBatch", [
             { no: 1, name: "store_index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "bodies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "signatures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "signatures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "chunks", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ExportBatch>): ExportBatch {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.storeIndex = 0;
-        message.bodies = [];
-        message.signatures = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExportBatch>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExportBatch): ExportBatch {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint32 store_index */ 1:
-                    message.storeIndex = reader.uint32();
-                    break;
-                case /* repeated bytes bodies */ 2:
-                    message.bodies.push(reader.bytes());
-                    break;
-                case /* repeated bytes signatures */ 3:
-                    message.signatures.push(reader.bytes());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExportBatch, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint32 store_index = 1; */
-        if (message.storeIndex !== 0)
-            writer.tag(1, WireType.Varint).uint32(message.storeIndex);
-        /* repeated bytes bodies = 2; */
-        for (let i = 0; i < message.bodies.length; i++)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.bodies[i]);
-        /* repeated bytes signatures = 3; */
-        for (let i = 0; i < message.signatures.length; i++)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.signatures[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4169,34 +3168,6 @@ export const ExportBatch = /* @__PURE__ */ new ExportBatch$Type();
 class CheckImportReply$Type extends MessageType<CheckImportReply> {
     constructor() {
         super("lattice.daemon.v1.CheckImportReply", []);
-    }
-    create(value?: PartialMessage<CheckImportReply>): CheckImportReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<CheckImportReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CheckImportReply): CheckImportReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: CheckImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4211,46 +3182,6 @@ class ImportRequest$Type extends MessageType<ImportRequest> {
             { no: 2, name: "batch", kind: "message", T: () => ExportBatch }
         ]);
     }
-    create(value?: PartialMessage<ImportRequest>): ImportRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<ImportRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ImportRequest): ImportRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.ExportedStore target */ 1:
-                    message.target = ExportedStore.internalBinaryRead(reader, reader.uint32(), options, message.target);
-                    break;
-                case /* lattice.daemon.v1.ExportBatch batch */ 2:
-                    message.batch = ExportBatch.internalBinaryRead(reader, reader.uint32(), options, message.batch);
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ImportRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.ExportedStore target = 1; */
-        if (message.target)
-            ExportedStore.internalBinaryWrite(message.target, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.daemon.v1.ExportBatch batch = 2; */
-        if (message.batch)
-            ExportBatch.internalBinaryWrite(message.batch, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ImportRequest
@@ -4262,41 +3193,6 @@ class ImportReply$Type extends MessageType<ImportReply> {
         super("lattice.daemon.v1.ImportReply", [
             { no: 1, name: "new_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
-    }
-    create(value?: PartialMessage<ImportReply>): ImportReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.newCount = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<ImportReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ImportReply): ImportReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint64 new_count */ 1:
-                    message.newCount = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint64 new_count = 1; */
-        if (message.newCount !== 0n)
-            writer.tag(1, WireType.Varint).uint64(message.newCount);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4311,52 +3207,176 @@ class FinishImportReply$Type extends MessageType<FinishImportReply> {
             { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<FinishImportReply>): FinishImportReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<FinishImportReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FinishImportReply): FinishImportReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.Store store */ 1:
-                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
-                    break;
-                case /* repeated string warnings */ 2:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: FinishImportReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.Store store = 1; */
-        if (message.store)
-            Store.internalBinaryWrite(message.store, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* repeated string warnings = 2; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(2, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.FinishImportReply
  */
 export const FinishImportReply = /* @__PURE__ */ new FinishImportReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class File$Type extends MessageType<File> {
+    constructor() {
+        super("lattice.daemon.v1.File", [
+            { no: 1, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.File
+ */
+export const File = /* @__PURE__ */ new File$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PutChunkRequest$Type extends MessageType<PutChunkRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PutChunkRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "data", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PutChunkRequest
+ */
+export const PutChunkRequest = /* @__PURE__ */ new PutChunkRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PutChunkReply$Type extends MessageType<PutChunkReply> {
+    constructor() {
+        super("lattice.daemon.v1.PutChunkReply", [
+            { no: 1, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PutChunkReply
+ */
+export const PutChunkReply = /* @__PURE__ */ new PutChunkReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PutFileRequest$Type extends MessageType<PutFileRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PutFileRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "chunk_hashes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PutFileRequest
+ */
+export const PutFileRequest = /* @__PURE__ */ new PutFileRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReadFileRequest$Type extends MessageType<ReadFileRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ReadFileRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "file", kind: "message", T: () => File },
+            { no: 3, name: "offset", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "length", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReadFileRequest
+ */
+export const ReadFileRequest = /* @__PURE__ */ new ReadFileRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FilePart$Type extends MessageType<FilePart> {
+    constructor() {
+        super("lattice.daemon.v1.FilePart", [
+            { no: 1, name: "data", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FilePart
+ */
+export const FilePart = /* @__PURE__ */ new FilePart$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListFilesRequest$Type extends MessageType<ListFilesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ListFilesRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListFilesRequest
+ */
+export const ListFilesRequest = /* @__PURE__ */ new ListFilesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListFilesReply$Type extends MessageType<ListFilesReply> {
+    constructor() {
+        super("lattice.daemon.v1.ListFilesReply", [
+            { no: 1, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoredFile },
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "fetch", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 5, name: "here_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "only_here_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "stored_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 8, name: "unused_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 9, name: "problem", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListFilesReply
+ */
+export const ListFilesReply = /* @__PURE__ */ new ListFilesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StoredFile$Type extends MessageType<StoredFile> {
+    constructor() {
+        super("lattice.daemon.v1.StoredFile", [
+            { no: 1, name: "file", kind: "message", T: () => File },
+            { no: 2, name: "names", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "held_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "holders", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.StoredFile
+ */
+export const StoredFile = /* @__PURE__ */ new StoredFile$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FileFetchingRequest$Type extends MessageType<FileFetchingRequest> {
+    constructor() {
+        super("lattice.daemon.v1.FileFetchingRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "fetch", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FileFetchingRequest
+ */
+export const FileFetchingRequest = /* @__PURE__ */ new FileFetchingRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FileFetchingReply$Type extends MessageType<FileFetchingReply> {
+    constructor() {
+        super("lattice.daemon.v1.FileFetchingReply", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FileFetchingReply
+ */
+export const FileFetchingReply = /* @__PURE__ */ new FileFetchingReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FreeFilesReply$Type extends MessageType<FreeFilesReply> {
+    constructor() {
+        super("lattice.daemon.v1.FreeFilesReply", [
+            { no: 1, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.FreeFilesReply
+ */
+export const FreeFilesReply = /* @__PURE__ */ new FreeFilesReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
     constructor() {
@@ -4364,48 +3384,6 @@ class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<CopyStoreRequest>): CopyStoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.name = "";
-        if (value !== undefined)
-            reflectionMergePartial<CopyStoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CopyStoreRequest): CopyStoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: CopyStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4426,90 +3404,6 @@ class Store$Type extends MessageType<Store> {
             { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<Store>): Store {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.id = new Uint8Array(0);
-        message.name = "";
-        message.type = "";
-        message.parentId = new Uint8Array(0);
-        message.genesisHash = new Uint8Array(0);
-        message.problem = "";
-        message.status = "";
-        message.statusText = "";
-        if (value !== undefined)
-            reflectionMergePartial<Store>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Store): Store {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes id */ 1:
-                    message.id = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string type */ 3:
-                    message.type = reader.string();
-                    break;
-                case /* bytes parent_id */ 4:
-                    message.parentId = reader.bytes();
-                    break;
-                case /* bytes genesis_hash */ 5:
-                    message.genesisHash = reader.bytes();
-                    break;
-                case /* string problem */ 6:
-                    message.problem = reader.string();
-                    break;
-                case /* string status */ 7:
-                    message.status = reader.string();
-                    break;
-                case /* string status_text */ 8:
-                    message.statusText = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Store, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes id = 1; */
-        if (message.id.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.id);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string type = 3; */
-        if (message.type !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.type);
-        /* bytes parent_id = 4; */
-        if (message.parentId.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.parentId);
-        /* bytes genesis_hash = 5; */
-        if (message.genesisHash.length)
-            writer.tag(5, WireType.LengthDelimited).bytes(message.genesisHash);
-        /* string problem = 6; */
-        if (message.problem !== "")
-            writer.tag(6, WireType.LengthDelimited).string(message.problem);
-        /* string status = 7; */
-        if (message.status !== "")
-            writer.tag(7, WireType.LengthDelimited).string(message.status);
-        /* string status_text = 8; */
-        if (message.statusText !== "")
-            writer.tag(8, WireType.LengthDelimited).string(message.statusText);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Store
@@ -4523,48 +3417,6 @@ class ListStoresRequest$Type extends MessageType<ListStoresRequest> {
             { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<ListStoresRequest>): ListStoresRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.limit = 0;
-        message.cursor = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ListStoresRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListStoresRequest): ListStoresRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint32 limit */ 1:
-                    message.limit = reader.uint32();
-                    break;
-                case /* bytes cursor */ 2:
-                    message.cursor = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListStoresRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint32 limit = 1; */
-        if (message.limit !== 0)
-            writer.tag(1, WireType.Varint).uint32(message.limit);
-        /* bytes cursor = 2; */
-        if (message.cursor.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.cursor);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ListStoresRequest
@@ -4577,48 +3429,6 @@ class ListStoresReply$Type extends MessageType<ListStoresReply> {
             { no: 1, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Store },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ListStoresReply>): ListStoresReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.stores = [];
-        message.next = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ListStoresReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListStoresReply): ListStoresReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.Store stores */ 1:
-                    message.stores.push(Store.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListStoresReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.Store stores = 1; */
-        for (let i = 0; i < message.stores.length; i++)
-            Store.internalBinaryWrite(message.stores[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4654,209 +3464,6 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
-    create(value?: PartialMessage<StoreStatus>): StoreStatus {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.schema = 0;
-        message.intentionCount = 0n;
-        message.authorCount = 0;
-        message.headCount = 0;
-        message.floatingCount = 0;
-        message.forkCount = 0;
-        message.poisonCount = 0;
-        message.projectedCount = 0n;
-        message.projectionPaused = "";
-        message.memberCount = 0;
-        message.role = "";
-        message.livePeers = [];
-        message.fingerprint = new Uint8Array(0);
-        message.stateDigest = new Uint8Array(0);
-        message.diskBytes = 0n;
-        message.rejected = {};
-        message.level = 0;
-        message.rebuilding = false;
-        message.warnings = [];
-        message.writesPaused = "";
-        message.cutCount = 0;
-        if (value !== undefined)
-            reflectionMergePartial<StoreStatus>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreStatus): StoreStatus {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.Store store */ 1:
-                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
-                    break;
-                case /* uint32 schema */ 2:
-                    message.schema = reader.uint32();
-                    break;
-                case /* uint64 intention_count */ 3:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* uint32 author_count */ 4:
-                    message.authorCount = reader.uint32();
-                    break;
-                case /* uint32 head_count */ 5:
-                    message.headCount = reader.uint32();
-                    break;
-                case /* uint32 floating_count */ 6:
-                    message.floatingCount = reader.uint32();
-                    break;
-                case /* uint32 fork_count */ 7:
-                    message.forkCount = reader.uint32();
-                    break;
-                case /* uint32 poison_count */ 8:
-                    message.poisonCount = reader.uint32();
-                    break;
-                case /* uint64 projected_count */ 9:
-                    message.projectedCount = reader.uint64().toBigInt();
-                    break;
-                case /* string projection_paused */ 10:
-                    message.projectionPaused = reader.string();
-                    break;
-                case /* uint32 member_count */ 11:
-                    message.memberCount = reader.uint32();
-                    break;
-                case /* string role */ 12:
-                    message.role = reader.string();
-                    break;
-                case /* repeated bytes live_peers */ 13:
-                    message.livePeers.push(reader.bytes());
-                    break;
-                case /* bytes fingerprint */ 14:
-                    message.fingerprint = reader.bytes();
-                    break;
-                case /* bytes state_digest */ 15:
-                    message.stateDigest = reader.bytes();
-                    break;
-                case /* uint64 disk_bytes */ 16:
-                    message.diskBytes = reader.uint64().toBigInt();
-                    break;
-                case /* map<string, uint64> rejected */ 17:
-                    this.binaryReadMap17(message.rejected, reader, options);
-                    break;
-                case /* uint32 level */ 18:
-                    message.level = reader.uint32();
-                    break;
-                case /* bool rebuilding */ 19:
-                    message.rebuilding = reader.bool();
-                    break;
-                case /* repeated string warnings */ 20:
-                    message.warnings.push(reader.string());
-                    break;
-                case /* string writes_paused */ 21:
-                    message.writesPaused = reader.string();
-                    break;
-                case /* uint32 cut_count */ 22:
-                    message.cutCount = reader.uint32();
-                    break;
-                case /* lattice.daemon.v1.ReceiptsReply receipts */ 30:
-                    message.receipts = ReceiptsReply.internalBinaryRead(reader, reader.uint32(), options, message.receipts);
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    private binaryReadMap17(map: StoreStatus["rejected"], reader: IBinaryReader, options: BinaryReadOptions): void {
-        let len = reader.uint32(), end = reader.pos + len, key: keyof StoreStatus["rejected"] | undefined, val: StoreStatus["rejected"][any] | undefined;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case 1:
-                    key = reader.string();
-                    break;
-                case 2:
-                    val = reader.uint64().toBigInt();
-                    break;
-                default: throw new globalThis.Error("unknown map entry field for lattice.daemon.v1.StoreStatus.rejected");
-            }
-        }
-        map[key ?? ""] = val ?? 0n;
-    }
-    internalBinaryWrite(message: StoreStatus, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.Store store = 1; */
-        if (message.store)
-            Store.internalBinaryWrite(message.store, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* uint32 schema = 2; */
-        if (message.schema !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.schema);
-        /* uint64 intention_count = 3; */
-        if (message.intentionCount !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.intentionCount);
-        /* uint32 author_count = 4; */
-        if (message.authorCount !== 0)
-            writer.tag(4, WireType.Varint).uint32(message.authorCount);
-        /* uint32 head_count = 5; */
-        if (message.headCount !== 0)
-            writer.tag(5, WireType.Varint).uint32(message.headCount);
-        /* uint32 floating_count = 6; */
-        if (message.floatingCount !== 0)
-            writer.tag(6, WireType.Varint).uint32(message.floatingCount);
-        /* uint32 fork_count = 7; */
-        if (message.forkCount !== 0)
-            writer.tag(7, WireType.Varint).uint32(message.forkCount);
-        /* uint32 poison_count = 8; */
-        if (message.poisonCount !== 0)
-            writer.tag(8, WireType.Varint).uint32(message.poisonCount);
-        /* uint64 projected_count = 9; */
-        if (message.projectedCount !== 0n)
-            writer.tag(9, WireType.Varint).uint64(message.projectedCount);
-        /* string projection_paused = 10; */
-        if (message.projectionPaused !== "")
-            writer.tag(10, WireType.LengthDelimited).string(message.projectionPaused);
-        /* uint32 member_count = 11; */
-        if (message.memberCount !== 0)
-            writer.tag(11, WireType.Varint).uint32(message.memberCount);
-        /* string role = 12; */
-        if (message.role !== "")
-            writer.tag(12, WireType.LengthDelimited).string(message.role);
-        /* repeated bytes live_peers = 13; */
-        for (let i = 0; i < message.livePeers.length; i++)
-            writer.tag(13, WireType.LengthDelimited).bytes(message.livePeers[i]);
-        /* bytes fingerprint = 14; */
-        if (message.fingerprint.length)
-            writer.tag(14, WireType.LengthDelimited).bytes(message.fingerprint);
-        /* bytes state_digest = 15; */
-        if (message.stateDigest.length)
-            writer.tag(15, WireType.LengthDelimited).bytes(message.stateDigest);
-        /* uint64 disk_bytes = 16; */
-        if (message.diskBytes !== 0n)
-            writer.tag(16, WireType.Varint).uint64(message.diskBytes);
-        /* map<string, uint64> rejected = 17; */
-        for (let k of globalThis.Object.keys(message.rejected))
-            writer.tag(17, WireType.LengthDelimited).fork().tag(1, WireType.LengthDelimited).string(k).tag(2, WireType.Varint).uint64(message.rejected[k]).join();
-        /* uint32 level = 18; */
-        if (message.level !== 0)
-            writer.tag(18, WireType.Varint).uint32(message.level);
-        /* bool rebuilding = 19; */
-        if (message.rebuilding !== false)
-            writer.tag(19, WireType.Varint).bool(message.rebuilding);
-        /* repeated string warnings = 20; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(20, WireType.LengthDelimited).string(message.warnings[i]);
-        /* string writes_paused = 21; */
-        if (message.writesPaused !== "")
-            writer.tag(21, WireType.LengthDelimited).string(message.writesPaused);
-        /* uint32 cut_count = 22; */
-        if (message.cutCount !== 0)
-            writer.tag(22, WireType.Varint).uint32(message.cutCount);
-        /* lattice.daemon.v1.ReceiptsReply receipts = 30; */
-        if (message.receipts)
-            ReceiptsReply.internalBinaryWrite(message.receipts, writer.tag(30, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.StoreStatus
@@ -4870,48 +3477,6 @@ class SetStoreNameRequest$Type extends MessageType<SetStoreNameRequest> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<SetStoreNameRequest>): SetStoreNameRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.name = "";
-        if (value !== undefined)
-            reflectionMergePartial<SetStoreNameRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SetStoreNameRequest): SetStoreNameRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SetStoreNameRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.SetStoreNameRequest
@@ -4921,34 +3486,6 @@ export const SetStoreNameRequest = /* @__PURE__ */ new SetStoreNameRequest$Type(
 class SetStoreNameReply$Type extends MessageType<SetStoreNameReply> {
     constructor() {
         super("lattice.daemon.v1.SetStoreNameReply", []);
-    }
-    create(value?: PartialMessage<SetStoreNameReply>): SetStoreNameReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<SetStoreNameReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SetStoreNameReply): SetStoreNameReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SetStoreNameReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -4962,48 +3499,6 @@ class SyncReply$Type extends MessageType<SyncReply> {
             { no: 1, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerSync },
             { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<SyncReply>): SyncReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peers = [];
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<SyncReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SyncReply): SyncReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.PeerSync peers */ 1:
-                    message.peers.push(PeerSync.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated string warnings */ 2:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SyncReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.PeerSync peers = 1; */
-        for (let i = 0; i < message.peers.length; i++)
-            PeerSync.internalBinaryWrite(message.peers[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* repeated string warnings = 2; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(2, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5022,76 +3517,6 @@ class PeerSync$Type extends MessageType<PeerSync> {
             { no: 6, name: "error", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<PeerSync>): PeerSync {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.received = 0n;
-        message.sent = 0n;
-        message.same = false;
-        message.error = "";
-        if (value !== undefined)
-            reflectionMergePartial<PeerSync>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PeerSync): PeerSync {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* uint64 received */ 3:
-                    message.received = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 sent */ 4:
-                    message.sent = reader.uint64().toBigInt();
-                    break;
-                case /* bool same */ 5:
-                    message.same = reader.bool();
-                    break;
-                case /* string error */ 6:
-                    message.error = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PeerSync, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* uint64 received = 3; */
-        if (message.received !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.received);
-        /* uint64 sent = 4; */
-        if (message.sent !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.sent);
-        /* bool same = 5; */
-        if (message.same !== false)
-            writer.tag(5, WireType.Varint).bool(message.same);
-        /* string error = 6; */
-        if (message.error !== "")
-            writer.tag(6, WireType.LengthDelimited).string(message.error);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.PeerSync
@@ -5108,69 +3533,6 @@ class VerifyReply$Type extends MessageType<VerifyReply> {
             { no: 5, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerDigest }
         ]);
     }
-    create(value?: PartialMessage<VerifyReply>): VerifyReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.intentionCount = 0n;
-        message.stateDigest = new Uint8Array(0);
-        message.rebuiltDigest = new Uint8Array(0);
-        message.problems = [];
-        message.peers = [];
-        if (value !== undefined)
-            reflectionMergePartial<VerifyReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: VerifyReply): VerifyReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint64 intention_count */ 1:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* bytes state_digest */ 2:
-                    message.stateDigest = reader.bytes();
-                    break;
-                case /* bytes rebuilt_digest */ 3:
-                    message.rebuiltDigest = reader.bytes();
-                    break;
-                case /* repeated string problems */ 4:
-                    message.problems.push(reader.string());
-                    break;
-                case /* repeated lattice.daemon.v1.PeerDigest peers */ 5:
-                    message.peers.push(PeerDigest.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: VerifyReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint64 intention_count = 1; */
-        if (message.intentionCount !== 0n)
-            writer.tag(1, WireType.Varint).uint64(message.intentionCount);
-        /* bytes state_digest = 2; */
-        if (message.stateDigest.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.stateDigest);
-        /* bytes rebuilt_digest = 3; */
-        if (message.rebuiltDigest.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.rebuiltDigest);
-        /* repeated string problems = 4; */
-        for (let i = 0; i < message.problems.length; i++)
-            writer.tag(4, WireType.LengthDelimited).string(message.problems[i]);
-        /* repeated lattice.daemon.v1.PeerDigest peers = 5; */
-        for (let i = 0; i < message.peers.length; i++)
-            PeerDigest.internalBinaryWrite(message.peers[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.VerifyReply
@@ -5180,34 +3542,6 @@ export const VerifyReply = /* @__PURE__ */ new VerifyReply$Type();
 class ListTasksRequest$Type extends MessageType<ListTasksRequest> {
     constructor() {
         super("lattice.daemon.v1.ListTasksRequest", []);
-    }
-    create(value?: PartialMessage<ListTasksRequest>): ListTasksRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<ListTasksRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTasksRequest): ListTasksRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListTasksRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5220,41 +3554,6 @@ class ListTasksReply$Type extends MessageType<ListTasksReply> {
         super("lattice.daemon.v1.ListTasksReply", [
             { no: 1, name: "tasks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Task }
         ]);
-    }
-    create(value?: PartialMessage<ListTasksReply>): ListTasksReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.tasks = [];
-        if (value !== undefined)
-            reflectionMergePartial<ListTasksReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListTasksReply): ListTasksReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.Task tasks */ 1:
-                    message.tasks.push(Task.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListTasksReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.Task tasks = 1; */
-        for (let i = 0; i < message.tasks.length; i++)
-            Task.internalBinaryWrite(message.tasks[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5272,69 +3571,6 @@ class Task$Type extends MessageType<Task> {
             { no: 5, name: "total", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
-    create(value?: PartialMessage<Task>): Task {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.storeId = new Uint8Array(0);
-        message.kind = "";
-        message.stage = "";
-        message.done = 0n;
-        message.total = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<Task>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Task): Task {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes store_id */ 1:
-                    message.storeId = reader.bytes();
-                    break;
-                case /* string kind */ 2:
-                    message.kind = reader.string();
-                    break;
-                case /* string stage */ 3:
-                    message.stage = reader.string();
-                    break;
-                case /* uint64 done */ 4:
-                    message.done = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 total */ 5:
-                    message.total = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Task, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes store_id = 1; */
-        if (message.storeId.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.storeId);
-        /* string kind = 2; */
-        if (message.kind !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.kind);
-        /* string stage = 3; */
-        if (message.stage !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.stage);
-        /* uint64 done = 4; */
-        if (message.done !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.done);
-        /* uint64 total = 5; */
-        if (message.total !== 0n)
-            writer.tag(5, WireType.Varint).uint64(message.total);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Task
@@ -5348,55 +3584,6 @@ class PeerDigest$Type extends MessageType<PeerDigest> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "verdict", kind: "enum", T: () => ["lattice.daemon.v1.PeerDigest.Verdict", PeerDigest_Verdict, "VERDICT_"] }
         ]);
-    }
-    create(value?: PartialMessage<PeerDigest>): PeerDigest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.verdict = 0;
-        if (value !== undefined)
-            reflectionMergePartial<PeerDigest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PeerDigest): PeerDigest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* lattice.daemon.v1.PeerDigest.Verdict verdict */ 3:
-                    message.verdict = reader.int32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PeerDigest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* lattice.daemon.v1.PeerDigest.Verdict verdict = 3; */
-        if (message.verdict !== 0)
-            writer.tag(3, WireType.Varint).int32(message.verdict);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5412,55 +3599,6 @@ class RebuildReply$Type extends MessageType<RebuildReply> {
             { no: 3, name: "lost", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<RebuildReply>): RebuildReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.intentionCount = 0n;
-        message.stateDigest = new Uint8Array(0);
-        message.lost = [];
-        if (value !== undefined)
-            reflectionMergePartial<RebuildReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RebuildReply): RebuildReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint64 intention_count */ 1:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* bytes state_digest */ 2:
-                    message.stateDigest = reader.bytes();
-                    break;
-                case /* repeated string lost */ 3:
-                    message.lost.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: RebuildReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint64 intention_count = 1; */
-        if (message.intentionCount !== 0n)
-            writer.tag(1, WireType.Varint).uint64(message.intentionCount);
-        /* bytes state_digest = 2; */
-        if (message.stateDigest.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.stateDigest);
-        /* repeated string lost = 3; */
-        for (let i = 0; i < message.lost.length; i++)
-            writer.tag(3, WireType.LengthDelimited).string(message.lost[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.RebuildReply
@@ -5473,48 +3611,6 @@ class UpgradeStoreRequest$Type extends MessageType<UpgradeStoreRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
-    }
-    create(value?: PartialMessage<UpgradeStoreRequest>): UpgradeStoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.dryRun = false;
-        if (value !== undefined)
-            reflectionMergePartial<UpgradeStoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: UpgradeStoreRequest): UpgradeStoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* bool dry_run */ 2:
-                    message.dryRun = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: UpgradeStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* bool dry_run = 2; */
-        if (message.dryRun !== false)
-            writer.tag(2, WireType.Varint).bool(message.dryRun);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5532,69 +3628,6 @@ class UpgradeStoreReply$Type extends MessageType<UpgradeStoreReply> {
             { no: 5, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
         ]);
     }
-    create(value?: PartialMessage<UpgradeStoreReply>): UpgradeStoreReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.schemaFrom = 0;
-        message.schemaTo = 0;
-        message.levelFrom = 0;
-        message.levelTo = 0;
-        message.members = [];
-        if (value !== undefined)
-            reflectionMergePartial<UpgradeStoreReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: UpgradeStoreReply): UpgradeStoreReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint32 schema_from */ 1:
-                    message.schemaFrom = reader.uint32();
-                    break;
-                case /* uint32 schema_to */ 2:
-                    message.schemaTo = reader.uint32();
-                    break;
-                case /* uint32 level_from */ 3:
-                    message.levelFrom = reader.uint32();
-                    break;
-                case /* uint32 level_to */ 4:
-                    message.levelTo = reader.uint32();
-                    break;
-                case /* repeated lattice.daemon.v1.MemberReadiness members */ 5:
-                    message.members.push(MemberReadiness.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: UpgradeStoreReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint32 schema_from = 1; */
-        if (message.schemaFrom !== 0)
-            writer.tag(1, WireType.Varint).uint32(message.schemaFrom);
-        /* uint32 schema_to = 2; */
-        if (message.schemaTo !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.schemaTo);
-        /* uint32 level_from = 3; */
-        if (message.levelFrom !== 0)
-            writer.tag(3, WireType.Varint).uint32(message.levelFrom);
-        /* uint32 level_to = 4; */
-        if (message.levelTo !== 0)
-            writer.tag(4, WireType.Varint).uint32(message.levelTo);
-        /* repeated lattice.daemon.v1.MemberReadiness members = 5; */
-        for (let i = 0; i < message.members.length; i++)
-            MemberReadiness.internalBinaryWrite(message.members[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.UpgradeStoreReply
@@ -5608,55 +3641,6 @@ class MemberReadiness$Type extends MessageType<MemberReadiness> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "readiness", kind: "enum", T: () => ["lattice.daemon.v1.MemberReadiness.Readiness", MemberReadiness_Readiness, "READINESS_"] }
         ]);
-    }
-    create(value?: PartialMessage<MemberReadiness>): MemberReadiness {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.readiness = 0;
-        if (value !== undefined)
-            reflectionMergePartial<MemberReadiness>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: MemberReadiness): MemberReadiness {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* lattice.daemon.v1.MemberReadiness.Readiness readiness */ 3:
-                    message.readiness = reader.int32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: MemberReadiness, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* lattice.daemon.v1.MemberReadiness.Readiness readiness = 3; */
-        if (message.readiness !== 0)
-            writer.tag(3, WireType.Varint).int32(message.readiness);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5672,55 +3656,6 @@ class PageRequest$Type extends MessageType<PageRequest> {
             { no: 3, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<PageRequest>): PageRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.limit = 0;
-        message.cursor = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<PageRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PageRequest): PageRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* uint32 limit */ 2:
-                    message.limit = reader.uint32();
-                    break;
-                case /* bytes cursor */ 3:
-                    message.cursor = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PageRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* uint32 limit = 2; */
-        if (message.limit !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.limit);
-        /* bytes cursor = 3; */
-        if (message.cursor.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.cursor);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.PageRequest
@@ -5733,48 +3668,6 @@ class IntentionPage$Type extends MessageType<IntentionPage> {
             { no: 1, name: "intentions", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => IntentionInfo },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<IntentionPage>): IntentionPage {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.intentions = [];
-        message.next = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<IntentionPage>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: IntentionPage): IntentionPage {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.IntentionInfo intentions */ 1:
-                    message.intentions.push(IntentionInfo.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: IntentionPage, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.IntentionInfo intentions = 1; */
-        for (let i = 0; i < message.intentions.length; i++)
-            IntentionInfo.internalBinaryWrite(message.intentions[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -5802,139 +3695,6 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
             { no: 15, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<IntentionInfo>): IntentionInfo {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.id = new Uint8Array(0);
-        message.author = new Uint8Array(0);
-        message.authorName = "";
-        message.seq = 0n;
-        message.timestamp = 0n;
-        message.storePrev = new Uint8Array(0);
-        message.condition = [];
-        message.kind = "";
-        message.summary = "";
-        message.witnessSeq = 0n;
-        message.witnessedMs = 0n;
-        message.note = "";
-        message.bodyBytes = 0;
-        message.payload = new Uint8Array(0);
-        message.cut = false;
-        if (value !== undefined)
-            reflectionMergePartial<IntentionInfo>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: IntentionInfo): IntentionInfo {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes id */ 1:
-                    message.id = reader.bytes();
-                    break;
-                case /* bytes author */ 2:
-                    message.author = reader.bytes();
-                    break;
-                case /* string author_name */ 3:
-                    message.authorName = reader.string();
-                    break;
-                case /* uint64 seq */ 4:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 timestamp */ 5:
-                    message.timestamp = reader.uint64().toBigInt();
-                    break;
-                case /* bytes store_prev */ 6:
-                    message.storePrev = reader.bytes();
-                    break;
-                case /* repeated bytes condition */ 7:
-                    message.condition.push(reader.bytes());
-                    break;
-                case /* string kind */ 8:
-                    message.kind = reader.string();
-                    break;
-                case /* string summary */ 9:
-                    message.summary = reader.string();
-                    break;
-                case /* uint64 witness_seq */ 10:
-                    message.witnessSeq = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 witnessed_ms */ 11:
-                    message.witnessedMs = reader.uint64().toBigInt();
-                    break;
-                case /* string note */ 12:
-                    message.note = reader.string();
-                    break;
-                case /* uint32 body_bytes */ 13:
-                    message.bodyBytes = reader.uint32();
-                    break;
-                case /* bytes payload */ 14:
-                    message.payload = reader.bytes();
-                    break;
-                case /* bool cut */ 15:
-                    message.cut = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: IntentionInfo, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes id = 1; */
-        if (message.id.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.id);
-        /* bytes author = 2; */
-        if (message.author.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.author);
-        /* string author_name = 3; */
-        if (message.authorName !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.authorName);
-        /* uint64 seq = 4; */
-        if (message.seq !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.seq);
-        /* uint64 timestamp = 5; */
-        if (message.timestamp !== 0n)
-            writer.tag(5, WireType.Varint).uint64(message.timestamp);
-        /* bytes store_prev = 6; */
-        if (message.storePrev.length)
-            writer.tag(6, WireType.LengthDelimited).bytes(message.storePrev);
-        /* repeated bytes condition = 7; */
-        for (let i = 0; i < message.condition.length; i++)
-            writer.tag(7, WireType.LengthDelimited).bytes(message.condition[i]);
-        /* string kind = 8; */
-        if (message.kind !== "")
-            writer.tag(8, WireType.LengthDelimited).string(message.kind);
-        /* string summary = 9; */
-        if (message.summary !== "")
-            writer.tag(9, WireType.LengthDelimited).string(message.summary);
-        /* uint64 witness_seq = 10; */
-        if (message.witnessSeq !== 0n)
-            writer.tag(10, WireType.Varint).uint64(message.witnessSeq);
-        /* uint64 witnessed_ms = 11; */
-        if (message.witnessedMs !== 0n)
-            writer.tag(11, WireType.Varint).uint64(message.witnessedMs);
-        /* string note = 12; */
-        if (message.note !== "")
-            writer.tag(12, WireType.LengthDelimited).string(message.note);
-        /* uint32 body_bytes = 13; */
-        if (message.bodyBytes !== 0)
-            writer.tag(13, WireType.Varint).uint32(message.bodyBytes);
-        /* bytes payload = 14; */
-        if (message.payload.length)
-            writer.tag(14, WireType.LengthDelimited).bytes(message.payload);
-        /* bool cut = 15; */
-        if (message.cut !== false)
-            writer.tag(15, WireType.Varint).bool(message.cut);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.IntentionInfo
@@ -5947,48 +3707,6 @@ class TipsReply$Type extends MessageType<TipsReply> {
             { no: 1, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<TipsReply>): TipsReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.tips = [];
-        message.next = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<TipsReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TipsReply): TipsReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.AuthorTip tips */ 1:
-                    message.tips.push(AuthorTip.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: TipsReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.AuthorTip tips = 1; */
-        for (let i = 0; i < message.tips.length; i++)
-            AuthorTip.internalBinaryWrite(message.tips[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6005,62 +3723,6 @@ class AuthorTip$Type extends MessageType<AuthorTip> {
             { no: 4, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<AuthorTip>): AuthorTip {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.author = new Uint8Array(0);
-        message.name = "";
-        message.seq = 0n;
-        message.id = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<AuthorTip>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AuthorTip): AuthorTip {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes author */ 1:
-                    message.author = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* uint64 seq */ 3:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                case /* bytes id */ 4:
-                    message.id = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: AuthorTip, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes author = 1; */
-        if (message.author.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* uint64 seq = 3; */
-        if (message.seq !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.seq);
-        /* bytes id = 4; */
-        if (message.id.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.id);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.AuthorTip
@@ -6074,48 +3736,6 @@ class IntentionRequest$Type extends MessageType<IntentionRequest> {
             { no: 2, name: "prefix", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<IntentionRequest>): IntentionRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.prefix = "";
-        if (value !== undefined)
-            reflectionMergePartial<IntentionRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: IntentionRequest): IntentionRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string prefix */ 2:
-                    message.prefix = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: IntentionRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string prefix = 2; */
-        if (message.prefix !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.prefix);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.IntentionRequest
@@ -6128,48 +3748,6 @@ class ForksReply$Type extends MessageType<ForksReply> {
             { no: 1, name: "forks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Fork },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ForksReply>): ForksReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.forks = [];
-        message.next = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ForksReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ForksReply): ForksReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.Fork forks */ 1:
-                    message.forks.push(Fork.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ForksReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.Fork forks = 1; */
-        for (let i = 0; i < message.forks.length; i++)
-            Fork.internalBinaryWrite(message.forks[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6186,62 +3764,6 @@ class Fork$Type extends MessageType<Fork> {
             { no: 4, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<Fork>): Fork {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.author = new Uint8Array(0);
-        message.name = "";
-        message.seq = 0n;
-        message.ids = [];
-        if (value !== undefined)
-            reflectionMergePartial<Fork>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Fork): Fork {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes author */ 1:
-                    message.author = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* uint64 seq */ 3:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                case /* repeated bytes ids */ 4:
-                    message.ids.push(reader.bytes());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Fork, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes author = 1; */
-        if (message.author.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* uint64 seq = 3; */
-        if (message.seq !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.seq);
-        /* repeated bytes ids = 4; */
-        for (let i = 0; i < message.ids.length; i++)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.ids[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Fork
@@ -6257,62 +3779,6 @@ class DigestReply$Type extends MessageType<DigestReply> {
             { no: 4, name: "fingerprint", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<DigestReply>): DigestReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.digest = new Uint8Array(0);
-        message.tables = [];
-        message.intentionCount = 0n;
-        message.fingerprint = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<DigestReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DigestReply): DigestReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes digest */ 1:
-                    message.digest = reader.bytes();
-                    break;
-                case /* repeated lattice.daemon.v1.TableDigest tables */ 2:
-                    message.tables.push(TableDigest.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* uint64 intention_count */ 3:
-                    message.intentionCount = reader.uint64().toBigInt();
-                    break;
-                case /* bytes fingerprint */ 4:
-                    message.fingerprint = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: DigestReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes digest = 1; */
-        if (message.digest.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.digest);
-        /* repeated lattice.daemon.v1.TableDigest tables = 2; */
-        for (let i = 0; i < message.tables.length; i++)
-            TableDigest.internalBinaryWrite(message.tables[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        /* uint64 intention_count = 3; */
-        if (message.intentionCount !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.intentionCount);
-        /* bytes fingerprint = 4; */
-        if (message.fingerprint.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.fingerprint);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.DigestReply
@@ -6327,55 +3793,6 @@ class TableDigest$Type extends MessageType<TableDigest> {
             { no: 3, name: "sum", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<TableDigest>): TableDigest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.table = "";
-        message.rowCount = 0;
-        message.sum = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<TableDigest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TableDigest): TableDigest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string table */ 1:
-                    message.table = reader.string();
-                    break;
-                case /* uint32 row_count */ 2:
-                    message.rowCount = reader.uint32();
-                    break;
-                case /* bytes sum */ 3:
-                    message.sum = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: TableDigest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string table = 1; */
-        if (message.table !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.table);
-        /* uint32 row_count = 2; */
-        if (message.rowCount !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.rowCount);
-        /* bytes sum = 3; */
-        if (message.sum.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.sum);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.TableDigest
@@ -6388,48 +3805,6 @@ class ExplainRequest$Type extends MessageType<ExplainRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "subject", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ExplainRequest>): ExplainRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.subject = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ExplainRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExplainRequest): ExplainRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* bytes subject */ 2:
-                    message.subject = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExplainRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* bytes subject = 2; */
-        if (message.subject.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.subject);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6444,55 +3819,6 @@ class ExplainReply$Type extends MessageType<ExplainReply> {
             { no: 2, name: "rule", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "resolutions", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Resolution }
         ]);
-    }
-    create(value?: PartialMessage<ExplainReply>): ExplainReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.heads = [];
-        message.rule = "";
-        message.resolutions = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExplainReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExplainReply): ExplainReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.ExplainedHead heads */ 1:
-                    message.heads.push(ExplainedHead.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* string rule */ 2:
-                    message.rule = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.Resolution resolutions */ 3:
-                    message.resolutions.push(Resolution.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExplainReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.ExplainedHead heads = 1; */
-        for (let i = 0; i < message.heads.length; i++)
-            ExplainedHead.internalBinaryWrite(message.heads[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* string rule = 2; */
-        if (message.rule !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.rule);
-        /* repeated lattice.daemon.v1.Resolution resolutions = 3; */
-        for (let i = 0; i < message.resolutions.length; i++)
-            Resolution.internalBinaryWrite(message.resolutions[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6514,96 +3840,6 @@ class ExplainedHead$Type extends MessageType<ExplainedHead> {
             { no: 9, name: "unseen_hashes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<ExplainedHead>): ExplainedHead {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.hash = new Uint8Array(0);
-        message.author = new Uint8Array(0);
-        message.authorName = "";
-        message.seq = 0n;
-        message.timestamp = 0n;
-        message.seen = [];
-        message.seenHashes = [];
-        message.unseenHashes = [];
-        if (value !== undefined)
-            reflectionMergePartial<ExplainedHead>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ExplainedHead): ExplainedHead {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes hash */ 1:
-                    message.hash = reader.bytes();
-                    break;
-                case /* bytes author */ 2:
-                    message.author = reader.bytes();
-                    break;
-                case /* string author_name */ 3:
-                    message.authorName = reader.string();
-                    break;
-                case /* uint64 seq */ 4:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 timestamp */ 5:
-                    message.timestamp = reader.uint64().toBigInt();
-                    break;
-                case /* optional bytes value */ 6:
-                    message.value = reader.bytes();
-                    break;
-                case /* repeated lattice.daemon.v1.SeenIntention seen */ 7:
-                    message.seen.push(SeenIntention.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated bytes seen_hashes */ 8:
-                    message.seenHashes.push(reader.bytes());
-                    break;
-                case /* repeated bytes unseen_hashes */ 9:
-                    message.unseenHashes.push(reader.bytes());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ExplainedHead, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes hash = 1; */
-        if (message.hash.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.hash);
-        /* bytes author = 2; */
-        if (message.author.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.author);
-        /* string author_name = 3; */
-        if (message.authorName !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.authorName);
-        /* uint64 seq = 4; */
-        if (message.seq !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.seq);
-        /* uint64 timestamp = 5; */
-        if (message.timestamp !== 0n)
-            writer.tag(5, WireType.Varint).uint64(message.timestamp);
-        /* optional bytes value = 6; */
-        if (message.value !== undefined)
-            writer.tag(6, WireType.LengthDelimited).bytes(message.value);
-        /* repeated lattice.daemon.v1.SeenIntention seen = 7; */
-        for (let i = 0; i < message.seen.length; i++)
-            SeenIntention.internalBinaryWrite(message.seen[i], writer.tag(7, WireType.LengthDelimited).fork(), options).join();
-        /* repeated bytes seen_hashes = 8; */
-        for (let i = 0; i < message.seenHashes.length; i++)
-            writer.tag(8, WireType.LengthDelimited).bytes(message.seenHashes[i]);
-        /* repeated bytes unseen_hashes = 9; */
-        for (let i = 0; i < message.unseenHashes.length; i++)
-            writer.tag(9, WireType.LengthDelimited).bytes(message.unseenHashes[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ExplainedHead
@@ -6617,55 +3853,6 @@ class SeenIntention$Type extends MessageType<SeenIntention> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
-    }
-    create(value?: PartialMessage<SeenIntention>): SeenIntention {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.author = new Uint8Array(0);
-        message.name = "";
-        message.seq = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<SeenIntention>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SeenIntention): SeenIntention {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes author */ 1:
-                    message.author = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* uint64 seq */ 3:
-                    message.seq = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SeenIntention, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes author = 1; */
-        if (message.author.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.author);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* uint64 seq = 3; */
-        if (message.seq !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.seq);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6681,55 +3868,6 @@ class Resolution$Type extends MessageType<Resolution> {
             { no: 3, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<Resolution>): Resolution {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.method = "";
-        message.message = new Uint8Array(0);
-        message.text = "";
-        if (value !== undefined)
-            reflectionMergePartial<Resolution>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Resolution): Resolution {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string method */ 1:
-                    message.method = reader.string();
-                    break;
-                case /* bytes message */ 2:
-                    message.message = reader.bytes();
-                    break;
-                case /* string text */ 3:
-                    message.text = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Resolution, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string method = 1; */
-        if (message.method !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.method);
-        /* bytes message = 2; */
-        if (message.message.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.message);
-        /* string text = 3; */
-        if (message.text !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.text);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Resolution
@@ -6743,55 +3881,6 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember }
         ]);
-    }
-    create(value?: PartialMessage<ListPeersReply>): ListPeersReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peers = [];
-        message.next = new Uint8Array(0);
-        message.former = [];
-        if (value !== undefined)
-            reflectionMergePartial<ListPeersReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListPeersReply): ListPeersReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.Peer peers */ 1:
-                    message.peers.push(Peer.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                case /* repeated lattice.daemon.v1.FormerMember former */ 3:
-                    message.former.push(FormerMember.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListPeersReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.Peer peers = 1; */
-        for (let i = 0; i < message.peers.length; i++)
-            Peer.internalBinaryWrite(message.peers[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        /* repeated lattice.daemon.v1.FormerMember former = 3; */
-        for (let i = 0; i < message.former.length; i++)
-            FormerMember.internalBinaryWrite(message.former[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -6821,152 +3910,6 @@ class Peer$Type extends MessageType<Peer> {
             { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<Peer>): Peer {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.role = "";
-        message.self = false;
-        message.live = false;
-        message.route = "";
-        message.seenMs = 0n;
-        message.copy = "";
-        message.forkCount = 0;
-        message.addresses = [];
-        message.same = false;
-        message.relayed = "";
-        message.sinceMs = 0n;
-        message.by = "";
-        message.software = "";
-        message.outranked = false;
-        if (value !== undefined)
-            reflectionMergePartial<Peer>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Peer): Peer {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string role */ 3:
-                    message.role = reader.string();
-                    break;
-                case /* bool self */ 4:
-                    message.self = reader.bool();
-                    break;
-                case /* bool live */ 5:
-                    message.live = reader.bool();
-                    break;
-                case /* string route */ 11:
-                    message.route = reader.string();
-                    break;
-                case /* uint64 seen_ms */ 6:
-                    message.seenMs = reader.uint64().toBigInt();
-                    break;
-                case /* string copy */ 10:
-                    message.copy = reader.string();
-                    break;
-                case /* uint32 fork_count */ 7:
-                    message.forkCount = reader.uint32();
-                    break;
-                case /* repeated string addresses */ 8:
-                    message.addresses.push(reader.string());
-                    break;
-                case /* bool same */ 9:
-                    message.same = reader.bool();
-                    break;
-                case /* string relayed */ 12:
-                    message.relayed = reader.string();
-                    break;
-                case /* lattice.daemon.v1.WhyStep problem */ 13:
-                    message.problem = WhyStep.internalBinaryRead(reader, reader.uint32(), options, message.problem);
-                    break;
-                case /* uint64 since_ms */ 14:
-                    message.sinceMs = reader.uint64().toBigInt();
-                    break;
-                case /* string by */ 15:
-                    message.by = reader.string();
-                    break;
-                case /* string software */ 16:
-                    message.software = reader.string();
-                    break;
-                case /* bool outranked */ 17:
-                    message.outranked = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Peer, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string role = 3; */
-        if (message.role !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.role);
-        /* bool self = 4; */
-        if (message.self !== false)
-            writer.tag(4, WireType.Varint).bool(message.self);
-        /* bool live = 5; */
-        if (message.live !== false)
-            writer.tag(5, WireType.Varint).bool(message.live);
-        /* uint64 seen_ms = 6; */
-        if (message.seenMs !== 0n)
-            writer.tag(6, WireType.Varint).uint64(message.seenMs);
-        /* uint32 fork_count = 7; */
-        if (message.forkCount !== 0)
-            writer.tag(7, WireType.Varint).uint32(message.forkCount);
-        /* repeated string addresses = 8; */
-        for (let i = 0; i < message.addresses.length; i++)
-            writer.tag(8, WireType.LengthDelimited).string(message.addresses[i]);
-        /* bool same = 9; */
-        if (message.same !== false)
-            writer.tag(9, WireType.Varint).bool(message.same);
-        /* string copy = 10; */
-        if (message.copy !== "")
-            writer.tag(10, WireType.LengthDelimited).string(message.copy);
-        /* string route = 11; */
-        if (message.route !== "")
-            writer.tag(11, WireType.LengthDelimited).string(message.route);
-        /* string relayed = 12; */
-        if (message.relayed !== "")
-            writer.tag(12, WireType.LengthDelimited).string(message.relayed);
-        /* lattice.daemon.v1.WhyStep problem = 13; */
-        if (message.problem)
-            WhyStep.internalBinaryWrite(message.problem, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
-        /* uint64 since_ms = 14; */
-        if (message.sinceMs !== 0n)
-            writer.tag(14, WireType.Varint).uint64(message.sinceMs);
-        /* string by = 15; */
-        if (message.by !== "")
-            writer.tag(15, WireType.LengthDelimited).string(message.by);
-        /* string software = 16; */
-        if (message.software !== "")
-            writer.tag(16, WireType.LengthDelimited).string(message.software);
-        /* bool outranked = 17; */
-        if (message.outranked !== false)
-            writer.tag(17, WireType.Varint).bool(message.outranked);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Peer
@@ -6984,76 +3927,6 @@ class RoleRequest$Type extends MessageType<RoleRequest> {
             { no: 6, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<RoleRequest>): RoleRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.member = "";
-        message.role = "";
-        message.dryRun = false;
-        message.sinceMs = 0n;
-        message.keepAdmitted = false;
-        if (value !== undefined)
-            reflectionMergePartial<RoleRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RoleRequest): RoleRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string member */ 2:
-                    message.member = reader.string();
-                    break;
-                case /* string role */ 3:
-                    message.role = reader.string();
-                    break;
-                case /* bool dry_run */ 4:
-                    message.dryRun = reader.bool();
-                    break;
-                case /* uint64 since_ms */ 5:
-                    message.sinceMs = reader.uint64().toBigInt();
-                    break;
-                case /* bool keep_admitted */ 6:
-                    message.keepAdmitted = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: RoleRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string member = 2; */
-        if (message.member !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.member);
-        /* string role = 3; */
-        if (message.role !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.role);
-        /* bool dry_run = 4; */
-        if (message.dryRun !== false)
-            writer.tag(4, WireType.Varint).bool(message.dryRun);
-        /* uint64 since_ms = 5; */
-        if (message.sinceMs !== 0n)
-            writer.tag(5, WireType.Varint).uint64(message.sinceMs);
-        /* bool keep_admitted = 6; */
-        if (message.keepAdmitted !== false)
-            writer.tag(6, WireType.Varint).bool(message.keepAdmitted);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.RoleRequest
@@ -7070,69 +3943,6 @@ class RevokeRequest$Type extends MessageType<RevokeRequest> {
             { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<RevokeRequest>): RevokeRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.member = "";
-        message.dryRun = false;
-        message.sinceMs = 0n;
-        message.keepAdmitted = false;
-        if (value !== undefined)
-            reflectionMergePartial<RevokeRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RevokeRequest): RevokeRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string member */ 2:
-                    message.member = reader.string();
-                    break;
-                case /* bool dry_run */ 3:
-                    message.dryRun = reader.bool();
-                    break;
-                case /* uint64 since_ms */ 4:
-                    message.sinceMs = reader.uint64().toBigInt();
-                    break;
-                case /* bool keep_admitted */ 5:
-                    message.keepAdmitted = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: RevokeRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string member = 2; */
-        if (message.member !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.member);
-        /* bool dry_run = 3; */
-        if (message.dryRun !== false)
-            writer.tag(3, WireType.Varint).bool(message.dryRun);
-        /* uint64 since_ms = 4; */
-        if (message.sinceMs !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.sinceMs);
-        /* bool keep_admitted = 5; */
-        if (message.keepAdmitted !== false)
-            writer.tag(5, WireType.Varint).bool(message.keepAdmitted);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.RevokeRequest
@@ -7146,55 +3956,6 @@ class ReadmitRequest$Type extends MessageType<ReadmitRequest> {
             { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<ReadmitRequest>): ReadmitRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.member = "";
-        message.role = "";
-        if (value !== undefined)
-            reflectionMergePartial<ReadmitRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReadmitRequest): ReadmitRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string member */ 2:
-                    message.member = reader.string();
-                    break;
-                case /* string role */ 3:
-                    message.role = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ReadmitRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string member = 2; */
-        if (message.member !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.member);
-        /* string role = 3; */
-        if (message.role !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.role);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7217,104 +3978,6 @@ class RoleReply$Type extends MessageType<RoleReply> {
             { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
         ]);
     }
-    create(value?: PartialMessage<RoleReply>): RoleReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.roleFrom = "";
-        message.roleTo = "";
-        message.cuts = [];
-        message.uncutChildren = [];
-        message.admitted = [];
-        message.openInviteCount = 0;
-        message.raisesFence = false;
-        message.outdated = [];
-        if (value !== undefined)
-            reflectionMergePartial<RoleReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RoleReply): RoleReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string role_from */ 3:
-                    message.roleFrom = reader.string();
-                    break;
-                case /* string role_to */ 4:
-                    message.roleTo = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.StoreCut cuts */ 5:
-                    message.cuts.push(StoreCut.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated string uncut_children */ 6:
-                    message.uncutChildren.push(reader.string());
-                    break;
-                case /* repeated lattice.daemon.v1.AdmittedMember admitted */ 7:
-                    message.admitted.push(AdmittedMember.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* uint32 open_invite_count */ 8:
-                    message.openInviteCount = reader.uint32();
-                    break;
-                case /* bool raises_fence */ 9:
-                    message.raisesFence = reader.bool();
-                    break;
-                case /* repeated lattice.daemon.v1.MemberReadiness outdated */ 10:
-                    message.outdated.push(MemberReadiness.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: RoleReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string role_from = 3; */
-        if (message.roleFrom !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.roleFrom);
-        /* string role_to = 4; */
-        if (message.roleTo !== "")
-            writer.tag(4, WireType.LengthDelimited).string(message.roleTo);
-        /* repeated lattice.daemon.v1.StoreCut cuts = 5; */
-        for (let i = 0; i < message.cuts.length; i++)
-            StoreCut.internalBinaryWrite(message.cuts[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
-        /* repeated string uncut_children = 6; */
-        for (let i = 0; i < message.uncutChildren.length; i++)
-            writer.tag(6, WireType.LengthDelimited).string(message.uncutChildren[i]);
-        /* repeated lattice.daemon.v1.AdmittedMember admitted = 7; */
-        for (let i = 0; i < message.admitted.length; i++)
-            AdmittedMember.internalBinaryWrite(message.admitted[i], writer.tag(7, WireType.LengthDelimited).fork(), options).join();
-        /* uint32 open_invite_count = 8; */
-        if (message.openInviteCount !== 0)
-            writer.tag(8, WireType.Varint).uint32(message.openInviteCount);
-        /* bool raises_fence = 9; */
-        if (message.raisesFence !== false)
-            writer.tag(9, WireType.Varint).bool(message.raisesFence);
-        /* repeated lattice.daemon.v1.MemberReadiness outdated = 10; */
-        for (let i = 0; i < message.outdated.length; i++)
-            MemberReadiness.internalBinaryWrite(message.outdated[i], writer.tag(10, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.RoleReply
@@ -7332,76 +3995,6 @@ class StoreCut$Type extends MessageType<StoreCut> {
             { no: 6, name: "only_member_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
-    create(value?: PartialMessage<StoreCut>): StoreCut {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.storeId = new Uint8Array(0);
-        message.name = "";
-        message.keptCount = 0n;
-        message.cutCount = 0n;
-        message.elsewhereCount = 0n;
-        message.onlyMemberCount = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<StoreCut>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StoreCut): StoreCut {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes store_id */ 1:
-                    message.storeId = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* uint64 kept_count */ 3:
-                    message.keptCount = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 cut_count */ 4:
-                    message.cutCount = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 elsewhere_count */ 5:
-                    message.elsewhereCount = reader.uint64().toBigInt();
-                    break;
-                case /* uint64 only_member_count */ 6:
-                    message.onlyMemberCount = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: StoreCut, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes store_id = 1; */
-        if (message.storeId.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.storeId);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* uint64 kept_count = 3; */
-        if (message.keptCount !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.keptCount);
-        /* uint64 cut_count = 4; */
-        if (message.cutCount !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.cutCount);
-        /* uint64 elsewhere_count = 5; */
-        if (message.elsewhereCount !== 0n)
-            writer.tag(5, WireType.Varint).uint64(message.elsewhereCount);
-        /* uint64 only_member_count = 6; */
-        if (message.onlyMemberCount !== 0n)
-            writer.tag(6, WireType.Varint).uint64(message.onlyMemberCount);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.StoreCut
@@ -7417,62 +4010,6 @@ class AdmittedMember$Type extends MessageType<AdmittedMember> {
             { no: 4, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<AdmittedMember>): AdmittedMember {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.role = "";
-        message.cut = false;
-        if (value !== undefined)
-            reflectionMergePartial<AdmittedMember>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AdmittedMember): AdmittedMember {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string role */ 3:
-                    message.role = reader.string();
-                    break;
-                case /* bool cut */ 4:
-                    message.cut = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: AdmittedMember, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string role = 3; */
-        if (message.role !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.role);
-        /* bool cut = 4; */
-        if (message.cut !== false)
-            writer.tag(4, WireType.Varint).bool(message.cut);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.AdmittedMember
@@ -7485,47 +4022,6 @@ class ArchiveReply$Type extends MessageType<ArchiveReply> {
             { no: 1, name: "store", kind: "message", T: () => Store },
             { no: 2, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
         ]);
-    }
-    create(value?: PartialMessage<ArchiveReply>): ArchiveReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.outdated = [];
-        if (value !== undefined)
-            reflectionMergePartial<ArchiveReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ArchiveReply): ArchiveReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* lattice.daemon.v1.Store store */ 1:
-                    message.store = Store.internalBinaryRead(reader, reader.uint32(), options, message.store);
-                    break;
-                case /* repeated lattice.daemon.v1.MemberReadiness outdated */ 2:
-                    message.outdated.push(MemberReadiness.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ArchiveReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* lattice.daemon.v1.Store store = 1; */
-        if (message.store)
-            Store.internalBinaryWrite(message.store, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* repeated lattice.daemon.v1.MemberReadiness outdated = 2; */
-        for (let i = 0; i < message.outdated.length; i++)
-            MemberReadiness.internalBinaryWrite(message.outdated[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7540,48 +4036,6 @@ class DeleteStoreRequest$Type extends MessageType<DeleteStoreRequest> {
             { no: 2, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<DeleteStoreRequest>): DeleteStoreRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.force = false;
-        if (value !== undefined)
-            reflectionMergePartial<DeleteStoreRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteStoreRequest): DeleteStoreRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* bool force */ 2:
-                    message.force = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: DeleteStoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* bool force = 2; */
-        if (message.force !== false)
-            writer.tag(2, WireType.Varint).bool(message.force);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.DeleteStoreRequest
@@ -7591,34 +4045,6 @@ export const DeleteStoreRequest = /* @__PURE__ */ new DeleteStoreRequest$Type();
 class DeleteStoreReply$Type extends MessageType<DeleteStoreReply> {
     constructor() {
         super("lattice.daemon.v1.DeleteStoreReply", []);
-    }
-    create(value?: PartialMessage<DeleteStoreReply>): DeleteStoreReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<DeleteStoreReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteStoreReply): DeleteStoreReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: DeleteStoreReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7633,48 +4059,6 @@ class SyncChildrenRequest$Type extends MessageType<SyncChildrenRequest> {
             { no: 2, name: "pattern", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<SyncChildrenRequest>): SyncChildrenRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.pattern = "";
-        if (value !== undefined)
-            reflectionMergePartial<SyncChildrenRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SyncChildrenRequest): SyncChildrenRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string pattern */ 2:
-                    message.pattern = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SyncChildrenRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string pattern = 2; */
-        if (message.pattern !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.pattern);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.SyncChildrenRequest
@@ -7687,48 +4071,6 @@ class SyncChildrenReply$Type extends MessageType<SyncChildrenReply> {
             { no: 1, name: "pattern", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildChoice }
         ]);
-    }
-    create(value?: PartialMessage<SyncChildrenReply>): SyncChildrenReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.pattern = "";
-        message.children = [];
-        if (value !== undefined)
-            reflectionMergePartial<SyncChildrenReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SyncChildrenReply): SyncChildrenReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string pattern */ 1:
-                    message.pattern = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.ChildChoice children */ 2:
-                    message.children.push(ChildChoice.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: SyncChildrenReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string pattern = 1; */
-        if (message.pattern !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.pattern);
-        /* repeated lattice.daemon.v1.ChildChoice children = 2; */
-        for (let i = 0; i < message.children.length; i++)
-            ChildChoice.internalBinaryWrite(message.children[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7744,62 +4086,6 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
             { no: 3, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 4, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ChildChoice>): ChildChoice {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.name = "";
-        message.wanted = false;
-        message.here = false;
-        message.storeId = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ChildChoice>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChildChoice): ChildChoice {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string name */ 1:
-                    message.name = reader.string();
-                    break;
-                case /* bool wanted */ 2:
-                    message.wanted = reader.bool();
-                    break;
-                case /* bool here */ 3:
-                    message.here = reader.bool();
-                    break;
-                case /* bytes store_id */ 4:
-                    message.storeId = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ChildChoice, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string name = 1; */
-        if (message.name !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.name);
-        /* bool wanted = 2; */
-        if (message.wanted !== false)
-            writer.tag(2, WireType.Varint).bool(message.wanted);
-        /* bool here = 3; */
-        if (message.here !== false)
-            writer.tag(3, WireType.Varint).bool(message.here);
-        /* bytes store_id = 4; */
-        if (message.storeId.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.storeId);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7817,69 +4103,6 @@ class FormerMember$Type extends MessageType<FormerMember> {
             { no: 5, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<FormerMember>): FormerMember {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.reason = "";
-        message.sinceMs = 0n;
-        message.by = "";
-        if (value !== undefined)
-            reflectionMergePartial<FormerMember>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FormerMember): FormerMember {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string reason */ 3:
-                    message.reason = reader.string();
-                    break;
-                case /* uint64 since_ms */ 4:
-                    message.sinceMs = reader.uint64().toBigInt();
-                    break;
-                case /* string by */ 5:
-                    message.by = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: FormerMember, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string reason = 3; */
-        if (message.reason !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.reason);
-        /* uint64 since_ms = 4; */
-        if (message.sinceMs !== 0n)
-            writer.tag(4, WireType.Varint).uint64(message.sinceMs);
-        /* string by = 5; */
-        if (message.by !== "")
-            writer.tag(5, WireType.LengthDelimited).string(message.by);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.FormerMember
@@ -7891,41 +4114,6 @@ class ConnectPeerRequest$Type extends MessageType<ConnectPeerRequest> {
         super("lattice.daemon.v1.ConnectPeerRequest", [
             { no: 1, name: "address", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<ConnectPeerRequest>): ConnectPeerRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.address = "";
-        if (value !== undefined)
-            reflectionMergePartial<ConnectPeerRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ConnectPeerRequest): ConnectPeerRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string address */ 1:
-                    message.address = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ConnectPeerRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string address = 1; */
-        if (message.address !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.address);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -7941,55 +4129,6 @@ class ConnectPeerReply$Type extends MessageType<ConnectPeerReply> {
             { no: 3, name: "member", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<ConnectPeerReply>): ConnectPeerReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.member = false;
-        if (value !== undefined)
-            reflectionMergePartial<ConnectPeerReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ConnectPeerReply): ConnectPeerReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* bool member */ 3:
-                    message.member = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ConnectPeerReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* bool member = 3; */
-        if (message.member !== false)
-            writer.tag(3, WireType.Varint).bool(message.member);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ConnectPeerReply
@@ -8003,48 +4142,6 @@ class WhyRequest$Type extends MessageType<WhyRequest> {
             { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<WhyRequest>): WhyRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.member = "";
-        if (value !== undefined)
-            reflectionMergePartial<WhyRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyRequest): WhyRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string member */ 2:
-                    message.member = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WhyRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string member = 2; */
-        if (message.member !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.member);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.WhyRequest
@@ -8057,48 +4154,6 @@ class WhyReply$Type extends MessageType<WhyReply> {
             { no: 1, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberSteps },
             { no: 2, name: "steps", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep }
         ]);
-    }
-    create(value?: PartialMessage<WhyReply>): WhyReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.members = [];
-        message.steps = [];
-        if (value !== undefined)
-            reflectionMergePartial<WhyReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyReply): WhyReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.MemberSteps members */ 1:
-                    message.members.push(MemberSteps.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated lattice.daemon.v1.WhyStep steps */ 2:
-                    message.steps.push(WhyStep.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WhyReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.MemberSteps members = 1; */
-        for (let i = 0; i < message.members.length; i++)
-            MemberSteps.internalBinaryWrite(message.members[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* repeated lattice.daemon.v1.WhyStep steps = 2; */
-        for (let i = 0; i < message.steps.length; i++)
-            WhyStep.internalBinaryWrite(message.steps[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8114,62 +4169,6 @@ class MemberSteps$Type extends MessageType<MemberSteps> {
             { no: 3, name: "route", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "steps", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep }
         ]);
-    }
-    create(value?: PartialMessage<MemberSteps>): MemberSteps {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.route = "";
-        message.steps = [];
-        if (value !== undefined)
-            reflectionMergePartial<MemberSteps>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: MemberSteps): MemberSteps {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string route */ 3:
-                    message.route = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.WhyStep steps */ 4:
-                    message.steps.push(WhyStep.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: MemberSteps, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string route = 3; */
-        if (message.route !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.route);
-        /* repeated lattice.daemon.v1.WhyStep steps = 4; */
-        for (let i = 0; i < message.steps.length; i++)
-            WhyStep.internalBinaryWrite(message.steps[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8187,69 +4186,6 @@ class WhyStep$Type extends MessageType<WhyStep> {
             { no: 5, name: "remedy", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<WhyStep>): WhyStep {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.check = "";
-        message.verdict = "";
-        message.text = "";
-        message.details = [];
-        message.remedy = "";
-        if (value !== undefined)
-            reflectionMergePartial<WhyStep>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WhyStep): WhyStep {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string check */ 1:
-                    message.check = reader.string();
-                    break;
-                case /* string verdict */ 2:
-                    message.verdict = reader.string();
-                    break;
-                case /* string text */ 3:
-                    message.text = reader.string();
-                    break;
-                case /* repeated string details */ 4:
-                    message.details.push(reader.string());
-                    break;
-                case /* string remedy */ 5:
-                    message.remedy = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WhyStep, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string check = 1; */
-        if (message.check !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.check);
-        /* string verdict = 2; */
-        if (message.verdict !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.verdict);
-        /* string text = 3; */
-        if (message.text !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.text);
-        /* repeated string details = 4; */
-        for (let i = 0; i < message.details.length; i++)
-            writer.tag(4, WireType.LengthDelimited).string(message.details[i]);
-        /* string remedy = 5; */
-        if (message.remedy !== "")
-            writer.tag(5, WireType.LengthDelimited).string(message.remedy);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.WhyStep
@@ -8264,55 +4200,6 @@ class ReceiptsRequest$Type extends MessageType<ReceiptsRequest> {
             { no: 3, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<ReceiptsRequest>): ReceiptsRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.awayMs = 0n;
-        message.refresh = false;
-        if (value !== undefined)
-            reflectionMergePartial<ReceiptsRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReceiptsRequest): ReceiptsRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* uint64 away_ms */ 2:
-                    message.awayMs = reader.uint64().toBigInt();
-                    break;
-                case /* bool refresh */ 3:
-                    message.refresh = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ReceiptsRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* uint64 away_ms = 2; */
-        if (message.awayMs !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.awayMs);
-        /* bool refresh = 3; */
-        if (message.refresh !== false)
-            writer.tag(3, WireType.Varint).bool(message.refresh);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ReceiptsRequest
@@ -8325,64 +4212,9 @@ class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
             { no: 1, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "unconfirmed_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReceipt },
-            { no: 4, name: "stable_frontier", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip }
+            { no: 4, name: "stable_frontier", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip },
+            { no: 5, name: "only_here_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
         ]);
-    }
-    create(value?: PartialMessage<ReceiptsReply>): ReceiptsReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.summary = "";
-        message.unconfirmedCount = 0n;
-        message.members = [];
-        message.stableFrontier = [];
-        if (value !== undefined)
-            reflectionMergePartial<ReceiptsReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ReceiptsReply): ReceiptsReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string summary */ 1:
-                    message.summary = reader.string();
-                    break;
-                case /* uint64 unconfirmed_count */ 2:
-                    message.unconfirmedCount = reader.uint64().toBigInt();
-                    break;
-                case /* repeated lattice.daemon.v1.MemberReceipt members */ 3:
-                    message.members.push(MemberReceipt.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* repeated lattice.daemon.v1.AuthorTip stable_frontier */ 4:
-                    message.stableFrontier.push(AuthorTip.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ReceiptsReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string summary = 1; */
-        if (message.summary !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.summary);
-        /* uint64 unconfirmed_count = 2; */
-        if (message.unconfirmedCount !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.unconfirmedCount);
-        /* repeated lattice.daemon.v1.MemberReceipt members = 3; */
-        for (let i = 0; i < message.members.length; i++)
-            MemberReceipt.internalBinaryWrite(message.members[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
-        /* repeated lattice.daemon.v1.AuthorTip stable_frontier = 4; */
-        for (let i = 0; i < message.stableFrontier.length; i++)
-            AuthorTip.internalBinaryWrite(message.stableFrontier[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8403,89 +4235,6 @@ class MemberReceipt$Type extends MessageType<MemberReceipt> {
             { no: 8, name: "away", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<MemberReceipt>): MemberReceipt {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.peer = new Uint8Array(0);
-        message.name = "";
-        message.summary = "";
-        message.hasOwnWrites = false;
-        message.live = false;
-        message.activeMs = 0n;
-        message.away = false;
-        if (value !== undefined)
-            reflectionMergePartial<MemberReceipt>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: MemberReceipt): MemberReceipt {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes peer */ 1:
-                    message.peer = reader.bytes();
-                    break;
-                case /* string name */ 2:
-                    message.name = reader.string();
-                    break;
-                case /* string summary */ 3:
-                    message.summary = reader.string();
-                    break;
-                case /* optional uint64 lacked_count */ 4:
-                    message.lackedCount = reader.uint64().toBigInt();
-                    break;
-                case /* bool has_own_writes */ 5:
-                    message.hasOwnWrites = reader.bool();
-                    break;
-                case /* bool live */ 6:
-                    message.live = reader.bool();
-                    break;
-                case /* uint64 active_ms */ 7:
-                    message.activeMs = reader.uint64().toBigInt();
-                    break;
-                case /* bool away */ 8:
-                    message.away = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: MemberReceipt, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes peer = 1; */
-        if (message.peer.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.peer);
-        /* string name = 2; */
-        if (message.name !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.name);
-        /* string summary = 3; */
-        if (message.summary !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.summary);
-        /* optional uint64 lacked_count = 4; */
-        if (message.lackedCount !== undefined)
-            writer.tag(4, WireType.Varint).uint64(message.lackedCount);
-        /* bool has_own_writes = 5; */
-        if (message.hasOwnWrites !== false)
-            writer.tag(5, WireType.Varint).bool(message.hasOwnWrites);
-        /* bool live = 6; */
-        if (message.live !== false)
-            writer.tag(6, WireType.Varint).bool(message.live);
-        /* uint64 active_ms = 7; */
-        if (message.activeMs !== 0n)
-            writer.tag(7, WireType.Varint).uint64(message.activeMs);
-        /* bool away = 8; */
-        if (message.away !== false)
-            writer.tag(8, WireType.Varint).bool(message.away);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.MemberReceipt
@@ -8498,64 +4247,9 @@ class WaitRequest$Type extends MessageType<WaitRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "members", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "timeout_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => File }
         ]);
-    }
-    create(value?: PartialMessage<WaitRequest>): WaitRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.members = [];
-        message.timeoutMs = 0n;
-        message.dryRun = false;
-        if (value !== undefined)
-            reflectionMergePartial<WaitRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WaitRequest): WaitRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* repeated string members */ 2:
-                    message.members.push(reader.string());
-                    break;
-                case /* uint64 timeout_ms */ 3:
-                    message.timeoutMs = reader.uint64().toBigInt();
-                    break;
-                case /* bool dry_run */ 4:
-                    message.dryRun = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WaitRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* repeated string members = 2; */
-        for (let i = 0; i < message.members.length; i++)
-            writer.tag(2, WireType.LengthDelimited).string(message.members[i]);
-        /* uint64 timeout_ms = 3; */
-        if (message.timeoutMs !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.timeoutMs);
-        /* bool dry_run = 4; */
-        if (message.dryRun !== false)
-            writer.tag(4, WireType.Varint).bool(message.dryRun);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8568,41 +4262,6 @@ class WaitReply$Type extends MessageType<WaitReply> {
         super("lattice.daemon.v1.WaitReply", [
             { no: 1, name: "holders", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<WaitReply>): WaitReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.holders = [];
-        if (value !== undefined)
-            reflectionMergePartial<WaitReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: WaitReply): WaitReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated bytes holders */ 1:
-                    message.holders.push(reader.bytes());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: WaitReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated bytes holders = 1; */
-        for (let i = 0; i < message.holders.length; i++)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.holders[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8617,55 +4276,6 @@ class InviteRequest$Type extends MessageType<InviteRequest> {
             { no: 2, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "expires_in_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
-    }
-    create(value?: PartialMessage<InviteRequest>): InviteRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.role = "";
-        message.expiresInMs = 0n;
-        if (value !== undefined)
-            reflectionMergePartial<InviteRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InviteRequest): InviteRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string role */ 2:
-                    message.role = reader.string();
-                    break;
-                case /* uint64 expires_in_ms */ 3:
-                    message.expiresInMs = reader.uint64().toBigInt();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: InviteRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string role = 2; */
-        if (message.role !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.role);
-        /* uint64 expires_in_ms = 3; */
-        if (message.expiresInMs !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.expiresInMs);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8682,62 +4292,6 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<InviteReply>): InviteReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.token = "";
-        message.expiresMs = 0n;
-        message.invite = new Uint8Array(0);
-        message.local = false;
-        if (value !== undefined)
-            reflectionMergePartial<InviteReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InviteReply): InviteReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string token */ 1:
-                    message.token = reader.string();
-                    break;
-                case /* uint64 expires_ms */ 2:
-                    message.expiresMs = reader.uint64().toBigInt();
-                    break;
-                case /* bytes invite */ 3:
-                    message.invite = reader.bytes();
-                    break;
-                case /* bool local */ 4:
-                    message.local = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: InviteReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string token = 1; */
-        if (message.token !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.token);
-        /* uint64 expires_ms = 2; */
-        if (message.expiresMs !== 0n)
-            writer.tag(2, WireType.Varint).uint64(message.expiresMs);
-        /* bytes invite = 3; */
-        if (message.invite.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.invite);
-        /* bool local = 4; */
-        if (message.local !== false)
-            writer.tag(4, WireType.Varint).bool(message.local);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.InviteReply
@@ -8749,41 +4303,6 @@ class LinkReply$Type extends MessageType<LinkReply> {
         super("lattice.daemon.v1.LinkReply", [
             { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<LinkReply>): LinkReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.link = "";
-        if (value !== undefined)
-            reflectionMergePartial<LinkReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LinkReply): LinkReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string link */ 1:
-                    message.link = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: LinkReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string link = 1; */
-        if (message.link !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.link);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8797,41 +4316,6 @@ class ResumeWritesReply$Type extends MessageType<ResumeWritesReply> {
             { no: 1, name: "store_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
-    create(value?: PartialMessage<ResumeWritesReply>): ResumeWritesReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.storeCount = 0;
-        if (value !== undefined)
-            reflectionMergePartial<ResumeWritesReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ResumeWritesReply): ResumeWritesReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* uint32 store_count */ 1:
-                    message.storeCount = reader.uint32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ResumeWritesReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* uint32 store_count = 1; */
-        if (message.storeCount !== 0)
-            writer.tag(1, WireType.Varint).uint32(message.storeCount);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.ResumeWritesReply
@@ -8844,48 +4328,6 @@ class ListInvitesReply$Type extends MessageType<ListInvitesReply> {
             { no: 1, name: "invites", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => InviteInfo },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<ListInvitesReply>): ListInvitesReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.invites = [];
-        message.next = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<ListInvitesReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListInvitesReply): ListInvitesReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.daemon.v1.InviteInfo invites */ 1:
-                    message.invites.push(InviteInfo.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bytes next */ 2:
-                    message.next = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListInvitesReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.daemon.v1.InviteInfo invites = 1; */
-        for (let i = 0; i < message.invites.length; i++)
-            InviteInfo.internalBinaryWrite(message.invites[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* bytes next = 2; */
-        if (message.next.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -8904,76 +4346,6 @@ class InviteInfo$Type extends MessageType<InviteInfo> {
             { no: 6, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
-    create(value?: PartialMessage<InviteInfo>): InviteInfo {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.invite = new Uint8Array(0);
-        message.role = "";
-        message.expiresMs = 0n;
-        message.state = "";
-        message.inviter = new Uint8Array(0);
-        message.usedBy = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<InviteInfo>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InviteInfo): InviteInfo {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes invite */ 1:
-                    message.invite = reader.bytes();
-                    break;
-                case /* string role */ 2:
-                    message.role = reader.string();
-                    break;
-                case /* uint64 expires_ms */ 3:
-                    message.expiresMs = reader.uint64().toBigInt();
-                    break;
-                case /* string state */ 4:
-                    message.state = reader.string();
-                    break;
-                case /* bytes inviter */ 5:
-                    message.inviter = reader.bytes();
-                    break;
-                case /* bytes used_by */ 6:
-                    message.usedBy = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: InviteInfo, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes invite = 1; */
-        if (message.invite.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.invite);
-        /* string role = 2; */
-        if (message.role !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.role);
-        /* uint64 expires_ms = 3; */
-        if (message.expiresMs !== 0n)
-            writer.tag(3, WireType.Varint).uint64(message.expiresMs);
-        /* string state = 4; */
-        if (message.state !== "")
-            writer.tag(4, WireType.LengthDelimited).string(message.state);
-        /* bytes inviter = 5; */
-        if (message.inviter.length)
-            writer.tag(5, WireType.LengthDelimited).bytes(message.inviter);
-        /* bytes used_by = 6; */
-        if (message.usedBy.length)
-            writer.tag(6, WireType.LengthDelimited).bytes(message.usedBy);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.InviteInfo
@@ -8987,48 +4359,6 @@ class UninviteRequest$Type extends MessageType<UninviteRequest> {
             { no: 2, name: "invite", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
-    create(value?: PartialMessage<UninviteRequest>): UninviteRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.invite = "";
-        if (value !== undefined)
-            reflectionMergePartial<UninviteRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: UninviteRequest): UninviteRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string invite */ 2:
-                    message.invite = reader.string();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: UninviteRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string invite = 2; */
-        if (message.invite !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.invite);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.UninviteRequest
@@ -9038,34 +4368,6 @@ export const UninviteRequest = /* @__PURE__ */ new UninviteRequest$Type();
 class UninviteReply$Type extends MessageType<UninviteReply> {
     constructor() {
         super("lattice.daemon.v1.UninviteReply", []);
-    }
-    create(value?: PartialMessage<UninviteReply>): UninviteReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        if (value !== undefined)
-            reflectionMergePartial<UninviteReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: UninviteReply): UninviteReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: UninviteReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -9081,62 +4383,6 @@ class DescribeReply$Type extends MessageType<DescribeReply> {
             { no: 3, name: "methods", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Method },
             { no: 4, name: "explains", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
-    }
-    create(value?: PartialMessage<DescribeReply>): DescribeReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.descriptors = new Uint8Array(0);
-        message.service = "";
-        message.methods = [];
-        message.explains = false;
-        if (value !== undefined)
-            reflectionMergePartial<DescribeReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DescribeReply): DescribeReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes descriptors */ 1:
-                    message.descriptors = reader.bytes();
-                    break;
-                case /* string service */ 2:
-                    message.service = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.Method methods */ 3:
-                    message.methods.push(Method.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bool explains */ 4:
-                    message.explains = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: DescribeReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes descriptors = 1; */
-        if (message.descriptors.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.descriptors);
-        /* string service = 2; */
-        if (message.service !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.service);
-        /* repeated lattice.daemon.v1.Method methods = 3; */
-        for (let i = 0; i < message.methods.length; i++)
-            Method.internalBinaryWrite(message.methods[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
-        /* bool explains = 4; */
-        if (message.explains !== false)
-            writer.tag(4, WireType.Varint).bool(message.explains);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -9154,69 +4400,6 @@ class Method$Type extends MessageType<Method> {
             { no: 5, name: "denied", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<Method>): Method {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.name = "";
-        message.kind = 0;
-        message.summary = "";
-        message.role = "";
-        message.denied = false;
-        if (value !== undefined)
-            reflectionMergePartial<Method>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Method): Method {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string name */ 1:
-                    message.name = reader.string();
-                    break;
-                case /* lattice.daemon.v1.Method.Kind kind */ 2:
-                    message.kind = reader.int32();
-                    break;
-                case /* string summary */ 3:
-                    message.summary = reader.string();
-                    break;
-                case /* string role */ 4:
-                    message.role = reader.string();
-                    break;
-                case /* bool denied */ 5:
-                    message.denied = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Method, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string name = 1; */
-        if (message.name !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.name);
-        /* lattice.daemon.v1.Method.Kind kind = 2; */
-        if (message.kind !== 0)
-            writer.tag(2, WireType.Varint).int32(message.kind);
-        /* string summary = 3; */
-        if (message.summary !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.summary);
-        /* string role = 4; */
-        if (message.role !== "")
-            writer.tag(4, WireType.LengthDelimited).string(message.role);
-        /* bool denied = 5; */
-        if (message.denied !== false)
-            writer.tag(5, WireType.Varint).bool(message.denied);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.Method
@@ -9231,55 +4414,6 @@ class PipelineRequest$Type extends MessageType<PipelineRequest> {
             { no: 3, name: "stale", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<PipelineRequest>): PipelineRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.calls = [];
-        message.stale = false;
-        if (value !== undefined)
-            reflectionMergePartial<PipelineRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineRequest): PipelineRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* repeated lattice.daemon.v1.PipelineCall calls */ 2:
-                    message.calls.push(PipelineCall.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* bool stale */ 3:
-                    message.stale = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PipelineRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* repeated lattice.daemon.v1.PipelineCall calls = 2; */
-        for (let i = 0; i < message.calls.length; i++)
-            PipelineCall.internalBinaryWrite(message.calls[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        /* bool stale = 3; */
-        if (message.stale !== false)
-            writer.tag(3, WireType.Varint).bool(message.stale);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.PipelineRequest
@@ -9292,48 +4426,6 @@ class PipelineCall$Type extends MessageType<PipelineCall> {
             { no: 1, name: "method", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "message", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
-    }
-    create(value?: PartialMessage<PipelineCall>): PipelineCall {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.method = "";
-        message.message = new Uint8Array(0);
-        if (value !== undefined)
-            reflectionMergePartial<PipelineCall>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineCall): PipelineCall {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string method */ 1:
-                    message.method = reader.string();
-                    break;
-                case /* bytes message */ 2:
-                    message.message = reader.bytes();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PipelineCall, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string method = 1; */
-        if (message.method !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.method);
-        /* bytes message = 2; */
-        if (message.message.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.message);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -9349,62 +4441,6 @@ class PipelineReply$Type extends MessageType<PipelineReply> {
             { no: 3, name: "error_message", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<PipelineReply>): PipelineReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.messages = [];
-        message.errorCode = "";
-        message.errorMessage = "";
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<PipelineReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PipelineReply): PipelineReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated bytes messages */ 1:
-                    message.messages.push(reader.bytes());
-                    break;
-                case /* string error_code */ 2:
-                    message.errorCode = reader.string();
-                    break;
-                case /* string error_message */ 3:
-                    message.errorMessage = reader.string();
-                    break;
-                case /* repeated string warnings */ 4:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: PipelineReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated bytes messages = 1; */
-        for (let i = 0; i < message.messages.length; i++)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.messages[i]);
-        /* string error_code = 2; */
-        if (message.errorCode !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.errorCode);
-        /* string error_message = 3; */
-        if (message.errorMessage !== "")
-            writer.tag(3, WireType.LengthDelimited).string(message.errorMessage);
-        /* repeated string warnings = 4; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(4, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -9422,69 +4458,6 @@ class CallRequest$Type extends MessageType<CallRequest> {
             { no: 5, name: "stale", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
-    create(value?: PartialMessage<CallRequest>): CallRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.store = "";
-        message.method = "";
-        message.message = new Uint8Array(0);
-        message.resume = new Uint8Array(0);
-        message.stale = false;
-        if (value !== undefined)
-            reflectionMergePartial<CallRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CallRequest): CallRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* string store */ 1:
-                    message.store = reader.string();
-                    break;
-                case /* string method */ 2:
-                    message.method = reader.string();
-                    break;
-                case /* bytes message */ 3:
-                    message.message = reader.bytes();
-                    break;
-                case /* bytes resume */ 4:
-                    message.resume = reader.bytes();
-                    break;
-                case /* bool stale */ 5:
-                    message.stale = reader.bool();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: CallRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* string store = 1; */
-        if (message.store !== "")
-            writer.tag(1, WireType.LengthDelimited).string(message.store);
-        /* string method = 2; */
-        if (message.method !== "")
-            writer.tag(2, WireType.LengthDelimited).string(message.method);
-        /* bytes message = 3; */
-        if (message.message.length)
-            writer.tag(3, WireType.LengthDelimited).bytes(message.message);
-        /* bytes resume = 4; */
-        if (message.resume.length)
-            writer.tag(4, WireType.LengthDelimited).bytes(message.resume);
-        /* bool stale = 5; */
-        if (message.stale !== false)
-            writer.tag(5, WireType.Varint).bool(message.stale);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
 }
 /**
  * @generated MessageType for protobuf message lattice.daemon.v1.CallRequest
@@ -9498,55 +4471,6 @@ class CallReply$Type extends MessageType<CallReply> {
             { no: 2, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
-    }
-    create(value?: PartialMessage<CallReply>): CallReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.message = new Uint8Array(0);
-        message.resume = new Uint8Array(0);
-        message.warnings = [];
-        if (value !== undefined)
-            reflectionMergePartial<CallReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CallReply): CallReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes message */ 1:
-                    message.message = reader.bytes();
-                    break;
-                case /* bytes resume */ 2:
-                    message.resume = reader.bytes();
-                    break;
-                case /* repeated string warnings */ 3:
-                    message.warnings.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: CallReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes message = 1; */
-        if (message.message.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.message);
-        /* bytes resume = 2; */
-        if (message.resume.length)
-            writer.tag(2, WireType.LengthDelimited).bytes(message.resume);
-        /* repeated string warnings = 3; */
-        for (let i = 0; i < message.warnings.length; i++)
-            writer.tag(3, WireType.LengthDelimited).string(message.warnings[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
     }
 }
 /**
@@ -9585,6 +4509,12 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header" }, I: ExportHeader, O: CheckImportReply },
     { name: "Import", options: { "lattice.options.v1.summary": "Import one batch of an export file, and add the store if this node lacks it" }, I: ImportRequest, O: ImportReply },
     { name: "FinishImport", options: { "lattice.options.v1.summary": "Confirm that this node has everything in the export file with this header" }, I: ExportHeader, O: FinishImportReply },
+    { name: "PutChunk", options: { "lattice.options.v1.summary": "Store one chunk of a file" }, I: PutChunkRequest, O: PutChunkReply },
+    { name: "PutFile", options: { "lattice.options.v1.summary": "Make a file of stored chunks" }, I: PutFileRequest, O: File },
+    { name: "ReadFile", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a file, and fetch what this node lacks" }, I: ReadFileRequest, O: FilePart },
+    { name: "ListFiles", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the files of a store, and who holds them" }, I: ListFilesRequest, O: ListFilesReply },
+    { name: "SetFileFetching", options: { "lattice.options.v1.summary": "Choose when this node fetches files" }, I: FileFetchingRequest, O: FileFetchingReply },
+    { name: "FreeFiles", options: { "lattice.options.v1.summary": "Free unused files now" }, I: StoreRequest, O: FreeFilesReply },
     { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
     { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions, latest first" }, I: PageRequest, O: IntentionPage },
     { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },

@@ -1,0 +1,16 @@
+/** The port to the place where one store keeps the content of its files. It need not verify anything. */
+export interface BlobStorage {
+  /** Returns the size of each blob by its name, and removes what a crash left. Is called first, and once. */
+  open(): Promise<Map<string, number>>;
+  /** Undefined if the blob is missing. */
+  read(name: string): Promise<Uint8Array | undefined>;
+  /** After a crash, the blob is complete or missing. Throws `disk-full`. */
+  write(name: string, bytes: Uint8Array): Promise<void>;
+  remove(name: string): Promise<void>;
+  /** Resolves when all finished writes survive a crash. */
+  flush(): Promise<void>;
+  /** One small text beside the blobs; undefined if none was written. */
+  readNotes(): Promise<string | undefined>;
+  /** Replaces the text, atomically and durably. */
+  writeNotes(text: string): Promise<void>;
+}

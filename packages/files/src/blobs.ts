@@ -1,0 +1,125 @@
+/**
+ * The chunks and chunk lists that one store has on this node.
+ *
+ * Invariants
+ *  1. Whatever `get` returns has the hash that was asked for. A blob that has not is removed.
+ *  2. The operations on one blob run in order, so a removal never hits a blob that was put after it.
+ */
+import { LatticeError, sha256, toHex, type FileRef } from "@lattice/model";
+import type { BlobStorage } from "./blob-storage.ts";
+import { decodeList, keyOf, listOf, type BlobRef } from "./chunk-list.ts";
+
+export class Blobs {
+  readonly #storage: BlobStorage;
+  readonly #sizes: Map<string, number>;
+  readonly #onLost: () => void;
+  readonly #running = new Map<string, Promise<unknown>>();
+  /** By `keyOf`. */
+  readonly #lists = new Map<string, readonly BlobRef[]>();
+  #isClosed = false;
+
+  /** `onLost` is called when a blob turns out to be damaged. */
+  constructor(storage: BlobStorage, sizes: Map<string, number>, onLost: () => void) {
+    this.#storage = storage;
+    this.#sizes = sizes;
+    this.#onLost = onLost;
+  }
+
+  /** The size of each blob by its name. */
+  get sizes(): ReadonlyMap<string, number> {
+    return this.#sizes;
+  }
+
+  has({ name, bytes }: BlobRef): boolean {
+    return this.#sizes.get(name) === bytes;
+  }
+
+  async get(name: string): Promise<Uint8Array | undefined> {
+    if (!this.#sizes.has(name)) return undefined;
+    return await this.#inOrder(name, () => this.#readIntact(name));
+  }
+
+  /** `name` must be the hash of the bytes. */
+  put(name: string, bytes: Uint8Array): Promise<void> {
+    return this.#inOrder(name, async () => {
+      if (this.#sizes.has(name) && (await this.#readIntact(name)) !== undefined) return;
+      await this.#storage.write(name, bytes);
+      this.#sizes.set(name, bytes.length);
+    });
+  }
+
+  remove(name: string): Promise<void> {
+    this.#sizes.delete(name);
+    return this.#inOrder(name, () => this.#discard(name));
+  }
+
+  flush(): Promise<void> {
+    return this.#storage.flush();
+  }
+
+  /** Undefined if the file's list is not here, or is not a list. */
+  async chunksOf(file: FileRef): Promise<readonly BlobRef[] | undefined> {
+    const list = listOf(file);
+    if (!this.has(list)) return undefined;
+    const known = this.#lists.get(keyOf(file));
+    if (known !== undefined) return known;
+    const bytes = await this.get(list.name);
+    try {
+      const chunks = bytes && decodeList(bytes, file.size);
+      if (chunks !== undefined) this.#lists.set(keyOf(file), chunks);
+      return chunks;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** How much of a file is here; undefined if not even its list is. It does not read the chunks. */
+  async heldBytes(file: FileRef): Promise<number | undefined> {
+    const chunks = await this.chunksOf(file);
+    return chunks?.reduce((sum, chunk) => sum + (this.has(chunk) ? chunk.bytes : 0), 0);
+  }
+
+  async isComplete(file: FileRef): Promise<boolean> {
+    return (await this.heldBytes(file)) === Number(file.size);
+  }
+
+  /** Frees the memory of all other lists. */
+  keepLists(files: ReadonlyMap<string, unknown>): void {
+    for (const key of this.#lists.keys()) if (!files.has(key)) this.#lists.delete(key);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(this.#running.values());
+  }
+
+  async #readIntact(name: string): Promise<Uint8Array | undefined> {
+    const bytes = await this.#storage.read(name);
+    if (bytes !== undefined && nameOf(bytes) === name) return bytes;
+    await this.#discard(name);
+    this.#onLost();
+    return undefined;
+  }
+
+  #discard(name: string): Promise<void> {
+    this.#sizes.delete(name);
+    return this.#storage.remove(name);
+  }
+
+  #inOrder<T>(name: string, work: () => Promise<T>): Promise<T> {
+    if (this.#isClosed) return Promise.reject(storeClosed());
+    const result = this.#running.get(name)?.then(work) ?? work();
+    const forget = (): void => void (this.#running.get(name) === last && this.#running.delete(name));
+    const last: Promise<void> = result.then(forget, forget);
+    this.#running.set(name, last);
+    return result;
+  }
+}
+
+export function nameOf(bytes: Uint8Array): string {
+  return toHex(sha256(bytes));
+}
+
+export function storeClosed(): LatticeError {
+  return new LatticeError("closed", "the store was closed: try again");
+}

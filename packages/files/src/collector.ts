@@ -1,0 +1,112 @@
+/**
+ * Frees the blobs that nothing refers to: mark and sweep, with a grace period.
+ *
+ * Invariant: a blob is removed only if the references at that very moment do not lead to it, and the state is complete.
+ */
+import type { Blobs } from "./blobs.ts";
+import { listOf } from "./chunk-list.ts";
+import { GRACE_MS, SWEEP_MS, UPLOAD_MS } from "./limits.ts";
+import type { Notes } from "./notes.ts";
+import type { Reference, StoreHost } from "./store-host.ts";
+import { Timer } from "./timers.ts";
+
+interface CollectorOptions {
+  readonly host: StoreHost;
+  readonly blobs: Blobs;
+  readonly notes: Notes;
+  readonly closing: AbortSignal;
+}
+
+export class Collector {
+  readonly #options: CollectorOptions;
+  readonly #timer: Timer;
+  /** Blobs of uploads that no write has named yet. */
+  readonly #uploaded = new Set<string>();
+  #uploadedMs = -Infinity;
+
+  constructor(options: CollectorOptions) {
+    this.#options = options;
+    this.#timer = new Timer(options.host.clock, () => void this.sweep().catch(() => undefined));
+    options.closing.addEventListener("abort", () => this.#timer.stop());
+  }
+
+  /** Must be called before a blob is stored. Its grace period starts again. */
+  noteArrival(name: string): void {
+    this.#options.notes.unusedSinceMs.delete(name);
+    this.#schedule();
+  }
+
+  noteUpload(name: string): void {
+    if (!this.#isUploading) this.#uploaded.clear();
+    this.#uploadedMs = this.#options.host.clock.now();
+    this.#uploaded.add(name);
+    this.noteArrival(name);
+  }
+
+  /** Lets `sweep` free the chunks of an upload that has failed. */
+  endUploads(): void {
+    this.#uploadedMs = -Infinity;
+  }
+
+  /** Returns the number of bytes freed. Even without a grace period, it spares running uploads. */
+  async sweep(graceMs = GRACE_MS): Promise<number> {
+    const { host, blobs, notes } = this.#options;
+    const references = host.references();
+    const live = await this.#liveBlobs(references);
+    if (!host.isSettled() || host.references() !== references) {
+      this.#schedule();
+      return 0;
+    }
+    const due = this.#mark(live, graceMs);
+    const freedBytes = due.reduce((sum, name) => sum + blobs.sizes.get(name)!, 0);
+    for (const key of notes.holders.keys()) if (!references.has(key)) notes.holders.delete(key);
+    blobs.keepLists(references);
+    if (notes.unusedSinceMs.size > 0) this.#schedule();
+    else this.#timer.stop();
+    await Promise.all(due.map((name) => blobs.remove(name)));
+    await notes.save();
+    return freedBytes;
+  }
+
+  async unusedBytes(): Promise<number> {
+    const live = await this.#liveBlobs(this.#options.host.references());
+    let sum = 0;
+    for (const [name, bytes] of this.#options.blobs.sizes) if (!live.has(name)) sum += bytes;
+    return sum;
+  }
+
+  /** Returns the blobs whose time is up. */
+  #mark(live: ReadonlySet<string>, graceMs: number): string[] {
+    const { host, blobs, notes } = this.#options;
+    const now = host.clock.now();
+    const marks = new Map<string, number>();
+    const due: string[] = [];
+    if (!this.#isUploading) this.#uploaded.clear();
+    for (const name of live) this.#uploaded.delete(name);
+    for (const name of blobs.sizes.keys()) {
+      if (live.has(name)) continue;
+      const sinceMs = Math.min(now, notes.unusedSinceMs.get(name) ?? now);
+      if (now - sinceMs >= graceMs && !this.#uploaded.has(name)) due.push(name);
+      else marks.set(name, sinceMs);
+    }
+    notes.unusedSinceMs = marks;
+    return due;
+  }
+
+  async #liveBlobs(references: ReadonlyMap<string, Reference>): Promise<Set<string>> {
+    const live = new Set<string>();
+    for (const { file } of references.values()) {
+      live.add(listOf(file).name);
+      for (const { name } of (await this.#options.blobs.chunksOf(file)) ?? []) live.add(name);
+    }
+    return live;
+  }
+
+  get #isUploading(): boolean {
+    return Math.abs(this.#options.host.clock.now() - this.#uploadedMs) < UPLOAD_MS;
+  }
+
+  #schedule(): void {
+    if (!this.#options.closing.aborted) this.#timer.start(SWEEP_MS);
+  }
+}

@@ -1,0 +1,151 @@
+/** Reads files from this node's disk, and gets what is missing from members. What has arrived stays, so a new attempt resumes. */
+import { CHUNK_BYTES, LatticeError, type FileRef, type PubKey } from "@lattice/model";
+import type { Blobs } from "./blobs.ts";
+import { decodeList, invalidFile, listOf, type BlobRef } from "./chunk-list.ts";
+import { CONNECT_MS, WINDOW_COUNT } from "./limits.ts";
+import type { Peers } from "./peers.ts";
+import type { StoreHost } from "./store-host.ts";
+import { unlessAborted, within } from "./timers.ts";
+
+export interface FetchOptions {
+  readonly signal: AbortSignal;
+  /** Whether to ask only the members that are connected already. Default: false. */
+  readonly isPassive?: boolean;
+}
+
+export interface ReadOptions extends FetchOptions {
+  /** Default: 0. */
+  readonly start?: number;
+  /** Exclusive. Default: the end of the file. */
+  readonly end?: number;
+}
+
+interface FetcherOptions {
+  readonly host: StoreHost;
+  readonly blobs: Blobs;
+  readonly peers: Peers;
+  readonly closing: AbortSignal;
+  readonly onArrived: (name: string) => void;
+  /** Called when a fetch has completed a file, with the members that sent parts of it. */
+  readonly onComplete: (file: FileRef, sources: readonly PubKey[]) => void;
+}
+
+interface Obtained {
+  readonly bytes: Uint8Array;
+  /** Undefined if it was here. */
+  readonly source?: PubKey;
+}
+
+export class Fetcher {
+  readonly #options: FetcherOptions;
+  /** Readers of the same blob share one transfer. */
+  readonly #arriving = new Map<string, Promise<Obtained | undefined>>();
+  #connecting: Promise<unknown> | undefined;
+
+  constructor(options: FetcherOptions) {
+    this.#options = options;
+  }
+
+  /** Yields verified bytes in order. Throws `unavailable` if a part is neither here nor with a member that is online. */
+  async *read(file: FileRef, options: ReadOptions): AsyncIterable<Uint8Array> {
+    const { start = 0, end = Number(file.size) } = options;
+    const first = Math.floor(start / CHUNK_BYTES);
+    const chunks = (await this.#chunksOf(file, options)).slice(first, Math.ceil(end / CHUNK_BYTES));
+    let at = first * CHUNK_BYTES;
+    for await (const bytes of this.#obtainAll(file, chunks, options)) {
+      yield bytes.subarray(Math.max(0, start - at), end - at);
+      at += bytes.length;
+    }
+  }
+
+  /** Yields the list of a file, then its chunks. */
+  async *blobsOf(file: FileRef, options: FetchOptions): AsyncIterable<Uint8Array> {
+    yield (await this.#obtain(listOf(file), options)).bytes;
+    yield* this.read(file, options);
+  }
+
+  /** Resolves when the whole file is here and durable. */
+  async fetch(file: FileRef, options: FetchOptions): Promise<void> {
+    const { blobs } = this.#options;
+    const missing = (await this.#chunksOf(file, options)).filter((chunk) => !blobs.has(chunk));
+    for await (const _ of this.#obtainAll(file, missing, options));
+    await blobs.flush();
+  }
+
+  async #chunksOf(file: FileRef, options: FetchOptions): Promise<readonly BlobRef[]> {
+    return decodeList((await this.#obtain(listOf(file), options)).bytes, file.size);
+  }
+
+  async *#obtainAll(
+    file: FileRef,
+    chunks: readonly BlobRef[],
+    options: FetchOptions,
+  ): AsyncIterable<Uint8Array> {
+    const { blobs, onComplete } = this.#options;
+    const window: Promise<Obtained>[] = [];
+    const sources = new Map<string, PubKey>();
+    for (let next = 0; next < chunks.length || window.length > 0;) {
+      for (; next < chunks.length && window.length < WINDOW_COUNT; next++) {
+        window.push(this.#obtain(chunks[next]!, options));
+        // The loop reports only the first error.
+        window.at(-1)!.catch(() => undefined);
+      }
+      const { bytes, source } = await window.shift()!;
+      if (source !== undefined) sources.set(String(source), source);
+      if (window.length === 0 && sources.size > 0 && (await blobs.isComplete(file)))
+        onComplete(file, [...sources.values()]);
+      yield bytes;
+    }
+  }
+
+  async #obtain(blob: BlobRef, { signal, isPassive = false }: FetchOptions): Promise<Obtained> {
+    signal.throwIfAborted();
+    let found = await unlessAborted(this.#shared(blob), signal);
+    if (found === undefined && !isPassive) {
+      await unlessAborted(this.#connect(), signal);
+      found = await unlessAborted(this.#shared(blob), signal);
+    }
+    this.#options.closing.throwIfAborted();
+    if (found === undefined) throw this.#unavailable();
+    if (found.bytes.length !== blob.bytes) throw invalidFile();
+    return found;
+  }
+
+  #shared(blob: BlobRef): Promise<Obtained | undefined> {
+    const key = `${blob.name}-${blob.bytes}`;
+    let arriving = this.#arriving.get(key);
+    if (arriving === undefined) {
+      arriving = this.#find(blob).finally(() => this.#arriving.delete(key));
+      this.#arriving.set(key, arriving);
+    }
+    return arriving;
+  }
+
+  async #find(blob: BlobRef): Promise<Obtained | undefined> {
+    const { blobs, peers, onArrived } = this.#options;
+    const bytes = await blobs.get(blob.name);
+    if (bytes !== undefined) return { bytes };
+    const fetched = await peers.get(blob);
+    if (fetched === undefined) return undefined;
+    onArrived(blob.name);
+    await blobs.put(blob.name, fetched.bytes);
+    return fetched;
+  }
+
+  #connect(): Promise<unknown> {
+    const { host, closing } = this.#options;
+    this.#connecting ??= within({ clock: host.clock, ms: CONNECT_MS, signal: closing }, (signal) =>
+      host.connect(signal),
+    ).finally(() => (this.#connecting = undefined));
+    return this.#connecting;
+  }
+
+  #unavailable(): LatticeError {
+    return new LatticeError(
+      "unavailable",
+      this.#options.host.members().length === 0
+        ? "the file is missing or damaged on this node, and the store has no other member: put it again, or import a backup"
+        : "the file is not complete on this node, and no member that is online has the rest: try again when one that has it is online",
+    );
+  }
+}

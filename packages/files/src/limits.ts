@@ -1,0 +1,39 @@
+/** Limits of files. Those of the format are in model. */
+
+/** Blobs travel in frames of this size, so that a slow peer can be told from a stalled one. */
+export const PIECE_BYTES = 128 << 10;
+/** Chunks that one reader requests ahead. */
+export const WINDOW_COUNT = 8;
+/** Files whose status is asked of one peer at once. */
+export const STATUS_WINDOW_COUNT = 64;
+/** Channels that one peer is served on at once. Each serves one store, and holds a chunk in memory. */
+export const SERVED_PER_PEER_COUNT_MAX = 64;
+
+/** A peer that owes an answer and makes no progress for this long is skipped. */
+export const STALL_MS = 15_000;
+/** How long a peer that stalled or sent wrong bytes is not asked. */
+export const SHUN_MS = 60_000;
+/** A channel without requests is closed after this time, and by the serving side after `SERVE_IDLE_MS`. */
+export const IDLE_MS = 5_000;
+export const SERVE_IDLE_MS = 60_000;
+/** How long a reader waits for members that are not connected. */
+export const CONNECT_MS = 5_000;
+/** How long a listing waits for members to say what they hold. */
+export const SURVEY_MS = 2_000;
+/** Interval at which a member that was asked to keep a file is asked for its progress. */
+export const POLL_MS = 200;
+/** How long one attempt waits for a member to take the files of a node that leaves. */
+export const HAND_OVER_MS = 60_000;
+
+/** Delay between a write and the look at the files that the state refers to, so that writes share it. */
+export const SETTLE_MS = 250;
+/** Pauses between attempts to fetch files in the background. */
+export const RETRY_MS_MIN = 2_000;
+export const RETRY_MS_MAX = 3_600_000;
+
+/** Content that nothing refers to is kept this long, for members that are behind and for writes that a revocation brings back. */
+export const GRACE_MS = 7 * 24 * 3_600_000;
+/** Interval of the check for that, while there is such content. */
+export const SWEEP_MS = 6 * 3_600_000;
+/** An upload counts as running for this long after its last chunk. */
+export const UPLOAD_MS = 60_000;

@@ -1,0 +1,27 @@
+import type { Clock, FileRef, Hash, PubKey } from "@lattice/model";
+import type { Channel } from "@lattice/net";
+
+/** A file that the state of a store refers to. */
+export interface Reference {
+  readonly file: FileRef;
+  /** What refers to it, such as keys. */
+  readonly names: readonly Uint8Array[];
+}
+
+/** What the files of one store need from the store and its node. */
+export interface StoreHost {
+  readonly genesisHash: Hash;
+  readonly clock: Clock;
+  /** By `keyOf`. It is the same object as long as the same things refer to the same files. Empty during a rebuild. */
+  references(): ReadonlyMap<string, Reference>;
+  /** False while the state may lack references, so that nothing may be freed. */
+  isSettled(): boolean;
+  /** All other members. */
+  members(): readonly PubKey[];
+  connected(): readonly PubKey[];
+  mayRead(peer: PubKey): boolean;
+  /** Tries once to connect to the other members. */
+  connect(signal: AbortSignal): Promise<unknown>;
+  /** Opens a channel for `FILES_PROTOCOL`. */
+  dial(peer: PubKey, signal: AbortSignal): Promise<Channel>;
+}

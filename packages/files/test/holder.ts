@@ -1,0 +1,114 @@
+/** The files of one store on several nodes: real directories, a network in memory, and a state that the test sets. */
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
+import { MemoryNetwork, type Transport } from "@lattice/net";
+import { FakeClock } from "@lattice/testkit";
+import { onTestFinished } from "vitest";
+import { keyOf } from "../src/chunk-list.ts";
+import { DirectoryStorage } from "../src/directory-storage.ts";
+import { FILES_PROTOCOL, type FileRequest } from "../src/protocol.ts";
+import { serveChannel, type Served } from "../src/serve-channel.ts";
+import { StoreFiles } from "../src/store-files.ts";
+import type { Reference, StoreHost } from "../src/store-host.ts";
+
+export const NEVER = new AbortController().signal;
+
+export class Team {
+  readonly clock = new FakeClock();
+  readonly network = new MemoryNetwork();
+  readonly holders: Holder[] = [];
+  references: ReadonlyMap<string, Reference> = new Map();
+  isSettled = true;
+
+  async add(name: string): Promise<Holder> {
+    const holder = new Holder(this, name);
+    this.holders.push(holder);
+    await holder.start();
+    return holder;
+  }
+
+  refer(...files: FileRef[]): void {
+    this.references = new Map(files.map((file) => [keyOf(file), { file, names: [] }]));
+    for (const { files: each } of this.holders) each.noteWrite();
+  }
+
+  /** Lets time pass in small steps until the work has ended. */
+  async during<T>(work: Promise<T>, stepMs: number): Promise<T> {
+    const timer = setInterval(() => this.clock.advance(stepMs), 5);
+    return await work.finally(() => clearInterval(timer));
+  }
+}
+
+export class Holder {
+  readonly key: PubKey;
+  readonly directory = mkdtempSync(join(tmpdir(), "lattice-files-"));
+  readonly requests: FileRequest[] = [];
+  files!: StoreFiles;
+  isMember = true;
+  /** Replaces the honest answers. */
+  answer: Served["answer"] = (peer, request) => this.files.answer(peer, request);
+  readonly #team: Team;
+  readonly #transport: Transport;
+
+  constructor(team: Team, name: string) {
+    this.#team = team;
+    this.key = sha256(utf8(name)) as Uint8Array as PubKey;
+    this.#transport = team.network.transport(this.key);
+    const answer: Served["answer"] = (peer, request) => {
+      this.requests.push(request);
+      return this.answer(peer, request);
+    };
+    const options = { clock: team.clock, find: () => Promise.resolve({ answer }) };
+    this.#transport.handle(FILES_PROTOCOL, (channel) => void serveChannel(channel, options));
+    onTestFinished(async () => {
+      await this.files.close();
+      rmSync(this.directory, { recursive: true });
+    });
+  }
+
+  async start(): Promise<void> {
+    await this.files?.close();
+    this.files = await StoreFiles.open(this.#host(), new DirectoryStorage(this.directory));
+  }
+
+  async put(content: Uint8Array): Promise<FileRef> {
+    const hashes = [];
+    for (let at = 0; at < content.length; at += CHUNK_BYTES)
+      hashes.push(await this.files.addBlob(content.subarray(at, at + CHUNK_BYTES)));
+    return await this.files.addFile(BigInt(content.length), hashes);
+  }
+
+  /** Returns the hash of what it has read. */
+  async read(file: FileRef, range: { start?: number; end?: number } = {}): Promise<string> {
+    const parts: Uint8Array[] = [];
+    for await (const part of this.files.fetcher.read(file, { ...range, signal: NEVER })) parts.push(part);
+    return nameOf(Buffer.concat(parts));
+  }
+
+  blobNames(): string[] {
+    return readdirSync(this.directory).filter((name) => name !== "notes.json");
+  }
+
+  #host(): StoreHost {
+    const team = this.#team;
+    const members = (): PubKey[] =>
+      team.holders.filter((each) => each !== this && each.isMember).map(({ key }) => key);
+    return {
+      genesisHash: sha256(utf8("store")),
+      clock: team.clock,
+      references: () => team.references,
+      isSettled: () => team.isSettled,
+      members,
+      connected: members,
+      mayRead: (peer) => members().some((key) => equalBytes(key, peer)),
+      connect: () => Promise.resolve(),
+      dial: (peer, signal) => this.#transport.open(peer, FILES_PROTOCOL, { signal }),
+    };
+  }
+}
+
+export function nameOf(bytes: Uint8Array): string {
+  return toHex(sha256(bytes));
+}
