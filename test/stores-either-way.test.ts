@@ -130,7 +130,7 @@ function codeOf(call: Promise<unknown>): Promise<string> {
 
 const text = (bytes: Uint8Array | bigint): string => Buffer.from(bytes as Uint8Array).toString();
 
-describe.each(places)("on %s", (_place, open) => {
+describe.each(places)("on %s", (place, open) => {
   test("a removal from a set has seen the earlier additions", async () => {
     const tags = await Called.make(await open(), set.type, "tags");
     await tags.call("add", { name: "tags", elements: ["red", "blue"] });
@@ -146,6 +146,9 @@ describe.each(places)("on %s", (_place, open) => {
     const key = utf8("color");
     const { hash } = await kv.call("put", { key, value: utf8("red") });
     expect(hash).toHaveLength(32);
+    const withFile = kv.call("put", { key: utf8("photo"), file: { size: 1n, hash } });
+    expect(await codeOf(withFile)).toBe(place === "a cluster" ? "unimplemented" : "none");
+    await kv.call("delete", { key: utf8("photo") });
     expect(text((await kv.call("get", { key })).value)).toBe("red");
     expect(await codeOf(kv.call("put", { key, value: utf8("x"), if: ["none"] }))).toBe("conflict");
     expect(await codeOf(kv.call("put", { key: utf8(""), value: utf8("x") }))).toBe("invalid-argument");

@@ -33,8 +33,9 @@ fun main(arguments: Array<String>) {
     attempt { if (notes.get("a/b//c") == null) "missing" else "there" }
     for (key in 0..6) notes.set("large/$key", ByteArray(512 shl 10))
     attempt { notes.list("large/").sumBy { it.second.size } }
-    attempt { notes.set("large", ByteArray((512 shl 10) + 1)) }
-    attempt { notes.set("large", ByteArray(40 shl 20)) }
+    notes.set("large", ByteArray((512 shl 10) + 1))
+    attempt { notes.get("large")!!.size }
+    attempt { Store("nots", port).set("large", ByteArray(40 shl 20)) }
     attempt { notes.get("") }
     for (store in listOf(Store("nots", port), Store("cases", port, "guess"), Store("cases", unused))) {
         attempt { store.get("hello") }

@@ -39,8 +39,9 @@ attempt(lambda: "missing" if notes.get("a/b//c") is None else "there")
 for key in range(7):
     notes.set(f"large/{key}", bytes(512 << 10))
 attempt(lambda: sum(len(value) for _, value in notes.list("large/")))
-attempt(lambda: notes.set("large", bytes((512 << 10) + 1)))
-attempt(lambda: notes.set("large", bytes(40 << 20)))
+notes.set("large", bytes((512 << 10) + 1))
+attempt(lambda: len(notes.get("large")))
+attempt(lambda: Store("nots", port).set("large", bytes(40 << 20)))
 attempt(lambda: notes.get(""))
 for store in [Store("nots", port), Store("cases", port, "guess"), Store("cases", unused)]:
     attempt(lambda: store.get("hello"))

@@ -65,9 +65,14 @@ describe("a node with two stores", () => {
       says: ["key has 4097 bytes", "at most 4096"],
     },
     {
-      what: "a value that is too large",
-      words: () => ["put", "kept", file("value", "v".repeat((512 << 10) + 1)), "--store", "first"],
-      says: ["524289 bytes", "at most 524288"],
+      what: "a key that is too large",
+      words: () => ["put", file("key", "k".repeat(4097)), "v", "--store", "first"],
+      says: ["4097 bytes", "at most 4096"],
+    },
+    {
+      what: "a directory as a value",
+      words: () => ["put", "kept", `@${node.dataDirectory}`, "--store", "first"],
+      says: ["is a directory"],
     },
     { what: "an empty key", words: () => ["put", "", "v", "--store", "first"], says: ["key is empty"] },
     {

@@ -118,6 +118,24 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
     }
   });
 
+  it("never show a file as a value on the older node, which waits for its update", async () => {
+    const [ann, eve] = [newNode(), newNode(undefined, {}, released)];
+    await Promise.all([ann.start(), eve.start()]);
+    await ann.answer("store", "create", "--root");
+    const content = "x".repeat(600_000);
+    expect((await ann.run(["put", "photo", "-"], content)).code).toBe(0);
+    await eve.run(["join", await ann.answer("peer", "invite")]);
+    await eventually(async () =>
+      expect(await eve.answer("store", "status")).toMatch(/update (?:it|this node)/),
+    );
+    expect(await eve.run(["get", "photo"])).toMatchObject({ code: 1, out: "" });
+    await eve.stop();
+    const updated = newNode(eve.dataDirectory);
+    await updated.start();
+    await updated.answer("store", "sync");
+    expect(await updated.answer("get", "photo")).toBe(content);
+  });
+
   it("agree on a revocation after the older node is updated, which relays until then", async () => {
     const [ann, ben, cara] = [newNode(), newNode(), newNode()];
     const eve = newNode(undefined, {}, released);

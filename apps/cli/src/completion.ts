@@ -18,6 +18,7 @@ import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
 import { storeKey } from "./store-key.ts";
 import { methodSummary, type StoreMethod } from "./store-methods.ts";
+import { outputFlagsOf } from "./files/flags.ts";
 import { waitFlagsOf } from "./wait.ts";
 import { quoteWord, splitWords } from "./tokenizer.ts";
 
@@ -138,7 +139,10 @@ class Completion {
     const { fields } = method.request;
     if (last.startsWith("-")) {
       const own = fields.map((field) => ({ word: `--${kebabCase(field.name)}`, help: helpOf(field) }));
-      const waits = waitFlagsOf(method).map(({ name, help }) => ({ word: `--${name}`, help }));
+      const waits = [...waitFlagsOf(method), ...outputFlagsOf(method)].map(({ name, help }) => ({
+        word: `--${name}`,
+        help,
+      }));
       return [...own, ...waits, ...this.#flagCandidates()];
     }
     const fieldOf = (word: string) =>

@@ -4,6 +4,7 @@ import { daemon } from "@lattice/proto";
 import { LatticeError } from "@lattice/model";
 import type { Console } from "./console.ts";
 import { UsageError } from "./errors.ts";
+import { fileFieldsOf } from "./fields/file-field.ts";
 import { isMark } from "./fields/message.ts";
 import { isTokenField } from "./fields/names.ts";
 import type { Paint } from "./print/paint.ts";
@@ -117,7 +118,10 @@ export class Output {
 
 /** Returns undefined if the value is absent. */
 function onlyBytes(type: MessageType, message: object): Uint8Array | undefined {
-  const [field, ...others] = type.fields.filter((each) => !isMark(each) && !isTokenField(each));
+  const file = fileFieldsOf(type)?.file;
+  const [field, ...others] = type.fields.filter(
+    (each) => !isMark(each) && !isTokenField(each) && each !== file,
+  );
   if (field === undefined || others.length > 0 || !isBytes(field) || isRepeated(field)) {
     throw new UsageError("--raw works only for an answer with a single value");
   }

@@ -3,7 +3,7 @@
  * of the store's type.
  */
 import type { LatticeClient } from "@lattice/api";
-import { didYouMean, LatticeError, nearest } from "@lattice/model";
+import { didYouMean, LatticeError, nearest, type FileRef } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import {
   findCommand,
@@ -15,16 +15,19 @@ import {
 } from "./commands/registry.ts";
 import type { Context } from "./context.ts";
 import { UsageError } from "./errors.ts";
+import { fileOf } from "./fields/file-field.ts";
 import { toJson } from "./fields/json.ts";
+import { buildRequest } from "./files/build-request.ts";
+import { outputFlagsOf } from "./files/flags.ts";
 import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
 import { commandHelp, familyHelp, methodHelp, methodListHelp, overview } from "./help.ts";
 import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
 import { Output } from "./output.ts";
 import { Progress } from "./progress.ts";
-import { renderCommandReply, renderEvent, renderReply } from "./print/reply.ts";
+import { markNotes, renderCommandReply, renderEvent, renderReply } from "./print/reply.ts";
 import type { Session } from "./session.ts";
 import { storeKey } from "./store-key.ts";
-import { encodeRequest, type StoreMethod } from "./store-methods.ts";
+import type { StoreMethod } from "./store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "./subscriptions.ts";
 import { waitFlagsOf, writeAndWait } from "./wait.ts";
 
@@ -195,27 +198,62 @@ interface Call {
 }
 
 async function call(context: Context, { method, given, label }: Call): Promise<void> {
-  const { values, words } = takeFlags(given.words, waitFlagsOf(method));
+  const { values, switches, words } = takeFlags(given.words, [
+    ...waitFlagsOf(method),
+    ...outputFlagsOf(method),
+  ]);
+  const [path] = values.get("output") ?? [];
+  if (path === undefined && switches.has("force")) throw new UsageError("--force needs --output");
+  const target = path === undefined ? undefined : { path, mayReplace: switches.has("force") };
   await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
-    send(context, { method, given: { ...given, words }, label }),
+    send(context, { method, given: { ...given, words }, label }, target),
   );
 }
 
-async function send(context: Context, { method, given, label }: Call): Promise<void> {
-  const message = encodeRequest(
-    method,
-    given,
-    await context.input([...given.words, ...(given.literal ?? [])]),
-  );
+interface Target {
+  readonly path: string;
+  readonly mayReplace: boolean;
+}
+
+/** Returns the files that the request names. */
+async function send(
+  context: Context,
+  { method, given, label }: Call,
+  target: Target | undefined,
+): Promise<readonly FileRef[]> {
+  const { message, files } = await buildRequest(context, method, given);
   const { stale } = context;
   const request = { store: storeKey(await context.store()), method: method.rpc, message, stale };
   const client = await context.client();
   if (method.kind === "stream") {
     await stream(context, { client, request, method, label });
-    return;
+    return [];
   }
-  const { output, signal } = context;
-  showAnswer(output, method, await client.dynamic.call(request, { signal }));
+  const answer = await client.dynamic.call(request, { signal: context.signal });
+  if (!(await saveAnswer(context, { method, answer, target }))) showAnswer(context.output, method, answer);
+  return files;
+}
+
+/** Writes the value to `target`, or a file to an output that is not a terminal. Returns false if it does neither. */
+async function saveAnswer(
+  context: Context,
+  { method, answer, target }: { method: StoreMethod; answer: daemon.CallReply; target: Target | undefined },
+): Promise<boolean> {
+  if (outputFlagsOf(method).length === 0) return false;
+  const { output, session } = context;
+  const { mode, console } = session.options;
+  const reply = method.reply.fromBinary(answer.message);
+  const file = fileOf(method.reply, reply);
+  const isPiped = output.isRaw || (mode === "one-shot" && !console.isTerminal && !output.json);
+  if (target === undefined && (file === undefined || !isPiped)) return false;
+  const content = file ?? (reply as { value?: Uint8Array }).value;
+  if (content === undefined) return false;
+  for (const text of answer.warnings) output.warn(text);
+  const { writeContent } = await import("./files/write-content.ts");
+  await writeContent(context, content, target ?? { path: "-", mayReplace: false });
+  if (output.json) showJson(output, method, reply);
+  else for (const note of markNotes(method.reply, reply)) output.note(note);
+  return true;
 }
 
 /** Throws `not-found` if a query has found nothing. */

@@ -7,7 +7,14 @@ import { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/api";
 import { LatticeError } from "@lattice/model";
 import { UsageError } from "./errors.ts";
-import { namedFields, parseArguments, positionalFields, type ArgumentWords } from "./fields/arguments.ts";
+import {
+  namedFields,
+  parseArguments,
+  positionalFields,
+  typedFields,
+  type ArgumentOptions,
+  type ArgumentWords,
+} from "./fields/arguments.ts";
 import { isBool, type MessageType } from "./fields/message.ts";
 import { kebabCase } from "./fields/names.ts";
 import type { Reflection } from "./node-access.ts";
@@ -87,12 +94,17 @@ export function methodSummary({ summary, role }: StoreMethod): string {
 
 /** Returns the encoded request for the given arguments. */
 export function encodeRequest(method: StoreMethod, given: ArgumentWords, input?: Uint8Array): Uint8Array {
+  return method.request.toBinary(parseRequest(method, given, { input }));
+}
+
+export function parseRequest(
+  method: StoreMethod,
+  given: ArgumentWords,
+  options: Omit<ArgumentOptions, "isComplete">,
+): Record<string, unknown> {
   try {
-    const request = parseArguments(method.request, given, {
-      isComplete: method.kind === "command",
-      input,
-    });
-    return method.request.toBinary(request as Record<string, unknown>);
+    const isComplete = method.kind === "command";
+    return parseArguments(method.request, given, { ...options, isComplete }) as Record<string, unknown>;
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(error.message, method.usage) : error;
   }
@@ -115,5 +127,5 @@ function usageOf({ name, kind, request }: MethodShape): string {
 }
 
 function argumentsOf(request: MessageType): StoreMethod["arguments"] {
-  return request.fields.map((field) => ({ name: kebabCase(field.name), help: helpOf(field) }));
+  return typedFields(request).map((field) => ({ name: kebabCase(field.name), help: helpOf(field) }));
 }

@@ -1,5 +1,5 @@
 /** `--wait`: a command that writes returns only when other members have the write on disk. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, type FileRef } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "./context.ts";
 import { parseDurationMs } from "./duration.ts";
@@ -36,17 +36,17 @@ export function waitFlagsOf({ kind, request }: StoreMethod): readonly Flag[] {
   return kind === "command" && !isTaken ? WAIT_FLAGS : [];
 }
 
-/** Runs `write`, then waits as the flags ask. Writes nothing if they are invalid. `store` defaults to the selected one. */
+/** Runs `write`, then waits as the flags ask, also for the files that it returns. Writes nothing if they are invalid. `store` defaults to the selected one. */
 export async function writeAndWait(
   context: Context,
   { given, store }: { given: Given; store?: string },
-  write: () => Promise<void> | void,
+  write: () => Promise<readonly FileRef[] | void> | void,
 ): Promise<void> {
   const members = [...given("wait")];
   const [timeout] = given("wait-timeout");
   if (members.length === 0) {
     if (timeout !== undefined) throw new UsageError("--wait-timeout needs --wait");
-    return await write();
+    return void (await write());
   }
   const request = {
     members,
@@ -56,9 +56,9 @@ export async function writeAndWait(
   await waitFor(context, { ...request, dryRun: true }).catch((error: unknown) => {
     throw withPrefix("nothing written", error);
   });
-  await write();
+  const files = [...((await write()) ?? [])];
   context.progress(`written here; waiting for ${members.join(", ")}`);
-  await waitFor(context, request).catch((error: unknown) => {
+  await waitFor(context, { ...request, files }).catch((error: unknown) => {
     throw LatticeError.from(error).code === "timeout"
       ? error
       : withPrefix("written here, but not confirmed", error);

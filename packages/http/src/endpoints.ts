@@ -117,7 +117,7 @@ function storeEndpoint(
   const waitMethod = handlers.store.service.methods.find(({ name }) => name === "Wait")!;
   const waitFor = async (
     { store, wait, signal }: EndpointCall,
-    options: { dryRun: boolean },
+    options: { dryRun: boolean; files?: readonly object[] },
   ): Promise<void> => {
     if (wait !== undefined && !isSafe)
       await callUnary(handlers.store, waitMethod, { ...wait, ...options, store }, { signal });
@@ -149,7 +149,7 @@ function storeEndpoint(
       const reply = await callUnary(handlers.dynamic, dynamicMethod("Call"), wrapped, {
         signal: call.signal,
       });
-      await waitFor(call, { dryRun: false });
+      await waitFor(call, { dryRun: false, files: filesIn(request) });
       return decode(reply);
     },
     async *stream(request, call) {
@@ -160,6 +160,11 @@ function storeEndpoint(
       for await (const event of events) yield decode(event);
     },
   };
+}
+
+/** By convention, a request names its file in the field `file`. */
+function filesIn({ file }: { file?: Partial<daemon.File> }): readonly object[] {
+  return file?.hash instanceof Uint8Array && typeof file.size === "bigint" ? [file] : [];
 }
 
 function summaryOf({ options }: MethodInfo): string {

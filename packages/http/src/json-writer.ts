@@ -33,6 +33,8 @@ class Writer extends ReflectionJsonWriter {
     fieldName: string,
     options: JsonWriteOptions,
   ): JsonValue | undefined {
+    // Values had no such field in the first release, and an ordinary value keeps its shape.
+    if (value === undefined && fieldName === "file") return undefined;
     // Types such as google.protobuf.Timestamp have their own JSON form.
     const isPlain = type.internalJsonWrite === MessageType.prototype.internalJsonWrite;
     if (!isPlain || value === undefined) return super.message(type, value, fieldName, options);

@@ -219,10 +219,10 @@ describe("an invalid request", () => {
     expect(heads.size).toBe(0);
   });
 
-  test("with a body that is longer than a message gets status 413", async () => {
+  test("with a body that is longer than a file gets status 413", async () => {
     const notes = await Notes.open();
-    const body = new Uint8Array((8 << 20) + 1);
-    expect((await notes.ask("k", { method: "PUT", body })).json).toMatchObject({ status: 413 });
+    const headers = { "content-length": String(2 ** 30 + 1) };
+    expect((await notes.ask("k", { method: "PUT", headers })).json).toMatchObject({ status: 413 });
   });
 
   test("without the token, or from another page, neither reads nor writes", async () => {

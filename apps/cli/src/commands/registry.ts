@@ -7,6 +7,7 @@ import { clusterCommands } from "./cluster.ts";
 import { debugCommands } from "./debug.ts";
 import { doctorCommand } from "./doctor.ts";
 import { explainCommand } from "./explain.ts";
+import { filesCommand } from "./files.ts";
 import { identityCommands } from "./identity.ts";
 import { joinCommand } from "./join.ts";
 import { lifecycleCommands } from "./lifecycle.ts";
@@ -28,6 +29,7 @@ export const COMMANDS: readonly Command[] = [
   ...transferCommands,
   explainCommand,
   ...receiptCommands,
+  filesCommand,
   ...peerCommands,
   ...roleCommands,
   ...whyCommands,

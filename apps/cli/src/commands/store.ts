@@ -6,6 +6,7 @@ import { ancestry, isInUse } from "../store-family.ts";
 import { storeHex, storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
 import { explainOlderNode, WAIT_FLAGS, writeAndWait } from "../wait.ts";
+import { warnOfMissingFiles } from "./files.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
@@ -134,6 +135,7 @@ export const storeCommands: readonly Command[] = [
       const request = { store: storeKey(await context.store()), name: args.text("name") };
       const store = await (await context.client()).store.copy(request, { signal });
       output.show("Store", store, () => [storeKey(store)]);
+      await warnOfMissingFiles(context, storeKey(store));
     },
   },
   {

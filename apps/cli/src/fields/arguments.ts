@@ -14,6 +14,7 @@ import type { FieldInfo } from "@protobuf-ts/runtime";
 import { UsageError } from "../errors.ts";
 import { unknownFlag } from "../flags.ts";
 import { LINE_FLAGS } from "../invocation.ts";
+import { fileFieldsOf } from "./file-field.ts";
 import { isBool, oneofMember, type MessageType } from "./message.ts";
 import { fieldSpellings, isNamedOnly, kebabCase } from "./names.ts";
 import { parseBool, parseElements, parseEntry, parseValue } from "./value.ts";
@@ -32,18 +33,26 @@ export interface ArgumentOptions {
   readonly isComplete: boolean;
   /** The value of the word "-" in a field of bytes. */
   readonly input?: Uint8Array | undefined;
+  /** Is offered the word of each single field. If it returns true, the field stays empty, for the caller to fill. */
+  readonly defers?: ((field: FieldInfo, word: string) => boolean) | undefined;
 }
 
 export function parseArguments(type: MessageType, given: ArgumentWords, options: ArgumentOptions): object {
-  return new ArgumentParser(type, options.input).parse(given, options);
+  return new ArgumentParser(type, options).parse(given, options);
 }
 
 export function positionalFields(type: MessageType): readonly FieldInfo[] {
-  return type.fields.filter((field) => !isNamed(field));
+  return typedFields(type).filter((field) => !isNamed(field));
 }
 
 export function namedFields(type: MessageType): readonly FieldInfo[] {
-  return type.fields.filter(isNamed);
+  return typedFields(type).filter(isNamed);
+}
+
+/** Nobody types the reference to a file. It comes from `@FILE` for the value. */
+export function typedFields(type: MessageType): readonly FieldInfo[] {
+  const file = fileFieldsOf(type)?.file;
+  return file === undefined ? type.fields : type.fields.filter((field) => field !== file);
 }
 
 function isNamed(field: FieldInfo): boolean {
@@ -56,10 +65,12 @@ class ArgumentParser {
   readonly #given = new Set<FieldInfo>();
 
   readonly #input: Uint8Array | undefined;
+  readonly #defers: ArgumentOptions["defers"];
 
-  constructor(type: MessageType, input: Uint8Array | undefined) {
+  constructor(type: MessageType, { input, defers }: ArgumentOptions) {
     this.#type = type;
     this.#input = input;
+    this.#defers = defers;
     this.#message = type.create();
   }
 
@@ -115,11 +126,11 @@ class ArgumentParser {
   }
 
   #fieldOf(name: string): FieldInfo | undefined {
-    return this.#type.fields.find((field) => fieldSpellings(field).includes(name));
+    return typedFields(this.#type).find((field) => fieldSpellings(field).includes(name));
   }
 
   #unknownFlag(name: string): never {
-    const fields = this.#type.fields.map((field) => kebabCase(field.name));
+    const fields = typedFields(this.#type).map((field) => kebabCase(field.name));
     throw unknownFlag(`--${name}`, { known: [...fields, ...LINE_FLAGS.map((flag) => flag.name)] });
   }
 
@@ -132,6 +143,8 @@ class ArgumentParser {
     } else if (isRepeated(field)) {
       (this.#message[field.localName] as unknown[]).push(...parseElements(field, word, this.#input));
       this.#given.add(field);
+    } else if (this.#defers?.(field, word) === true) {
+      this.#set(field, new Uint8Array());
     } else {
       this.#set(field, parseValue(field, word, this.#input));
     }

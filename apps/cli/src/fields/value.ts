@@ -135,11 +135,15 @@ function readBytes(path: string, name: string): Uint8Array {
   try {
     return new Uint8Array(readFileSync(path));
   } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "does not exist" : "cannot be read";
-    throw new UsageError(
-      `${name}: the file "${path}" ${reason}; write text:@… for a value that starts with @`,
-    );
+    throw unreadableFile(path, { name, error });
   }
+}
+
+export function unreadableFile(path: string, { name, error }: { name: string; error: unknown }): UsageError {
+  const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "does not exist" : "cannot be read";
+  return new UsageError(
+    `${name}: the file "${path}" ${reason}; write text:@… for a value that starts with @`,
+  );
 }
 
 function parseEnum(element: ElementInfo & { kind: "enum" }, word: string, name: string): number {

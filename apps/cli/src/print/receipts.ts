@@ -27,10 +27,10 @@ export function receiptLines(reply: daemon.ReceiptsReply, options: RenderOptions
 }
 
 function summaryText(
-  { summary, unconfirmedCount }: daemon.ReceiptsReply,
+  { summary, unconfirmedCount, onlyHereFileCount }: daemon.ReceiptsReply,
   { paint = plainPaint }: RenderOptions,
 ): string {
-  return unconfirmedCount > 0n ? paint("warning", summary) : summary;
+  return unconfirmedCount > 0n || onlyHereFileCount > 0 ? paint("warning", summary) : summary;
 }
 
 function memberText({ name, peer, summary, away }: daemon.MemberReceipt): string {

@@ -8,7 +8,9 @@
  *   no value, but one was possible        `missing`
  */
 import { hasPresence, helpOf, isIdField, isRepeated, valueOf } from "@lattice/api/reflecting";
+import type { FileRef } from "@lattice/model";
 import type { FieldInfo } from "@protobuf-ts/runtime";
+import { fileFieldsOf, fileOf, fileText } from "../fields/file-field.ts";
 import { isBool, isMark, isPopulated } from "../fields/message.ts";
 import type { Message, MessageType } from "../fields/message.ts";
 import { isTokenField, kebabCase, labelOf } from "../fields/names.ts";
@@ -38,16 +40,19 @@ const FLATTEN_DEPTH_MAX = 2;
 
 export function renderReply(type: MessageType, message: object, options: RenderOptions): Rendering {
   const marks = type.fields.filter(isMark);
-  const data = type.fields.filter((field) => !marks.includes(field));
+  const file = fileOf(type, message);
+  if (file !== undefined && type.fields.length - marks.length === 2) {
+    const notes = ["add --output FILE to save it", ...markNotes(type, message)];
+    return { lines: [fileText(file)], notes, missing: false };
+  }
+  const unused = file === undefined ? fileFieldsOf(type)?.file : undefined;
+  const data = type.fields.filter((field) => !marks.includes(field) && field !== unused);
   if (data.length === 0) return { lines: renderMarks(marks, message), notes: [], missing: false };
   const tokens = options.verbose ? [] : data.filter(isTokenField);
   const shown = data.filter((field) => !tokens.includes(field) || data.length === 1);
   return {
     lines: renderFields(shown, message, options),
-    notes: [
-      ...marks.filter((field) => isPopulated(message, field)).map(markNote),
-      ...tokenNotes(tokens, message),
-    ],
+    notes: [...markNotes(type, message), ...tokenNotes(tokens, message)],
     missing: data.every((field) => hasPresence(field) && valueOf(message, field) === undefined),
   };
 }
@@ -126,6 +131,10 @@ function renderMarks(marks: readonly FieldInfo[], message: object): string[] {
   return alignRows(marks.map((field) => [kebabCase(field.name), String(valueOf(message, field))]));
 }
 
+export function markNotes(type: MessageType, message: object): string[] {
+  return type.fields.filter((field) => isMark(field) && isPopulated(message, field)).map(markNote);
+}
+
 function markNote(field: FieldInfo): string {
   const help = helpOf(field);
   return help === "" ? kebabCase(field.name) : `${kebabCase(field.name)}: ${help}`;
@@ -145,6 +154,8 @@ interface Column {
   /** The nested messages that lead to the field. */
   readonly path: readonly FieldInfo[];
   readonly field: FieldInfo;
+  /** A file that is shown in place of the field. */
+  readonly file?: FieldInfo | undefined;
 }
 
 /** Formats a table with a header, without empty columns. */
@@ -170,11 +181,14 @@ function columnsOf(type: MessageType, options: RenderOptions): [columns: Column[
 }
 
 function flatten(type: MessageType, path: readonly FieldInfo[]): Column[] {
-  return type.fields.flatMap((field) =>
-    field.kind === "message" && !isRepeated(field) && path.length < FLATTEN_DEPTH_MAX
-      ? flatten(field.T(), [...path, field])
-      : [{ path, field }],
-  );
+  const { value, file } = fileFieldsOf(type) ?? {};
+  return type.fields
+    .filter((field) => field !== file)
+    .flatMap((field) =>
+      field.kind === "message" && !isRepeated(field) && path.length < FLATTEN_DEPTH_MAX
+        ? flatten(field.T(), [...path, field])
+        : [{ path, field, file: field === value ? file : undefined }],
+    );
 }
 
 function lookUp({ path, field }: Column, message: object): unknown {
@@ -184,6 +198,8 @@ function lookUp({ path, field }: Column, message: object): unknown {
 }
 
 function cellOf(column: Column, message: object, options: RenderOptions): string {
+  const file = column.file && (lookUp({ ...column, field: column.file }, message) as FileRef | undefined);
+  if (file !== undefined) return fileText(file);
   const value = lookUp(column, message);
   const { field } = column;
   if (isBool(field) && !isRepeated(field)) return value === undefined ? "" : String(value);

@@ -100,6 +100,10 @@ async function* plainParts(
     context.progress(`store export: ${counted(count, "key")}`);
     yield { data: utf8(entries.map(lineOf).join("")), count };
   }
+  if (store.fileCount > 0)
+    context.output.warn(
+      `${counted(store.fileCount, "key with a file is", "keys with files are")} left out; a signed export (.lattice) contains files`,
+    );
   if (conflictCount > 0)
     context.output.warn(
       `${counted(conflictCount, "key has", "keys have")} several versions; the file contains only the one that the store shows`,

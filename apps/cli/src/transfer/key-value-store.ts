@@ -19,6 +19,8 @@ interface Methods {
 
 export class KeyValueStore {
   readonly id: string;
+  /** The keys that `pages` has left out, because they have files. */
+  fileCount = 0;
   readonly #context: Context;
   readonly #methods: Methods;
   #hasWarned = false;
@@ -46,10 +48,12 @@ export class KeyValueStore {
     let cursor: Uint8Array | undefined;
     do {
       const page = (await this.#call(this.#methods.list, { prefix, cursor })) as {
-        entries: Entry[];
+        entries: (Entry & { file?: unknown })[];
         next: Uint8Array;
       };
-      yield page.entries;
+      const values = page.entries.filter(({ file }) => file === undefined);
+      this.fileCount += page.entries.length - values.length;
+      yield values;
       cursor = page.next;
     } while (cursor.length > 0);
   }

@@ -71,6 +71,6 @@ async function writeStandardOutput(
   for await (const part of parts) {
     if (console.isTerminal) console.progress(undefined);
     const error = await new Promise((resolve) => streams.output.write(part, resolve));
-    if (error) throw new LatticeError("cancelled", "the output was closed: the export is incomplete");
+    if (error) throw new LatticeError("cancelled", "the output was closed: what it got is incomplete");
   }
 }

@@ -17,6 +17,7 @@ import { naturalForm, readBytes, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
+import { fileText } from "./file-text.ts";
 import type { Head } from "./kv-messages.ts";
 
 export interface ConflictViewProps {
@@ -106,6 +107,7 @@ function ConflictHead({ id, head, isWinner, isBusy, onKeep }: ConflictHeadProps)
 
 export function HeadValue({ head }: { readonly head: Head }): ReactNode {
   if (head.value === undefined) return <p className="muted">removed</p>;
+  if (head.file !== undefined) return <p className="mono">{fileText(head.file)}</p>;
   return (
     <pre className="head-value" tabIndex={0} aria-label={`Value of ${sizeText(head.value.length)}`}>
       {writeBytes(head.value, naturalForm(head.value))}

@@ -17,6 +17,7 @@ import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
 import { ConflictView } from "./conflict-view.tsx";
+import { FileUpload, FileValue } from "./file-value.tsx";
 import { KeyHistory } from "./key-history.tsx";
 import { keyQuery } from "./key-query.ts";
 import { ValueEditor } from "./value-editor.tsx";
@@ -60,14 +61,17 @@ export function KeyDetail(props: KeyDetailProps): ReactNode {
           {winner.value === undefined ? "removed by" : "written by"}{" "}
           <Identity publicKey={winner.author} name={names.get(toHex(winner.author))} />{" "}
           <Ago ms={hlcToMs(winner.timestamp)} />
-          {winner.value === undefined ? "" : `, ${sizeText(winner.value.length)}`}
+          {winner.value === undefined ? "" : `, ${sizeText(winner.file?.size ?? winner.value.length)}`}
         </p>
       )}
       <Problem what="The key could not be read" error={error} onRetry={() => void refetch()} />
       {heads.length > 1 ? <ConflictView id={id} methods={methods} entryKey={entryKey} heads={heads} /> : null}
-      {data === undefined ? null : (
+      {data === undefined ? null : winner?.file === undefined ? (
         <ValueEditor id={id} methods={methods} entryKey={entryKey} heads={heads} />
+      ) : (
+        <FileValue id={id} entryKey={entryKey} file={winner.file} />
       )}
+      {data === undefined || !mayWrite ? null : <FileUpload {...props} heads={heads} />}
       {winner?.value === undefined || !mayWrite ? null : (
         <RemoveKey {...props} hashes={heads.map(({ hash }) => toHex(hash))} />
       )}

@@ -11,6 +11,7 @@ import type { Entry } from "./kv-messages.ts";
 
 /** Maximum number of loaded rows. */
 export const WINDOW_ROWS_MAX = 6_000;
+const FILE_PREVIEW = new TextEncoder().encode("(file)");
 /** How much of a value the list keeps. */
 const PREVIEW_BYTES = 256;
 
@@ -39,7 +40,8 @@ export interface KeyPage {
 
 export const EMPTY_WINDOW: KeyWindow = { rows: [], atStart: false, atEnd: false };
 
-export function toRow({ key, value, conflicted }: Entry): KeyRow {
+export function toRow({ key, value, file, conflicted }: Entry): KeyRow {
+  if (file !== undefined) return { key, preview: FILE_PREVIEW, valueBytes: Number(file.size), conflicted };
   // `slice` copies, so that the whole value can be freed.
   return { key, preview: value.slice(0, PREVIEW_BYTES), valueBytes: value.length, conflicted };
 }

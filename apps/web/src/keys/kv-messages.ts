@@ -1,6 +1,13 @@
 /** The messages of the service `lattice.kvstore.v1.KvStore` that the page uses. */
 
+/** A message with a file has an empty value. */
+export interface FileRef {
+  readonly size: bigint;
+  readonly hash: Uint8Array;
+}
+
 export interface Entry {
+  readonly file?: FileRef | undefined;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly conflicted: boolean;
@@ -19,6 +26,7 @@ export interface Head {
   readonly timestamp: bigint;
   /** Undefined if the key was deleted. */
   readonly value?: Uint8Array;
+  readonly file?: FileRef | undefined;
 }
 
 export interface InspectReply {
@@ -53,6 +61,7 @@ export const WATCH = { PUT: 1, DELETE: 2, READY: 3, GAP: 4 } as const;
 
 export interface WatchEvent {
   readonly kind: number;
+  readonly file?: FileRef | undefined;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly conflicted: boolean;

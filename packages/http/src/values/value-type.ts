@@ -37,10 +37,24 @@ const BINARY_TYPES: ReadonlyMap<string, string> = new Map([
 ]);
 
 export function guessType(key: Uint8Array, value: Uint8Array): string {
+  const isText = typeOfSignature(value) === undefined && isUtf8(value) && !value.includes(0);
+  return isText ? (TEXT_TYPES.get(extensionOf(key)) ?? TEXT) : guessFileType(key, value);
+}
+
+/** The beginning of a file, if it is known, does not show whether all of it is text. */
+export function guessFileType(key: Uint8Array, beginning: Uint8Array | undefined): string {
+  return (
+    (beginning && typeOfSignature(beginning)) ??
+    BINARY_TYPES.get(extensionOf(key)) ??
+    "application/octet-stream"
+  );
+}
+
+function typeOfSignature(value: Uint8Array): string | undefined {
   const start = Buffer.from(value.subarray(0, SIGNATURE_BYTES_MAX)).toString("latin1");
-  const signature = SIGNATURES.find(([pattern]) => pattern.test(start));
-  if (signature !== undefined) return signature[1];
-  const extension = /\.(\w+)$/.exec(Buffer.from(key).toString("latin1"))?.[1]?.toLowerCase() ?? "";
-  if (isUtf8(value) && !value.includes(0)) return TEXT_TYPES.get(extension) ?? TEXT;
-  return BINARY_TYPES.get(extension) ?? "application/octet-stream";
+  return SIGNATURES.find(([pattern]) => pattern.test(start))?.[1];
+}
+
+function extensionOf(key: Uint8Array): string {
+  return /\.(\w+)$/.exec(Buffer.from(key).toString("latin1"))?.[1]?.toLowerCase() ?? "";
 }

@@ -1,13 +1,13 @@
 /** Reads and writes the values of key-value stores as they are, without JSON: `/stores/STORE/keys/KEY`. */
-import { LatticeError, toHex } from "@lattice/model";
+import { LatticeError, toHex, type FileRef } from "@lattice/model";
 import type { BodyReader } from "../body-reader.ts";
 import { isKnown, writeConditionOf } from "../conditions.ts";
 import { deadlineOf } from "../deadline.ts";
 import type { EndpointCall, Endpoints } from "../endpoints.ts";
 import { header, requireMethod, type Exchange } from "../exchange.ts";
-import { BINARY_BYTES_MAX } from "../limits.ts";
 import { HttpError } from "../problem.ts";
 import { waitOf } from "../wait-header.ts";
+import { FileValues } from "./file-values.ts";
 import type { KeyAddress } from "./key-address.ts";
 import { guessType } from "./value-type.ts";
 
@@ -21,15 +21,16 @@ interface Head {
   readonly hash: Uint8Array;
   /** Undefined for a deletion. */
   readonly value?: Uint8Array;
+  readonly file?: FileRef;
 }
 
 export class Values {
   readonly #endpoints: Endpoints;
-  readonly #bodies: BodyReader;
+  readonly #files: FileValues;
 
   constructor(endpoints: Endpoints, bodies: BodyReader) {
     this.#endpoints = endpoints;
-    this.#bodies = bodies;
+    this.#files = new FileValues(endpoints, bodies);
   }
 
   async handle(exchange: Exchange, { store, key }: KeyAddress, signal: AbortSignal): Promise<void> {
@@ -42,7 +43,31 @@ export class Values {
     const call = { store, signal: deadline.signal, wait: waitOf(exchange) };
     const { method } = exchange.request;
     if (method === "PUT" || method === "DELETE") await this.#write(exchange, key, call);
-    else sendValue(exchange, key, await this.#heads(key, call));
+    else await this.#read(exchange, key, call);
+  }
+
+  async #read(exchange: Exchange, key: Uint8Array, call: EndpointCall): Promise<void> {
+    const { request, response } = exchange;
+    const heads = await this.#heads(key, call);
+    const [shown] = heads;
+    if (shown?.value === undefined) {
+      // An unknown store has the same code.
+      throw new LatticeError("not-found", "the store has no such key", { details: { missing: "key" } });
+    }
+    if (response.destroyed) return;
+    const etag = etagOf(shown.hash);
+    response.setHeader("etag", etag);
+    response.setHeader("cache-control", "no-store");
+    response.setHeader("content-security-policy", CONTENT_SECURITY_POLICY);
+    if (heads.length > 1) response.setHeader("lattice-conflict", "true");
+    if (isKnown(exchange, etag)) return void response.writeHead(304).end();
+    if (shown.file !== undefined)
+      return await this.#files.send(exchange, { key, file: shown.file, etag }, call);
+    response.writeHead(200, {
+      "content-type": guessType(key, shown.value),
+      "content-length": shown.value.length,
+    });
+    response.end(request.method === "HEAD" ? undefined : shown.value);
   }
 
   /** The visible one comes first. */
@@ -57,7 +82,7 @@ export class Values {
       throw new HttpError(400, "invalid-argument", `${name} is not supported: send the whole value as it is`);
     }
     const conditions = await this.#conditions(exchange, key, call);
-    const value = isPut ? { value: await this.#bodies.read(exchange, BINARY_BYTES_MAX) } : {};
+    const value = isPut ? await this.#files.receive(exchange, call) : {};
     const request = { key, ...value, if: conditions };
     const { hash } = (await this.#call(isPut ? "Put" : "Delete", request, call).catch((error: unknown) => {
       throw failedCondition(error);
@@ -82,30 +107,6 @@ export class Values {
   #call(method: string, request: object, call: EndpointCall): Promise<object> {
     return this.#endpoints.find(SERVICE, method).unary(request, call);
   }
-}
-
-function sendValue(exchange: Exchange, key: Uint8Array, heads: readonly Head[]): void {
-  const { request, response } = exchange;
-  const [shown] = heads;
-  if (shown?.value === undefined) {
-    // An unknown store has the same code.
-    throw new LatticeError("not-found", "the store has no such key", { details: { missing: "key" } });
-  }
-  if (response.destroyed) return;
-  const etag = etagOf(shown.hash);
-  response.setHeader("etag", etag);
-  response.setHeader("cache-control", "no-store");
-  response.setHeader("content-security-policy", CONTENT_SECURITY_POLICY);
-  if (heads.length > 1) response.setHeader("lattice-conflict", "true");
-  if (isKnown(exchange, etag)) {
-    response.writeHead(304).end();
-    return;
-  }
-  response.writeHead(200, {
-    "content-type": guessType(key, shown.value),
-    "content-length": shown.value.length,
-  });
-  response.end(request.method === "HEAD" ? undefined : shown.value);
 }
 
 function etagOf(hash: Uint8Array): string {

@@ -1,0 +1,63 @@
+/** Builds the request of a method. If it can carry a file, `@FILE` and `-` for its value are streamed. */
+import type { FileRef } from "@lattice/model";
+import type { FieldInfo } from "@protobuf-ts/runtime";
+import type { Context } from "../context.ts";
+import { UsageError } from "../errors.ts";
+import type { ArgumentWords } from "../fields/arguments.ts";
+import { fileFieldsOf, fileOf } from "../fields/file-field.ts";
+import { parseRequest, type StoreMethod } from "../store-methods.ts";
+
+export interface BuiltRequest {
+  readonly message: Uint8Array;
+  /** The files that it names. */
+  readonly files: readonly FileRef[];
+}
+
+export async function buildRequest(
+  context: Context,
+  method: StoreMethod,
+  given: ArgumentWords,
+): Promise<BuiltRequest> {
+  const fields = method.kind === "command" ? fileFieldsOf(method.request) : undefined;
+  const words = [...given.words, ...(given.literal ?? [])];
+  let deferred: string | undefined;
+  const defers = (field: FieldInfo, word: string): boolean => {
+    if (field !== fields?.value || (word !== "-" && !word.startsWith("@"))) return false;
+    deferred = word;
+    return true;
+  };
+  // Standard input can be read only once, so it is streamed only if no other field needs it.
+  const streamsInput = fields !== undefined && isOnlyFor(fields.value, { method, given });
+  const input = streamsInput ? undefined : await context.input(words);
+  const request = parseRequest(method, given, {
+    input,
+    defers: (field, word) => (word !== "-" || streamsInput) && defers(field, word),
+  });
+  if (deferred !== undefined) {
+    const { readContent } = await import("./read-content.ts");
+    const content = await readContent(context, deferred).catch((error: unknown) => {
+      throw error instanceof UsageError ? new UsageError(error.message, method.usage) : error;
+    });
+    Object.assign(request, content);
+  }
+  const file = fileOf(method.request, request);
+  return { message: method.request.toBinary(request), files: file === undefined ? [] : [file] };
+}
+
+/** Whether `-` is the word of this field and of no other. It reads no file. */
+function isOnlyFor(
+  value: FieldInfo,
+  { method, given }: { method: StoreMethod; given: ArgumentWords },
+): boolean {
+  const dashCount = [...given.words, ...(given.literal ?? [])].filter((word) =>
+    /^(.*=)?-$/s.test(word),
+  ).length;
+  if (dashCount !== 1) return false;
+  let isDash = false;
+  const defers = (field: FieldInfo, word: string): boolean => {
+    isDash ||= field === value && word === "-";
+    return true;
+  };
+  parseRequest(method, given, { input: new Uint8Array(), defers });
+  return isDash;
+}

@@ -1,0 +1,14 @@
+import { fileFieldsOf } from "../fields/file-field.ts";
+import type { Flag } from "../flags.ts";
+import type { StoreMethod } from "../store-methods.ts";
+
+const OUTPUT_FLAGS: readonly Flag[] = [
+  { name: "output", value: "FILE", help: "save the value to this file" },
+  { name: "force", help: "replace the file if it exists" },
+];
+
+/** The flags of a query whose answer can be a file. Fields of the method keep their names. */
+export function outputFlagsOf({ kind, request, reply }: StoreMethod): readonly Flag[] {
+  const isTaken = request.fields.some((field) => OUTPUT_FLAGS.some(({ name }) => name === field.name));
+  return kind === "query" && !isTaken && fileFieldsOf(reply) !== undefined ? OUTPUT_FLAGS : [];
+}

@@ -1,0 +1,55 @@
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { expectRefusal, json, startPair, temporaryDirectory, type NodeProcess } from "./daemon.ts";
+import { eventually } from "./shared-store.ts";
+
+const MEBIBYTES = 32;
+
+function chunkCount({ dataDirectory }: NodeProcess): number {
+  const stores = join(dataDirectory, "stores");
+  const files = join(stores, readdirSync(stores)[0]!, "files");
+  return existsSync(files) ? readdirSync(files).filter(({ length }) => length === 64).length : 0;
+}
+
+it("a file survives kill -9 in the middle of an upload and of a transfer, and is freed in the end", async () => {
+  const [ann, ben] = await startPair();
+  const [source, copy, huge] = ["in", "out", "huge"].map((name) => join(temporaryDirectory(), name));
+  const content = randomBytes(MEBIBYTES << 20);
+  writeFileSync(source!, content);
+  writeFileSync(huge!, "");
+  truncateSync(huge!, 2 ** 30 + 1);
+  await ann.answer("store", "upgrade");
+  expectRefusal(await ann.run(["put", "photo", `@${huge}`]), "at most 1073741824 bytes");
+
+  const upload = ann.spawn("put", "photo", "-");
+  upload.stdin.on("error", () => undefined).write(randomBytes(3 << 20));
+  await eventually(async () => expect(chunkCount(ann)).toBe(3));
+  await ann.kill();
+  upload.stdin.end();
+  expect(await once(upload, "exit")).toEqual([1, null]);
+  await ann.start();
+  expectRefusal(await ann.run(["get", "photo"]), "not found");
+  await ann.answer("put", "photo", `@${source}`);
+  await ben.answer("store", "sync");
+  expect(await ben.answer("list")).toMatch(/photo +\(file \w{8}, 32\.0 MiB\)/);
+
+  // Nobody reads the output, so the transfer cannot end.
+  const download = ben.spawn("get", "photo");
+  await eventually(async () => expect(chunkCount(ben)).toBeGreaterThan(2));
+  await Promise.all([ann.kill(), ben.kill()]);
+  download.stdout.resume();
+  expect(await once(download, "exit")).toEqual([1, null]);
+  await ben.start();
+  expect(await ben.answer("store", "files")).toMatch(/photo .* 32\.0 MiB +\d\d?% /);
+  await ann.start();
+  await ben.answer("store", "sync");
+  await ben.answer("get", "photo", "--output", copy!);
+  expect(readFileSync(copy!).equals(content)).toBe(true);
+
+  await ann.answer("delete", "photo");
+  expect(await json(ann, "store", "files", "--free")).toMatchObject({ stored_size: 0 });
+  expect(chunkCount(ann)).toBe(0);
+});
