@@ -3,6 +3,7 @@ import { cpus } from "node:os";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./durable-put.ts";
+import { benchFiles } from "./files.ts";
 import { benchFirstSync } from "./first-sync.ts";
 import { benchGet } from "./get.ts";
 import { benchGrpcFront } from "./grpc-front.ts";
@@ -21,6 +22,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   put: benchDurablePut,
   get: benchGet,
   sync: benchFirstSync,
+  files: benchFiles,
   scale: benchScale,
   members: benchMembers,
   idle: benchIdle,

@@ -41,6 +41,7 @@ export const SECTIONS: readonly Section[] = [
     pages: [
       page("Operations", "docs/operations.md"),
       page("Network", "docs/network.md"),
+      page("Files", "docs/files.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster.md"),
       page("Security", "docs/security.md"),
