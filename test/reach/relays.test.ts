@@ -38,6 +38,17 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     await ben.shows("after", "the quota");
   });
 
+  test("passes on a file that it does not keep itself", async ({ internet }) => {
+    const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
+    await server.share(ann, ben);
+    await ann.reaches(ben, "through server");
+    await server.answer("store", "upgrade", "--yes");
+    const content = randomBytes(1 << 20).toString("hex");
+    await eventually(async () => expect((await ann.run(["put", "photo", "-"], content)).err).toBe(""));
+    await eventually(async () => expect((await ben.answer("get", "photo")) === content).toBe(true));
+    expect(await server.answer("store", "files")).toContain("1 file, 0 here");
+  });
+
   test("works over TCP if UDP is blocked", async ({ internet }) => {
     const { homes, ann, ben, server } = await twoHomes(internet);
     for (const home of homes) await home.block("meta l4proto udp");
