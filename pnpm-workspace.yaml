@@ -39,7 +39,12 @@ allowBuilds:
   koffi: false
   lmdb: false
   msgpackr-extract: false
+  node-datachannel: false
   protobufjs: false
+
+# @libp2p/webrtc would install React Native.
+overrides:
+  "@libp2p/webrtc>react-native-webrtc": "-"
 
 # @chainsafe/libp2p-quic reads 4 KiB at a time as shipped; 64 KiB takes half the processor time.
 patchedDependencies:

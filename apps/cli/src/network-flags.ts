@@ -13,6 +13,8 @@ export const NETWORK_FLAGS: readonly Flag[] = [
     help: "outside address of this node, such as a forwarded port",
     repeated: true,
   },
+  { name: "browsers", help: "let web pages connect as members" },
+  { name: "browser-port", value: "PORT", help: "the same, on this port and the next one" },
   { name: "no-discovery", help: "do not search the local network for members" },
   { name: "no-port-mapping", help: "do not ask the router to forward the port" },
   { name: "no-relay", help: "do not relay between other members" },
@@ -36,8 +38,16 @@ export function networkWish(
     ...(announce && { announce }),
     ...(switches.has("no-discovery") && { discovery: false }),
     ...(switches.has("no-port-mapping") && { portMapping: false }),
+    ...browserWish(given),
     ...relayWish(given),
   };
+}
+
+function browserWish({ values, switches }: FlagValues): NetworkWish {
+  const [port] = values.get("browser-port") ?? [];
+  if (port === undefined) return switches.has("browsers") ? { browsers: true } : {};
+  if (/^[1-9]\d{0,4}$/.test(port) && Number(port) < 65_535) return { browsers: { port: Number(port) } };
+  throw new UsageError(`--browser-port: "${port}" is not a port from 1 to 65534`);
 }
 
 function relayWish({ values, switches }: FlagValues): NetworkWish {

@@ -35,6 +35,7 @@ export interface RunningNode {
 export interface NetworkWish {
   readonly listen?: readonly ListenAddress[];
   readonly announce?: readonly string[];
+  readonly browsers?: boolean | { readonly port: number };
   readonly discovery?: boolean;
   readonly portMapping?: boolean;
   readonly relayQuotaBytes?: number;

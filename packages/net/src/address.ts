@@ -1,6 +1,7 @@
 /** Parses, formats and classifies the addresses of nodes, which are multiaddrs. Pure. */
-import { BlockList, isIP } from "node:net";
 import { LatticeError } from "@lattice/model";
+import { isForBrowsers, parseBrowserEndpoint, webSocketAddress } from "./browser-address.ts";
+import { ipVersion, subnets } from "./ip.ts";
 
 export type Carrier = "quic" | "tcp";
 
@@ -47,18 +48,19 @@ export function parseEndpoint(address: string): Endpoint | undefined {
   const [, kind, host = "", udpPort, tcpPort] = MULTIADDR.exec(address) ?? [];
   const port = Number(udpPort ?? tcpPort);
   if (kind === undefined || port < 1 || port > 65_535 || host.includes("%")) return undefined;
-  const isValid = kind.startsWith("dns") ? NAME.test(host) : kind === `ip${isIP(host)}`;
+  const isValid = kind.startsWith("dns") ? NAME.test(host) : kind === `ip${ipVersion(host)}`;
   return isValid ? { carrier: udpPort === undefined ? "tcp" : "quic", host, port } : undefined;
 }
 
 export function formatEndpoint({ carrier, host, port }: Endpoint): string {
-  const kind = isIP(host) === 0 ? "dns" : `ip${isIP(host)}`;
+  const kind = ipVersion(host) === 0 ? "dns" : `ip${ipVersion(host)}`;
   return `/${kind}/${host}/${carrier === "quic" ? `udp/${port}/quic-v1` : `tcp/${port}`}`;
 }
 
 /** Parses what people type: a multiaddr, or `HOST[:PORT]` for both carriers. Throws `invalid-argument`. */
 export function parseAddresses(text: string, defaultPort?: number): string[] {
-  const [, ipv6, name, port = defaultPort] = HOST_AND_PORT.exec(isIP(text) === 6 ? `[${text}]` : text) ?? [];
+  const [, ipv6, name, port = defaultPort] =
+    HOST_AND_PORT.exec(ipVersion(text) === 6 ? `[${text}]` : text) ?? [];
   const where = { host: ipv6 ?? name ?? "", port: Number(port) };
   const addresses = text.startsWith("/")
     ? [text]
@@ -76,9 +78,32 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
   );
 }
 
-/** Puts the carriers of each host side by side, so that a list keeps both when it is cut. */
+/** Like `parseAddresses`, but also takes the `wss://` URL of a reverse proxy for pages. */
+export function parseAnnounced(text: string, defaultPort?: number): string[] {
+  if (isForBrowsers(text)) return [text];
+  if (!text.includes("://")) return parseAddresses(text, defaultPort);
+  const address = webSocketAddress(text);
+  if (address !== undefined) return [address];
+  throw new LatticeError(
+    "invalid-argument",
+    `"${text}" is not the address of a WebSocket; write wss://HOST[:PORT][/PATH], without a query or a password`,
+  );
+}
+
+/**
+ * Puts the carriers of each host side by side, and lets addresses for nodes and for pages take turns. So a list keeps
+ * all kinds when it is cut.
+ */
 export function groupedByHost(addresses: Iterable<string>): string[] {
-  return [...Map.groupBy(addresses, (address) => parseEndpoint(address)?.host ?? address).values()].flat();
+  const all = [...addresses];
+  const forPages = all.filter(isForBrowsers);
+  const forNodes = all.filter((address) => !forPages.includes(address));
+  const hosts = [...Map.groupBy(forNodes, (address) => parseEndpoint(address)?.host ?? address).values()];
+  return [...hosts.flatMap((ofHost) => [...ofHost, ...forPages.splice(0, 2)]), ...forPages];
+}
+
+export function isLoopback(host: string): boolean {
+  return host === "localhost" || host === "::1" || (ipVersion(host) === 4 && host.startsWith("127."));
 }
 
 export function isWildcard(host: string): boolean {
@@ -87,11 +112,11 @@ export function isWildcard(host: string): boolean {
 
 /** Names count as public until they are resolved. So do the addresses of other transports. */
 export function scopeOf(address: string): Scope {
-  return scopeOfHost(parseEndpoint(address)?.host ?? "");
+  return scopeOfHost((parseEndpoint(address) ?? parseBrowserEndpoint(address))?.host ?? "");
 }
 
 export function scopeOfHost(host: string): Scope {
-  if (isIP(host) === 0) return "public";
+  if (ipVersion(host) === 0) return "public";
   if (isSpecial(host)) return "machine";
   return isPrivate(host) ? "private" : "public";
 }
@@ -99,15 +124,4 @@ export function scopeOfHost(host: string): Scope {
 /** Whether somebody as near as `source` can know about addresses of this scope. */
 export function covers(source: Scope, scope: Scope): boolean {
   return SCOPES.indexOf(scope) <= SCOPES.indexOf(source);
-}
-
-/** Returns a test for IP addresses. An IPv4 subnet also matches its addresses in IPv6 notation. */
-export function subnets(...cidrs: string[]): (host: string) => boolean {
-  const list = new BlockList();
-  const familyOf = (host: string): "ipv4" | "ipv6" => (host.includes(":") ? "ipv6" : "ipv4");
-  for (const cidr of cidrs) {
-    const [host = "", prefix] = cidr.split("/");
-    list.addSubnet(host, Number(prefix), familyOf(host));
-  }
-  return (host) => list.check(host, familyOf(host));
 }

@@ -4,6 +4,8 @@
  * `AbortSignal.any` and `AbortSignal.timeout` would leak: Node keeps them and their listeners until the
  * parent is collected or the time is over, and libp2p does not remove its listeners.
  */
+import { unref } from "./unref.ts";
+
 interface CancellationOptions {
   readonly parents?: readonly (AbortSignal | undefined)[];
   readonly timeoutMs?: number;
@@ -34,7 +36,7 @@ export class Cancellation implements Disposable {
       () => this.abort(new DOMException("the operation timed out", "TimeoutError")),
       timeoutMs,
     );
-    this.#timer.unref();
+    unref(this.#timer);
   }
 
   abort(reason?: unknown): void {

@@ -9,6 +9,9 @@
 import { FRAME_BYTES_MAX, LatticeError } from "@lattice/model";
 
 const PREFIX_BYTES = 4;
+/** Node's pool is faster. */
+const allocate = (length: number): Uint8Array =>
+  "Buffer" in globalThis ? globalThis.Buffer.allocUnsafe(length) : new Uint8Array(length);
 
 export type FrameViolation = "zero-length" | "too-large";
 
@@ -26,8 +29,8 @@ export function checkFrameLength(frame: Uint8Array): void {
 /** Returns a copy, so that the caller can reuse its buffer. */
 export function encodeFrame(frame: Uint8Array): Uint8Array {
   checkFrameLength(frame);
-  const out = Buffer.allocUnsafe(PREFIX_BYTES + frame.length);
-  out.writeUInt32BE(frame.length, 0);
+  const out = allocate(PREFIX_BYTES + frame.length);
+  for (let at = 0; at < PREFIX_BYTES; at++) out[at] = frame.length >>> (24 - 8 * at);
   out.set(frame, PREFIX_BYTES);
   return out;
 }

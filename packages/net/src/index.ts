@@ -1,31 +1,8 @@
-export { acceptChannel } from "./accept.ts";
-export {
-  covers,
-  formatEndpoint,
-  groupedByHost,
-  parseAddresses,
-  parseEndpoint,
-  scopeOf,
-  SCOPES,
-  type Scope,
-} from "./address.ts";
-export { continueChannel } from "./continue-channel.ts";
-export { FrameInbox } from "./frame-inbox.ts";
-export { checkFrameLength, encodeFrame, FrameDecoder, type FrameViolation } from "./frames.ts";
+export * from "./portable.ts";
 export {
   openLibp2pTransport,
+  type BrowserListening,
   type Libp2pTransportOptions,
   type ListenAddress,
 } from "./libp2p/open-libp2p-transport.ts";
-export { SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "./limits.ts";
 export { MemoryNetwork, type MemoryNetworkOptions } from "./memory/memory-network.ts";
-export { Room } from "./room.ts";
-export type { Channel, OpenOptions, Route, Transport, Tunnel } from "./transport.ts";
-export type { Beacons, Hole, PeerAddress, Traversal } from "./traversal.ts";
-export {
-  attemptsText,
-  failedAttempt,
-  UnreachableError,
-  type DialAttempt,
-  type DialFailure,
-} from "./unreachable-error.ts";

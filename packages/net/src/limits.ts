@@ -45,6 +45,13 @@ export const IDLE_TIMEOUT_MS = 10_000;
 export const DIAL_STAGGER_MS = 250;
 /** All addresses of a peer are started within this time. */
 export const DIAL_SPREAD_MS = 1_000;
+/** The same for a page, whose handshakes take longer. */
+export const PAGE_DIAL_SPREAD_MS = 2_000;
+/** Hosts in the addresses for pages, beside loopback. Those addresses are long, and invites contain them. */
+export const BROWSER_HOSTS_COUNT_MAX = 3;
+export const WEBSOCKET_MESSAGE_BYTES_MAX = 128 << 10;
+/** What may wait in the socket of a page. */
+export const SOCKET_QUEUE_BYTES_MAX = 1 << 20;
 /** Head start of a tunnel before the next one is tried as well. */
 export const TUNNEL_STAGGER_MS = 1_500;
 /** A connection without channels is closed after this time. */

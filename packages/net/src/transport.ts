@@ -67,7 +67,9 @@ export interface Tunnel {
 export interface Transport extends AsyncDisposable {
   readonly self: PubKey;
   /** Undefined if the transport has no routers to get through. */
-  readonly traversal?: Traversal;
+  readonly traversal?: Traversal | undefined;
+  /** Nodes and pages dial different kinds of addresses. Default: all. */
+  canDial?(address: string): boolean;
   /** Returns the addresses at which others can reach this node, as multiaddrs without the /p2p part. */
   addresses(): readonly string[];
   /**

@@ -8,6 +8,7 @@ const FAILURE_TEXTS = {
   "not-allowed": "not dialled, because the name points into a private network",
   "other-identity": "a node with another identity answers",
   invalid: "this node cannot dial such an address",
+  "not-for-pages": "this page can dial none of its addresses; start the node with --browsers",
   broken: "the connection broke during the handshake",
 } as const;
 

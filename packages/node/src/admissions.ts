@@ -1,7 +1,14 @@
 /** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
 import { type Clock, equalBytes, type PubKey, type Random, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { scopeOf, SCOPES, type Channel, type Transport } from "@lattice/net";
+import {
+  isForBrowsers,
+  parseBrowserEndpoint,
+  scopeOf,
+  SCOPES,
+  type Channel,
+  type Transport,
+} from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { JOIN_PROTOCOL, serveJoin, type JoinGrant } from "@lattice/sync";
 import { encodeStoreLink, mayWrite } from "@lattice/systemstore";
@@ -11,7 +18,7 @@ import { createInvite, grantJoin, mayAdmit, type MadeInvite, type NewInvite } fr
 import type { Membership } from "./membership.ts";
 import { sourceOf } from "./reach/address-book.ts";
 import type { Named } from "./reach/dialler.ts";
-import { INVITE_ADDRESSES_MAX, INVITE_RELAYS_MAX } from "./reach/limits.ts";
+import { INVITE_ADDRESSES_MAX, INVITE_BROWSER_ADDRESSES_MAX, INVITE_RELAYS_MAX } from "./reach/limits.ts";
 import type { Reach } from "./reach/reach.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -87,9 +94,15 @@ export class Admissions {
       }))
       .sort((a, b) => Number(b.isPublic) - Number(a.isPublic) || b.seenMs - a.seenMs)
       .map(({ peer }) => {
-        const all = book.candidates(peer).sort((a, b) => nearness(a) - nearness(b));
-        const proven = book.contact(peer).proven.slice(0, 1);
-        return { peer, addresses: [...new Set([...proven, ...all])].slice(0, INVITE_ADDRESSES_MAX) };
+        const all = [...book.candidates(peer), ...book.addresses(peer)].sort(
+          (a, b) => nearness(a) - nearness(b),
+        );
+        const best = [...new Set([...book.contact(peer).proven.slice(0, 1), ...all])];
+        const forNodes = best.filter((address) => !isForBrowsers(address)).slice(0, INVITE_ADDRESSES_MAX);
+        return {
+          peer,
+          addresses: [...forNodes, ...best.filter(isLasting).slice(0, INVITE_BROWSER_ADDRESSES_MAX)],
+        };
       });
   }
 
@@ -110,4 +123,10 @@ export class Admissions {
     events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
     return grant;
   }
+}
+
+/** An address for pages that does not expire, and is short. */
+function isLasting(address: string): boolean {
+  const carrier = parseBrowserEndpoint(address)?.carrier;
+  return carrier === "webrtc" || carrier === "websocket";
 }

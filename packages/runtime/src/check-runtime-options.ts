@@ -1,5 +1,5 @@
 import { checkOptions, kindOf, LatticeError } from "@lattice/model";
-import { parseAddresses } from "@lattice/net";
+import { BROWSER_CARRIERS, isForBrowsers, parseAnnounced } from "@lattice/net";
 import { isStoreType } from "@lattice/store";
 import type { RuntimeOptions } from "./open-runtime.ts";
 
@@ -25,8 +25,7 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
         "invalid-argument",
         `openRuntime: listen must contain objects such as { host: "127.0.0.1" }, not ${kindOf(address)}`,
       );
-  for (const address of options.announce ?? [])
-    parseAddresses(typeof address === "string" ? address : kindOf(address), 1);
+  checkBrowsers(options);
   if (!((options.relayQuotaBytes ?? 0) >= 0))
     throw new LatticeError("invalid-argument", "openRuntime: relayQuotaBytes must be 0 or more");
   for (const type of options.types ?? [])
@@ -35,4 +34,25 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
         "invalid-argument",
         `openRuntime: types must contain store types, not ${kindOf(type)}; to load modules, use typeModules`,
       );
+}
+
+function checkBrowsers({ announce = [], browsers = false }: RuntimeOptions): void {
+  const announced = announce.flatMap((address) =>
+    parseAnnounced(typeof address === "string" ? address : kindOf(address), 1),
+  );
+  if (browsers === false && announced.some(isForBrowsers))
+    throw new LatticeError(
+      "invalid-argument",
+      "the node announces an address for pages, but does not listen for them; add --browsers",
+    );
+  if (typeof browsers === "boolean") return;
+  checkOptions("openRuntime: browsers", browsers, { port: "number?", carriers: "array?" });
+  const { port = 1, carriers = [] } = browsers;
+  if (!Number.isInteger(port) || port < 1 || port > 65_534)
+    throw new LatticeError("invalid-argument", "openRuntime: browsers.port must be from 1 to 65534");
+  if (!carriers.every((carrier) => BROWSER_CARRIERS.includes(carrier)))
+    throw new LatticeError(
+      "invalid-argument",
+      `openRuntime: browsers.carriers may contain ${BROWSER_CARRIERS.join(", ")}`,
+    );
 }

@@ -100,7 +100,10 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       durability: "journal",
     });
     opened.add(() => inventory.close());
-    const transport = await openTransport(seed, new Inventory(inventory), options);
+    const transport = await openTransport(seed, new Inventory(inventory), {
+      ...options,
+      onWarning: (text) => warnings.push(text),
+    });
     opened.add(() => transport.close());
     warnings.push(...portWarnings(options.listen ?? [], transport.traversal?.listening ?? []));
     const surface = options.web && new (await import("./web-surface.ts")).WebSurface();

@@ -1,13 +1,16 @@
 import { LatticeError } from "@lattice/model";
 import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport } from "@lattice/net";
 import type { Inventory } from "@lattice/node";
+import { browserListening, rememberBrowserPorts, type BrowserOptions } from "./browser-ports.ts";
 
 /** How a node meets other members (docs/network.md). */
 export interface NetworkOptions {
   /** Default: all interfaces, with IPv4 and IPv6, on the port used last. */
   readonly listen?: readonly ListenAddress[];
-  /** Outside addresses that lead to this node, such as a forwarded port, as `HOST[:PORT]` or multiaddrs. */
+  /** Outside addresses that lead to this node, such as a forwarded port, as `HOST[:PORT]`, multiaddrs or `wss://` URLs. */
   readonly announce?: readonly string[];
+  /** Whether pages may connect as members. Default: false. */
+  readonly browsers?: boolean | BrowserOptions;
   /** Whether to find members on the local network by multicast. Default: true, unless `LATTICE_DISCOVERY` is `off`. */
   readonly discovery?: boolean;
   /** Whether to ask the router to forward the node's port. Default: true, unless `LATTICE_PORT_MAPPING` is `off`. */
@@ -21,11 +24,13 @@ const EVERYWHERE: readonly ListenAddress[] = [{ host: "0.0.0.0" }, { host: "::",
 export async function openTransport(
   seed: Uint8Array,
   inventory: Inventory,
-  options: NetworkOptions,
+  options: NetworkOptions & { readonly onWarning: (text: string) => void },
 ): Promise<Transport> {
   const {
     listen = EVERYWHERE,
     announce = [],
+    browsers = false,
+    onWarning,
     discovery = isOn("LATTICE_DISCOVERY"),
     portMapping = isOn("LATTICE_PORT_MAPPING"),
   } = options;
@@ -35,11 +40,16 @@ export async function openTransport(
     seed,
     listen: listen.map((address) => ({ port, ...address })),
     announce,
+    browsers:
+      browsers === false
+        ? undefined
+        : { ...browserListening(browsers === true ? {} : browsers, inventory), onWarning },
     discovery,
     portMapping,
   });
   const bound = parseEndpoint(transport.traversal?.listening[0] ?? "")?.port;
   if (bound !== undefined && bound !== port) await inventory.putSetting("port", String(bound));
+  await rememberBrowserPorts(transport, inventory, announce);
   return transport;
 }
 

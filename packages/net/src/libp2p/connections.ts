@@ -5,12 +5,15 @@
  * a race, or a probe, which the peer is about to close.
  */
 import type { Connection, PeerId } from "@libp2p/interface";
-import type { Libp2p } from "libp2p";
-import { formatEndpoint, parseEndpoint, scopeOfHost } from "../address.ts";
-import type { Interfaces } from "../lan/interfaces.ts";
+import { formatEndpoint, isLoopback, parseEndpoint, scopeOfHost, type Scope } from "../address.ts";
+import { parseBrowserEndpoint } from "../browser-address.ts";
 import { UNUSED_MS } from "../limits.ts";
 import type { Route } from "../transport.ts";
+import { unref } from "../unref.ts";
+import type { Host } from "./host.ts";
 import { relayOf } from "./tunnel.ts";
+
+const PAGE_ADDRESS = /^.*\/(?:ws|webtransport|webrtc-direct)(?=\/|$)/;
 
 interface Use {
   readonly route: Route;
@@ -20,14 +23,14 @@ interface Use {
 }
 
 export class Connections {
-  readonly #libp2p: Libp2p;
-  readonly #interfaces: Interfaces;
+  readonly #libp2p: Host["libp2p"];
+  readonly #isOwnHost: (host: string) => boolean;
   readonly #uses = new WeakMap<Connection, Use>();
   #count = 0;
 
-  constructor(libp2p: Libp2p, interfaces: Interfaces) {
+  constructor(libp2p: Host["libp2p"], isOwnHost: (host: string) => boolean) {
     this.#libp2p = libp2p;
-    this.#interfaces = interfaces;
+    this.#isOwnHost = isOwnHost;
   }
 
   /** Makes a connection available for reuse. `dialled` is the address before its name was resolved. */
@@ -73,22 +76,28 @@ export class Connections {
   closeIfUnusedLater(connection: Connection, afterMs: number = UNUSED_MS): void {
     const use = this.#uses.get(connection)!;
     clearTimeout(use.timer);
-    if (connection.status === "open") use.timer = setTimeout(closeIfUnused, afterMs, connection).unref();
+    if (connection.status === "open") use.timer = unref(setTimeout(closeIfUnused, afterMs, connection));
   }
 
   #routeOf(connection: Connection, dialled: string | undefined): Route {
     const relay = relayOf(connection);
     if (relay !== undefined) return { kind: "relayed", relay };
+    // A reverse proxy makes every page seem near, and a page has no addresses that need trust.
+    const page = PAGE_ADDRESS.exec(connection.remoteAddr.toString())?.[0];
+    if (page !== undefined && connection.direction === "inbound")
+      return { kind: "direct", address: page, scope: "public" };
     const remote = parseEndpoint(connection.remoteAddr.toString());
+    const node = parseBrowserEndpoint(dialled ?? "");
+    if (node !== undefined) return { kind: "direct", address: dialled!, scope: this.#scopeOf(node.host) };
     // A link-local IPv6 address with its zone.
     if (remote === undefined)
       return { kind: "direct", address: connection.remoteAddr.toString(), scope: "private" };
-    const address = dialled ?? formatEndpoint(remote);
-    const isOwn =
-      remote.host.startsWith("127.") || this.#interfaces.all.some(({ host }) => host === remote.host);
-    if (isOwn) return { kind: "direct", address, scope: "machine" };
-    const isPublic = scopeOfHost(remote.host) === "public" || remote.host.startsWith("64:ff9b:");
-    return { kind: "direct", address, scope: isPublic ? "public" : "private" };
+    return { kind: "direct", address: dialled ?? formatEndpoint(remote), scope: this.#scopeOf(remote.host) };
+  }
+
+  #scopeOf(host: string): Scope {
+    if (isLoopback(host) || this.#isOwnHost(host)) return "machine";
+    return scopeOfHost(host) === "public" || host.startsWith("64:ff9b:") ? "public" : "private";
   }
 }
 

@@ -1,13 +1,14 @@
 /** Dials one address, and says exactly why that fails. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import type { Connection, PeerId } from "@libp2p/interface";
+import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
-import { covers, formatEndpoint, parseEndpoint, scopeOfHost, type Endpoint, type Scope } from "../address.ts";
+import { covers, formatEndpoint, parseEndpoint, scopeOfHost, type Endpoint } from "../address.ts";
 import { Cancellation } from "../cancellation.ts";
 import { raceSignal } from "../race-signal.ts";
 import { failedAttempt, UnreachableError, type DialFailure } from "../unreachable-error.ts";
 import { abortConnection, closeIfUnused } from "./connections.ts";
+import type { DialOptions } from "./dialling.ts";
 import type { Libp2pNode } from "./libp2p-node.ts";
 import { rejectIfPortRefuses } from "./port-refusal.ts";
 import { staggeredRace } from "./staggered-race.ts";
@@ -22,15 +23,6 @@ const FAILURES: Readonly<Record<string, DialFailure>> = {
   InvalidPeerIdError: "other-identity",
   TransportUnavailableError: "invalid",
 };
-
-interface DialOptions {
-  /** Undefined accepts anybody. */
-  readonly peer: PeerId | undefined;
-  readonly nameScope?: Scope | undefined;
-  readonly signal: AbortSignal;
-  /** Called when the other machine accepts a TCP connection. */
-  readonly onAnswer?: () => void;
-}
 
 /** Rejects with an `UnreachableError`. */
 export async function dialAddress(

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { Connection } from "@libp2p/interface";
-import { parseEndpoint, scopeOfHost, subnets } from "../address.ts";
+import { parseEndpoint, scopeOfHost } from "../address.ts";
+import { subnets } from "../ip.ts";
 import { Cancellation } from "../cancellation.ts";
 import type { InterfaceChange } from "../lan/interfaces.ts";
 import { OBSERVE_TIMEOUT_MS } from "../limits.ts";

@@ -4,15 +4,24 @@
  * The monitor of libp2p opens a stream for each ping, on both carriers, which wakes both nodes many times.
  */
 import type { MessageStream } from "@libp2p/interface";
-import { yamux, type YamuxMuxerInit } from "@libp2p/yamux";
-import { IDLE_TIMEOUT_MS } from "../limits.ts";
+import { yamux } from "@libp2p/yamux";
+import { IDLE_TIMEOUT_MS, STREAM_WINDOW_BYTES, STREAMS_PER_CONNECTION_COUNT_MAX } from "../limits.ts";
+import { unref } from "../unref.ts";
 
 /** A node that applies a large batch answers late. */
 const MISSED_BEATS_MAX = 2;
 
-export function yamuxWithHeartbeat(init: YamuxMuxerInit): ReturnType<typeof yamux> {
+/** Yamux with our limits and the heartbeat. */
+export function limitedYamux(): ReturnType<typeof yamux> {
   return () => {
-    const factory = yamux({ ...init, enableKeepAlive: false })();
+    const factory = yamux({
+      maxInboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
+      maxOutboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
+      // By default, more than 10 streams before the upgrade completes cost a peer its connection.
+      maxEarlyStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
+      streamOptions: { maxStreamWindowSize: STREAM_WINDOW_BYTES },
+      enableKeepAlive: false,
+    })();
     const create = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (connection) => {
       const muxer = create(connection);
@@ -40,7 +49,7 @@ export function startHeartbeat(
     clearInterval(timer);
     connection.abort(new Error("the peer does not answer"));
   };
-  const timer = setInterval(beat, IDLE_TIMEOUT_MS).unref();
+  const timer = unref(setInterval(beat, IDLE_TIMEOUT_MS));
   connection.addEventListener("close", () => clearInterval(timer), { once: true });
   // Yamux sizes its windows by the round-trip time, so it needs a first ping at once.
   queueMicrotask(beat);

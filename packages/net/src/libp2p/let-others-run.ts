@@ -1,5 +1,3 @@
-import { setImmediate } from "node:timers/promises";
-
 /** How long the frames of this process may keep its thread busy without a pause. */
 const BUSY_MS = 10;
 let busySince = performance.now();
@@ -10,8 +8,19 @@ let busySince = performance.now();
  */
 export async function letOthersRun(): Promise<void> {
   if (performance.now() - busySince < BUSY_MS) return;
-  await setImmediate();
+  await nextTurn();
   busySince = performance.now();
+}
+
+/** Browsers slow down the timers of a hidden page, but not its messages. */
+function nextTurn(): Promise<unknown> {
+  if ("setImmediate" in globalThis) return new Promise((resolve) => globalThis.setImmediate(resolve));
+  const { port1, port2 } = new MessageChannel();
+  return new Promise((resolve) => {
+    port1.addEventListener("message", resolve);
+    port1.start();
+    port2.postMessage(0);
+  }).finally(() => port1.close());
 }
 
 /** Lets others run before each item. */

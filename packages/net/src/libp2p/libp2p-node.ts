@@ -22,7 +22,7 @@ import {
   STREAM_WINDOW_BYTES,
   STREAMS_PER_CONNECTION_COUNT_MAX,
 } from "../limits.ts";
-import { yamuxWithHeartbeat } from "./heartbeat.ts";
+import { limitedYamux } from "./heartbeat.ts";
 import { pubKeyOf } from "./peer-key.ts";
 
 export interface Libp2pNode {
@@ -59,15 +59,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     addresses: { listen: [] },
     transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections: CONNECTIONS_COUNT_MAX })],
     connectionEncrypters: [noise()],
-    streamMuxers: [
-      yamuxWithHeartbeat({
-        maxInboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
-        maxOutboundStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
-        // By default, more than 10 streams before the upgrade completes cost a peer its connection.
-        maxEarlyStreams: STREAMS_PER_CONNECTION_COUNT_MAX,
-        streamOptions: { maxStreamWindowSize: STREAM_WINDOW_BYTES },
-      }),
-    ],
+    streamMuxers: [limitedYamux()],
     connectionGater: {
       denyInboundEncryptedConnection: isRefused,
       denyOutboundEncryptedConnection: isRefused,

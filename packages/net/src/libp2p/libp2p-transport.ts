@@ -1,17 +1,15 @@
 /**
- * `Transport` on a libp2p node.
+ * `Transport` on the libp2p of a node or a page.
  *
  * Invariants:
  * 1. The peer of a channel is the key that the connection's handshake proved.
  * 2. Neither peers nor late results of cancelled calls cause unhandled rejections.
  */
-import { setMaxListeners } from "node:events";
 import type { Connection, Stream } from "@libp2p/interface";
-import type { Libp2p } from "libp2p";
+import { setMaxListeners } from "main-event";
 import { LatticeError, type PubKey } from "@lattice/model";
 import { acceptChannel, type Accept } from "../accept.ts";
 import { Cancellation } from "../cancellation.ts";
-import { Interfaces } from "../lan/interfaces.ts";
 import {
   CHANNELS_PER_PROTOCOL_COUNT_MAX,
   CLOSE_GRACE_MS,
@@ -24,17 +22,30 @@ import { raceSignal } from "../race-signal.ts";
 import type { Channel, OpenOptions, Transport } from "../transport.ts";
 import { ChannelPlaces } from "./channel-places.ts";
 import { abortConnection, Connections } from "./connections.ts";
-import { type Libp2pNode, startLibp2pNode } from "./libp2p-node.ts";
-import { Libp2pTraversal } from "./libp2p-traversal.ts";
-import type { Libp2pTransportOptions } from "./open-libp2p-transport.ts";
+import type { Dialling } from "./dialling.ts";
+import type { Host } from "./host.ts";
+import type { Libp2pTraversal } from "./libp2p-traversal.ts";
 import { peerIdOf, pubKeyOf } from "./peer-key.ts";
 import { PeerDialler } from "./peer-dialler.ts";
 import { StreamChannel } from "./stream-channel.ts";
 
+interface Libp2pTransportParts {
+  readonly node: Host;
+  readonly dialling: Dialling;
+  readonly dialTimeoutMs: number | undefined;
+  readonly isOwnHost?: (host: string) => boolean;
+  readonly makeTraversal?: (parts: {
+    connections: Connections;
+    dialler: PeerDialler;
+    closed: AbortSignal;
+  }) => Libp2pTraversal;
+}
+
 export class Libp2pTransport implements Transport {
   readonly self: PubKey;
-  readonly traversal: Libp2pTraversal;
-  readonly #libp2p: Libp2p;
+  readonly traversal: Libp2pTraversal | undefined;
+  readonly #dialling: Dialling;
+  readonly #libp2p: Host["libp2p"];
   readonly #connections: Connections;
   readonly #dialler: PeerDialler;
   readonly #channels = new Set<StreamChannel>();
@@ -42,13 +53,15 @@ export class Libp2pTransport implements Transport {
   readonly #shutdown = new AbortController();
   #closing: Promise<void> | undefined;
 
-  private constructor(node: Libp2pNode, options: Libp2pTransportOptions) {
+  constructor(options: Libp2pTransportParts) {
+    const { node, dialling, isOwnHost = () => false } = options;
     this.self = pubKeyOf(node.libp2p.peerId)!;
     this.#libp2p = node.libp2p;
-    const interfaces = new Interfaces();
-    const connections = new Connections(node.libp2p, interfaces);
+    this.#dialling = dialling;
+    const connections = new Connections(node.libp2p, isOwnHost);
     const dialler = new PeerDialler({
       node,
+      dialling,
       connections,
       timeoutMs: options.dialTimeoutMs ?? DIAL_TIMEOUT_MS,
     });
@@ -57,23 +70,15 @@ export class Libp2pTransport implements Transport {
     setMaxListeners(0, closed);
     this.#connections = connections;
     this.#dialler = dialler;
-    this.traversal = new Libp2pTraversal({ ...options, node, interfaces, connections, dialler, closed });
+    this.traversal = options.makeTraversal?.({ connections, dialler, closed });
   }
 
-  static async start(options: Libp2pTransportOptions): Promise<Libp2pTransport> {
-    const node = await startLibp2pNode(options.seed);
-    const transport = new Libp2pTransport(node, options);
-    try {
-      await transport.traversal.start();
-      return transport;
-    } catch (error) {
-      await transport.close();
-      throw error;
-    }
+  canDial(address: string): boolean {
+    return this.#dialling.canDial(address);
   }
 
   addresses(): readonly string[] {
-    return this.#shutdown.signal.aborted ? [] : this.traversal.addresses();
+    return this.#shutdown.signal.aborted ? [] : (this.traversal?.addresses() ?? []);
   }
 
   handle(protocol: string, accept: Accept): void {
@@ -124,7 +129,7 @@ export class Libp2pTransport implements Transport {
     for (const connection of this.#libp2p.getConnections()) abortConnection(connection);
     using limit = new Cancellation({ timeoutMs: STOP_TIMEOUT_MS });
     try {
-      await raceSignal(Promise.all([this.traversal.close(), Promise.resolve(this.#libp2p.stop())]), {
+      await raceSignal(Promise.all([this.traversal?.close(), Promise.resolve(this.#libp2p.stop())]), {
         signal: limit.signal,
       });
     } catch {

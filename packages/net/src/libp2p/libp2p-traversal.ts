@@ -5,7 +5,8 @@
  */
 import { isIPv4 } from "node:net";
 import { LatticeError } from "@lattice/model";
-import { type Endpoint, formatEndpoint, parseAddresses } from "../address.ts";
+import { type Endpoint, formatEndpoint, parseAnnounced, parseEndpoint } from "../address.ts";
+import type { PageListeners } from "../browsers/page-listeners.ts";
 import { Cancellation } from "../cancellation.ts";
 import { Discovery } from "../lan/discovery.ts";
 import { findGateway } from "../lan/find-gateway.ts";
@@ -44,6 +45,7 @@ export class Libp2pTraversal implements Traversal {
   readonly #holes: Holes;
   #bound: readonly Endpoint[] = [];
   #announced: readonly string[] = [];
+  #pages: PageListeners | undefined;
   #watcher: Watcher | undefined;
 
   constructor(options: TraversalOptions) {
@@ -62,7 +64,8 @@ export class Libp2pTraversal implements Traversal {
     const { node, listen, announce = [], interfaces, connections } = this.#options;
     await serveObservations(node.libp2p, connections);
     this.#bound = await listenOn(node, listen);
-    this.#announced = announce.flatMap((text) => parseAddresses(text, this.#bound[0]?.port));
+    this.#announced = announce.flatMap((text) => parseAnnounced(text, this.#bound[0]?.port));
+    await this.#listenForPages();
     if (listen.length === 0 || this.#outward.length > 0)
       interfaces.watch((change) => this.#onNetworkChanged(change));
   }
@@ -76,7 +79,10 @@ export class Libp2pTraversal implements Traversal {
   }
 
   addresses(): string[] {
-    return [...new Set([...this.#announced, ...this.#portMapper.addresses, ...this.listening])];
+    const { listening } = this;
+    const forPages =
+      this.#pages?.addresses({ outside: hostsOf(this.#announced), own: hostsOf(listening) }) ?? [];
+    return [...new Set([...this.#announced, ...this.#portMapper.addresses, ...listening, ...forPages])];
   }
 
   get hasDiscovery(): boolean {
@@ -124,7 +130,22 @@ export class Libp2pTraversal implements Traversal {
     this.#watcher = undefined;
     this.#options.interfaces.close();
     this.#discovery.reset();
-    await Promise.all([this.#portMapper.close(), this.#holes.close()]);
+    await Promise.all([this.#portMapper.close(), this.#holes.close(), this.#pages?.close()]);
+  }
+
+  async #listenForPages(): Promise<void> {
+    const { node, seed, browsers } = this.#options;
+    const hosts = [...new Set(this.#bound.map(({ host }) => host))];
+    if (browsers === undefined || hosts.length === 0) return;
+    const { PageListeners } = await import("../browsers/page-listeners.ts");
+    this.#pages = new PageListeners({
+      ...browsers,
+      node,
+      seed,
+      hosts,
+      onChange: () => this.#watcher?.("addresses"),
+    });
+    await this.#pages.start();
   }
 
   get #outward(): Endpoint[] {
@@ -137,4 +158,8 @@ export class Libp2pTraversal implements Traversal {
     this.#portMapper.noteNetworkChanged();
     this.#watcher?.("network");
   }
+}
+
+function hostsOf(addresses: readonly string[]): string[] {
+  return [...new Set(addresses.flatMap((address) => parseEndpoint(address)?.host ?? []))];
 }

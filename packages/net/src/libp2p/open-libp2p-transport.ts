@@ -2,7 +2,9 @@
  * The transport over libp2p: QUIC, or TCP with noise and yamux if UDP is blocked. libp2p is loaded on the
  * first call, so importing this package is cheap.
  */
-import { LatticeError, SEED_BYTES } from "@lattice/model";
+import type { Clock } from "@lattice/model";
+import type { BrowserCarrier } from "../browser-address.ts";
+import { checkSeed } from "../check-seed.ts";
 import type { Transport } from "../transport.ts";
 
 export interface ListenAddress {
@@ -14,13 +16,27 @@ export interface ListenAddress {
   readonly isOptional?: boolean;
 }
 
+/** How a node listens for pages, on the same hosts as for nodes. */
+export interface BrowserListening {
+  /** Default: all. */
+  readonly carriers?: readonly BrowserCarrier[] | undefined;
+  /** TCP for WebSocket, UDP for the others. Default, and if one is taken: a free port. */
+  readonly ports?: Readonly<Partial<Record<BrowserCarrier, number>>>;
+  /** Decides which certificates are current. Default: the system's. */
+  readonly clock?: Clock;
+  /** Called during the start, if a carrier or its port is not available. */
+  readonly onWarning?: (text: string) => void;
+}
+
 export interface Libp2pTransportOptions {
   /** The Ed25519 seed of this node's identity, 32 bytes. */
   readonly seed: Uint8Array;
   /** Empty for a node that only dials. */
   readonly listen: readonly ListenAddress[];
-  /** Outside addresses that lead to this node, as `HOST[:PORT]` or multiaddrs. The default port is its own. */
+  /** Outside addresses that lead to this node, as `HOST[:PORT]`, multiaddrs or `wss://` URLs. The default port is its own. */
   readonly announce?: readonly string[];
+  /** Default: pages cannot connect. */
+  readonly browsers?: BrowserListening | undefined;
   /** Allows multicast in the networks where it listens. Default: false. */
   readonly discovery?: boolean;
   /** Allows asking the router to forward its port. Default: false. */
@@ -34,12 +50,7 @@ export interface Libp2pTransportOptions {
  * `unavailable` if it cannot listen.
  */
 export async function openLibp2pTransport(options: Libp2pTransportOptions): Promise<Transport> {
-  if (options.seed.length !== SEED_BYTES) {
-    throw new LatticeError(
-      "invalid-argument",
-      `the seed must have ${SEED_BYTES} bytes, not ${options.seed.length}`,
-    );
-  }
-  const { Libp2pTransport } = await import("./libp2p-transport.ts");
-  return await Libp2pTransport.start(options);
+  checkSeed(options.seed);
+  const { startNodeTransport } = await import("./start-node-transport.ts");
+  return await startNodeTransport(options);
 }

@@ -2,18 +2,19 @@
 import type { Connection, PeerId } from "@libp2p/interface";
 import { LatticeError, toHex } from "@lattice/model";
 import { Cancellation } from "../cancellation.ts";
-import { BUSY_DIAL_FACTOR, DIAL_SPREAD_MS, DIAL_STAGGER_MS, TUNNEL_STAGGER_MS } from "../limits.ts";
+import { BUSY_DIAL_FACTOR, DIAL_STAGGER_MS, TUNNEL_STAGGER_MS } from "../limits.ts";
 import { raceSignal } from "../race-signal.ts";
 import type { OpenOptions, Tunnel } from "../transport.ts";
 import { failedAttempt, UnreachableError, type DialAttempt } from "../unreachable-error.ts";
 import { closeIfUnused, type Connections } from "./connections.ts";
-import { dialAddress } from "./dial-address.ts";
-import type { Libp2pNode } from "./libp2p-node.ts";
+import type { Dialling } from "./dialling.ts";
+import type { Host } from "./host.ts";
 import { staggeredRace } from "./staggered-race.ts";
 import { dialTunnel } from "./tunnel.ts";
 
 interface PeerDiallerOptions {
-  readonly node: Libp2pNode;
+  readonly node: Host;
+  readonly dialling: Dialling;
   readonly connections: Connections;
   /** Timeout until the peer, or at least its machine, responds. */
   readonly timeoutMs: number;
@@ -58,18 +59,18 @@ export class PeerDialler {
   }
 
   async #dial(peer: PeerId | undefined, ways: OpenOptions, unwanted: AbortSignal): Promise<Connection> {
-    const { node, connections, timeoutMs } = this.#options;
+    const { dialling, connections, timeoutMs } = this.#options;
     const { addresses = [], tunnels = [], nameScope, headStartMs = DIAL_STAGGER_MS } = ways;
     using call = new Cancellation({ parents: [unwanted], timeoutMs });
     const onAnswer = (): void => call.restart(BUSY_DIAL_FACTOR * timeoutMs);
-    const direct = quicFirst(addresses).map((address): Attempt => async (signal) => ({
-      connection: await dialAddress(node, address, { peer, nameScope, signal, onAnswer }),
+    const direct = dialling.choose(addresses).map((address): Attempt => async (signal) => ({
+      connection: await dialling.dial(address, { peer, nameScope, signal, onAnswer }),
       address,
     }));
     const relayed = tunnels.map((tunnel): Attempt => async (signal) => ({
       connection: await this.#dialThrough(tunnel, peer!, signal),
     }));
-    const staggerMs = Math.min(DIAL_STAGGER_MS, DIAL_SPREAD_MS / direct.length);
+    const staggerMs = dialling.staggerMs(direct.length);
     const any = firstOf([firstOf(direct, staggerMs), firstOf(relayed, TUNNEL_STAGGER_MS)], headStartMs);
     try {
       const { connection, address } = await any(call.signal);
@@ -116,10 +117,4 @@ function firstOf(attempts: readonly Attempt[], staggerMs: number): Attempt {
 function attemptsIn(error: unknown): readonly DialAttempt[] {
   if (error instanceof AggregateError) return error.errors.flatMap(attemptsIn);
   return error instanceof UnreachableError ? error.attempts : [];
-}
-
-/** QUIC connects twice as fast and survives a change of network. */
-function quicFirst(addresses: readonly string[]): readonly string[] {
-  const isQuic = (address: string): boolean => address.includes("/quic-v1");
-  return [...addresses.filter(isQuic), ...addresses.filter((address) => !isQuic(address))];
 }

@@ -2,7 +2,7 @@
  * Tries several ways to reach a goal, best first, like Happy Eyeballs (RFC 8305). The next attempt starts
  * when the previous one fails or its head start is over. The first success wins.
  */
-import { setMaxListeners } from "node:events";
+import { setMaxListeners } from "main-event";
 import { Cancellation } from "../cancellation.ts";
 import { DIAL_STAGGER_MS } from "../limits.ts";
 

@@ -18,6 +18,7 @@ import { checkFrameLength, encodeFrame, FrameDecoder } from "../frames.ts";
 import { FLUSH_TIMEOUT_MS, LINGER_MS, SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "../limits.ts";
 import { Room } from "../room.ts";
 import type { Channel, Route } from "../transport.ts";
+import { unref } from "../unref.ts";
 import { letOthersRun, withPauses } from "./let-others-run.ts";
 
 interface StreamChannelOptions {
@@ -184,6 +185,6 @@ export class StreamChannel implements Channel {
     clearTimeout(this.#linger);
     if (this.#gone) return;
     this.#linger = setTimeout(() => this.abort(), LINGER_MS);
-    this.#linger.unref();
+    unref(this.#linger);
   }
 }

@@ -8,6 +8,7 @@ import { Cancellation } from "../cancellation.ts";
 import { HANDSHAKE_TIMEOUT_MS } from "../limits.ts";
 import { Room } from "../room.ts";
 import type { Channel } from "../transport.ts";
+import type { Host } from "./host.ts";
 import type { Libp2pNode } from "./libp2p-node.ts";
 import { peerIdOf, pubKeyOf } from "./peer-key.ts";
 
@@ -17,7 +18,7 @@ const RELAY_LABEL = /^\/memory\/(\w+)\/p2p-circuit/;
 
 /** The handshake fails if anybody but `peer` answers. */
 export async function dialTunnel(
-  node: Libp2pNode,
+  node: Host,
   carrier: Channel,
   { peer, signal }: { peer: PeerId; signal: AbortSignal },
 ): Promise<Connection> {
@@ -49,7 +50,7 @@ class TunnelConnection extends AbstractMultiaddrConnection {
   readonly #carrier: Channel;
   readonly #resumed = new Room();
 
-  constructor({ libp2p }: Libp2pNode, carrier: Channel, dialled: PeerId | undefined) {
+  constructor({ libp2p }: Host, carrier: Channel, dialled: PeerId | undefined) {
     const target = dialled === undefined ? "" : `/p2p/${dialled.toString()}`;
     super({
       remoteAddr: multiaddr(`/memory/${peerIdOf(carrier.peer).toString()}/p2p-circuit${target}`),

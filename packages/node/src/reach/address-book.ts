@@ -17,7 +17,7 @@ import {
   type Clock,
   type PubKey,
 } from "@lattice/model";
-import { covers, groupedByHost, type Route, type Scope, scopeOf, SCOPES } from "@lattice/net";
+import { covers, groupedByHost, type Route, type Scope, scopeOf, SCOPES, type Transport } from "@lattice/net";
 import type { Inventory } from "../inventory.ts";
 import { isNewer, verifyAddresses, type AddressRecord } from "./address-record.ts";
 import { decodeContact, encodeContact, type Contact } from "./contact.ts";
@@ -34,6 +34,8 @@ import {
 export interface AddressBookOptions {
   readonly inventory: Inventory;
   readonly clock: Clock;
+  /** Default: all addresses can be dialled. */
+  readonly transport?: Pick<Transport, "canDial">;
   /** Called when a peer has an address that it did not have before. */
   readonly onNews: (peer: PubKey) => void;
 }
@@ -94,16 +96,19 @@ export class AddressBook {
   /** The addresses to dial, best first. A dial must `ration` them. */
   candidates(peer: PubKey): string[] {
     const { proven } = this.contact(peer);
-    const told = this.addresses(peer);
+    const all = this.addresses(peer);
+    const usable = all.filter((address) => this.#options.transport?.canDial?.(address) ?? true);
+    // The transport says why it cannot dial the others.
+    const told = usable.length > 0 ? usable : all.slice(0, 1);
     const local = told.filter((address) => scopeOf(address) !== "public");
-    const all = new Set([
+    const best = new Set([
       ...this.nearby(peer),
       ...proven.filter((address) => told.includes(address)),
       ...local.slice(0, LOCAL_ADDRESSES_MAX),
       ...told.filter((address) => !local.includes(address)).slice(0, PUBLIC_ADDRESSES_MAX),
       ...proven,
     ]);
-    return [...all];
+    return [...best];
   }
 
   /** Leaves out the unproven addresses beyond a peer's budget. */

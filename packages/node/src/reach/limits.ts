@@ -61,3 +61,4 @@ export const INVITER_HEAD_START_MS = 2_500;
 /** Members that an invite names as relays, and addresses for each member beside the inviter. */
 export const INVITE_RELAYS_MAX = 2;
 export const INVITE_ADDRESSES_MAX = 4;
+export const INVITE_BROWSER_ADDRESSES_MAX = 2;
