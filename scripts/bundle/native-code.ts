@@ -14,10 +14,13 @@ interface NativePackage {
 }
 
 const STORAGE = ["@lattice/runtime", "@lattice/storage"];
+const NET = ["@lattice/runtime", "@lattice/net"];
 const NATIVE_PACKAGES: readonly NativePackage[] = [
   { name: "koffi", through: STORAGE },
   { name: "lmdb", through: STORAGE },
-  { name: "@chainsafe/libp2p-quic", through: ["@lattice/runtime", "@lattice/net"] },
+  { name: "@chainsafe/libp2p-quic", through: NET },
+  { name: "@matrixai/quic", through: NET },
+  { name: "node-datachannel", through: [...NET, "@libp2p/webrtc"] },
 ];
 
 const FINDER = JSON.stringify(join(import.meta.dirname, "require-through.ts"));
@@ -45,6 +48,13 @@ export const nativeCode: Plugin = {
         };
       },
     );
+    // Their own loaders would first try folders above the bundle, which belong to somebody else.
+    bundler.onLoad({ filter: /[/\\]@matrixai[/\\]quic[/\\]dist[/\\]native[/\\]quiche\.js$/ }, () => ({
+      contents: firstBinary("@matrixai/quic", "@matrixai/quic-", [""]),
+    }));
+    bundler.onLoad({ filter: /[/\\]lib[/\\]node-datachannel\.mjs$/ }, () => ({
+      contents: firstBinary("node-datachannel", "@node-datachannel/", ["", "-gnu", "-musl", "-msvc"]),
+    }));
     // Finds the native code of LMDB. Without it, the bundle would need the whole package.
     bundler.onResolve({ filter: /^node-gyp-build-optional-packages$/ }, () => ({
       path: "lmdb",
@@ -59,6 +69,22 @@ export const nativeCode: Plugin = {
     bundler.onLoad({ filter: /./, namespace: "unused" }, () => ({ contents: "export class Encoder {}" }));
   },
 };
+
+/** Returns a module that exports the first package for this platform that loads. */
+function firstBinary(name: string, prefix: string, suffixes: readonly string[]): string {
+  return `
+    import { requireThrough } from ${FINDER};
+    function load() {
+      for (const suffix of ${JSON.stringify(suffixes)}) {
+        try {
+          return ${requireFor(name)}("${prefix}" + process.platform + "-" + process.arch + suffix);
+        } catch {}
+      }
+      throw new Error("${name} has no native code for this platform");
+    }
+    export default load();
+  `;
+}
 
 const LMDB_BINARY = `
   import { readdirSync } from "node:fs";
@@ -90,5 +116,10 @@ export function nativeDependencies(bundled: readonly string[]): Record<string, s
     const manifest = readFileSync(join(findPackage(cli, [...through, name]), "package.json"), "utf8");
     return (JSON.parse(manifest) as { optionalDependencies: Record<string, string> }).optionalDependencies;
   });
-  return Object.assign({}, ...found) as Record<string, string>;
+  // A Mac would install the universal one beside its own.
+  const { "@matrixai/quic-darwin-universal": _twice, ...all } = Object.assign({}, ...found) as Record<
+    string,
+    string
+  >;
+  return all;
 }

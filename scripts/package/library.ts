@@ -53,6 +53,8 @@ interface LibraryManifest {
 
 /** Storages start it as a worker thread and look for it beside the chunks. */
 const WORKER = join(root, "packages/storage/src/lmdb/merge-worker.ts");
+/** The same for the process that listens for pages. */
+const GATEWAY = join(root, "packages/net/src/browsers/browser-gateway.ts");
 
 export async function stageLibrary(library: Library, into: string): Promise<object> {
   const { folder, isForBrowsers = false, also = [] } = library;
@@ -70,6 +72,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
         join(source, "src", `${name}.ts`),
       ]),
       ...(isForBrowsers ? [] : [["merge-worker", WORKER]]),
+      ...(folder === "runtime" ? [["browser-gateway", GATEWAY]] : []),
     ]) as Record<string, string>,
     outdir: join(into, "dist"),
     external: SHARED,

@@ -70,3 +70,12 @@ export const LINGER_MS = 10_000;
 export const CLOSE_GRACE_MS = 1_000;
 /** Timeout for libp2p to stop after that. QUIC gives up on its connections after 3 seconds. */
 export const STOP_TIMEOUT_MS = 5_000;
+
+/** How long a WebTransport certificate is used. With the slack for wrong clocks at both ends, browsers allow 14 days. */
+export const CERTIFICATE_PERIOD_MS = 11 * 86_400_000;
+export const CERTIFICATE_SLACK_MS = 86_400_000;
+export const CERTIFICATE_CHECK_MS = 60_000;
+export const GATEWAY_START_TIMEOUT_MS = 60_000;
+/** The first and the longest pause before a gateway is started again. */
+export const GATEWAY_PAUSE_MS_MIN = 100;
+export const GATEWAY_PAUSE_MS_MAX = 10_000;

@@ -1,5 +1,5 @@
 /** The listeners of a node for pages, and their addresses. */
-import { LatticeError } from "@lattice/model";
+import { systemClock } from "@lattice/model";
 import { isLoopback, isWildcard, scopeOfHost } from "../address.ts";
 import { BROWSER_CARRIERS, formatBrowserEndpoint, type BrowserCarrier } from "../browser-address.ts";
 import { ipVersion } from "../ip.ts";
@@ -7,6 +7,7 @@ import type { Libp2pNode } from "../libp2p/libp2p-node.ts";
 import type { BrowserListening } from "../libp2p/open-libp2p-transport.ts";
 import { BROWSER_HOSTS_COUNT_MAX } from "../limits.ts";
 import { acceptPage } from "./accept-page.ts";
+import { GatewayListener } from "./gateway-listener.ts";
 import type { PageListener, PageListenerOptions } from "./page-listener.ts";
 import { listenForWebSockets } from "./web-socket-listener.ts";
 
@@ -47,7 +48,7 @@ export class PageListeners {
             `port ${port} is taken, so pages must use port ${listener.port} for ${carrier}: free it, or choose another with --browser-port`,
           );
       } catch (error) {
-        onWarning?.(`pages cannot connect by ${carrier}: ${LatticeError.from(error).message}`);
+        onWarning?.(`pages cannot connect by ${carrier}: ${(error as Error).message}`);
       }
     };
     await Promise.all([...new Set(carriers)].map(startOne));
@@ -84,7 +85,8 @@ export class PageListeners {
 
   async #listen(carrier: BrowserCarrier, options: PageListenerOptions): Promise<PageListener> {
     if (carrier === "websocket") return await listenForWebSockets(options);
-    throw new LatticeError("unimplemented", "this version has no listener for it");
+    const { seed, clock = systemClock, onChange } = this.#options;
+    return await GatewayListener.start({ ...options, carrier, seed, clock, onChange });
   }
 }
 

@@ -6,7 +6,6 @@ import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import type {
   ComponentLogger,
   Connection,
-  Logger,
   MessageStream,
   MultiaddrConnection,
   PeerId,
@@ -21,20 +20,13 @@ import type { Multiaddr } from "@multiformats/multiaddr";
 import { concatBytes, signerFromSeed } from "@lattice/model";
 import { limitedYamux } from "../libp2p/heartbeat.ts";
 import { pubKeyOf } from "../libp2p/peer-key.ts";
+import { SILENT_LOGGER } from "../libp2p/silent-logger.ts";
 import { PageConnection } from "./page-connection.ts";
-
-const nothing = (): void => undefined;
-const SILENT: Logger = Object.assign(() => undefined, {
-  error: nothing,
-  trace: nothing,
-  enabled: false,
-  newScope: () => SILENT,
-});
 
 export class PageHost {
   readonly privateKey: PrivateKey;
   readonly peerId: PeerId;
-  readonly logger: ComponentLogger = { forComponent: () => SILENT };
+  readonly logger: ComponentLogger = SILENT_LOGGER;
   readonly #handlers = new Map<string, StreamHandler>();
   readonly #connections = new Set<Connection>();
 

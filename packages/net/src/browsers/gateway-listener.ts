@@ -1,0 +1,117 @@
+/**
+ * Listens for WebTransport or WebRTC through a gateway: a process of its own, because strangers reach its native code.
+ * It only passes on bytes that page and node have encrypted, and it never gets the node's key.
+ */
+import type { Clock } from "@lattice/model";
+import { CERTIFICATE_CHECK_MS, GATEWAY_PAUSE_MS_MAX, GATEWAY_PAUSE_MS_MIN } from "../limits.ts";
+import { periodAt, webRtcCertificate, webTransportCertificate, type Certificate } from "./certificates.ts";
+import type { Bound, GatewayOrder } from "./gateway-order.ts";
+import { GatewayProcess } from "./gateway-process.ts";
+import { acceptHandOvers } from "./hand-over.ts";
+import type { PageListener, PageListenerOptions } from "./page-listener.ts";
+
+interface GatewayOptions extends PageListenerOptions {
+  readonly carrier: GatewayOrder["carrier"];
+  readonly seed: Uint8Array;
+  readonly clock: Clock;
+  /** Called when the addresses may have changed. */
+  readonly onChange: () => void;
+}
+
+type HandOvers = Awaited<ReturnType<typeof acceptHandOvers>>;
+
+export class GatewayListener implements PageListener {
+  suffix = "";
+  readonly #options: GatewayOptions;
+  readonly #handOvers: HandOvers;
+  #bound: Bound;
+  #process: GatewayProcess | undefined;
+  #pauseMs = GATEWAY_PAUSE_MS_MIN;
+  #restart: NodeJS.Timeout | undefined;
+  #cancelCheck: (() => void) | undefined;
+  #isClosed = false;
+
+  private constructor(options: GatewayOptions, handOvers: HandOvers) {
+    this.#options = options;
+    this.#handOvers = handOvers;
+    this.#bound = options;
+  }
+
+  static async start(options: GatewayOptions): Promise<GatewayListener> {
+    const listener = new GatewayListener(options, await acceptHandOvers(options.accept));
+    try {
+      await listener.#run();
+      return listener;
+    } catch (error) {
+      await listener.close();
+      throw error;
+    }
+  }
+
+  get port(): number {
+    return this.#bound.port;
+  }
+
+  get hosts(): readonly string[] {
+    return this.#bound.hosts;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#restart);
+    this.#cancelCheck?.();
+    this.#handOvers.close();
+    await this.#process?.kill();
+  }
+
+  async #run(): Promise<void> {
+    const { carrier, hosts, seed, clock, onChange } = this.#options;
+    const period = periodAt(clock.now());
+    const { previous, announced } = certificatesOf(carrier, seed, period);
+    const certhashes = [...previous, ...announced].map(({ certhash }) => certhash);
+    const { handOver } = this.#handOvers;
+    const startedMs = performance.now();
+    const gateway = new GatewayProcess({
+      carrier,
+      hosts,
+      port: this.port,
+      certificate: announced[0]!,
+      certhashes,
+      handOver,
+    });
+    this.#process = gateway;
+    void gateway.ended.then(() => this.#runLater(performance.now() - startedMs));
+    if (carrier === "webtransport") this.#endAfter(period);
+    this.#bound = await gateway.bound;
+    this.suffix = announced.map(({ certhash }) => `/certhash/${certhash}`).join("");
+    onChange();
+  }
+
+  /** The pause doubles while the gateway keeps ending early. */
+  #runLater(livedMs: number): void {
+    if (this.#isClosed) return;
+    if (livedMs > GATEWAY_PAUSE_MS_MAX) this.#pauseMs = GATEWAY_PAUSE_MS_MIN;
+    this.#restart = setTimeout(() => void this.#run().catch(() => this.#process?.kill()), this.#pauseMs);
+    this.#pauseMs = Math.min(2 * this.#pauseMs, GATEWAY_PAUSE_MS_MAX);
+  }
+
+  /** The next run has the next certificate. This polls, because timers stand still while the machine sleeps. */
+  #endAfter(period: number): void {
+    const { clock } = this.#options;
+    this.#cancelCheck?.();
+    this.#cancelCheck = clock.after(CERTIFICATE_CHECK_MS, () =>
+      periodAt(clock.now()) === period ? this.#endAfter(period) : void this.#process?.kill(),
+    );
+  }
+}
+
+/** The first announced one is in use. */
+function certificatesOf(
+  carrier: GatewayOrder["carrier"],
+  seed: Uint8Array,
+  period: number,
+): { previous: Certificate[]; announced: Certificate[] } {
+  if (carrier === "webrtc") return { previous: [], announced: [webRtcCertificate(seed)] };
+  const at = (offset: number): Certificate => webTransportCertificate(seed, period + offset);
+  return { previous: [at(-1)], announced: [at(0), at(1)] };
+}
