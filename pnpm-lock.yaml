@@ -404,6 +404,40 @@ importers:
         specifier: workspace:*
         version: link:../logstore
 
+  packages/browser:
+    dependencies:
+      '@lattice/api':
+        specifier: workspace:*
+        version: link:../api
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../kvstore
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../net
+      '@lattice/node':
+        specifier: workspace:*
+        version: link:../node
+      '@lattice/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      fake-indexeddb:
+        specifier: 6.2.9
+        version: 6.2.9
+
   packages/check:
     dependencies:
       '@lattice/model':
@@ -565,6 +599,12 @@ importers:
       '@lattice/systemstore':
         specifier: workspace:*
         version: link:../systemstore
+      '@noble/ciphers':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
       '@protobuf-ts/runtime':
         specifier: 2.11.1
         version: 2.11.1
@@ -619,6 +659,9 @@ importers:
       '@noble/ed25519':
         specifier: 3.2.0
         version: 3.2.0
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
 
   packages/mvcc:
     dependencies:
@@ -2650,6 +2693,10 @@ packages:
     resolution: {integrity: sha512-KfYbmpRm0VbLjEvVa9yGwCi9GI34xvi7A/HXYWQO65CSD2u3MczUJSuwXKFIxlGsgBQizV9q5J9NHj4VG0n+pA==}
     engines: {node: '>=12.0.0'}
 
+  fake-indexeddb@6.2.9:
+    resolution: {integrity: sha512-riYRHgdGy2MzV5yqahreP5RmPUFNSQqQvJo1NfJri+p3OjBE9x1wF4xx1Ibvr47AZEjHOsBUVSLl5ihaGkmEWg==}
+    engines: {node: '>=18'}
+
   fast-check@4.10.2:
     resolution: {integrity: sha512-iK2f+YrcmoeGqk6fA0ea2bptcu/itMIm4NfEozq6N25+aG6h7s5HZbB/k1aV7b5w5sFLMCbbtRUsTVR+BgC3xw==}
     engines: {node: '>=12.17.0'}
@@ -4572,6 +4619,8 @@ snapshots:
   eventemitter3@5.0.4: {}
 
   expect-type@1.4.0: {}
+
+  fake-indexeddb@6.2.9: {}
 
   fast-check@4.10.2:
     dependencies:

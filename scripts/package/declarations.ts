@@ -3,7 +3,7 @@
  * other package of ours.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 
 const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")/g;
 const NAMES = /(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/g;
@@ -79,6 +79,13 @@ function declarationOf(
   { from, packages }: { from: string; packages: string },
 ): string | undefined {
   if (name.startsWith(".")) return join(dirname(from), name.replace(/\.[jt]s$/, ".d.ts"));
+  if (name.startsWith("#")) {
+    const own = join(packages, relative(packages, from).split(sep)[0]!);
+    const { imports } = JSON.parse(readFileSync(join(own, "package.json"), "utf8")) as {
+      imports: Record<string, { types: string }>;
+    };
+    return join(own, imports[name]!.types);
+  }
   const [, folder, entry] = /^@lattice\/([^/]+)(?:\/(.+))?$/.exec(name) ?? [];
   if (folder === undefined) return undefined;
   const { exports } = JSON.parse(readFileSync(join(packages, folder, "package.json"), "utf8")) as {

@@ -14,29 +14,26 @@
  *  1. A decoded seed always matches the public key, even if the text was changed.
  *  2. The scrypt parameters of a text cost at most `PASSPHRASE_COST_MAX`.
  */
-import { createCipheriv, createDecipheriv, scryptSync } from "node:crypto";
 import {
   decodeText,
   equalBytes,
   fromHex,
   LatticeError,
-  SEED_BYTES,
   signerFromSeed,
   toHex,
   utf8,
   type PubKey,
   type Random,
 } from "@lattice/model";
+import { decrypt, encrypt, scrypt } from "#sealing";
 import { PASSPHRASE_COST, PASSPHRASE_COST_MAX } from "./limits.ts";
 
 const CLEAR = /^lattice identity 1\npublic key: ([0-9a-f]{64})\nseed: ([0-9a-f]{64})$/;
 const SEALED =
   /^(lattice identity 1\npublic key: ([0-9a-f]{64})\nscrypt: ln=([1-9]\d?),r=8,p=1 salt=([0-9a-f]{32})\n)sealed seed: ([0-9a-f]{96})$/;
 
-const CIPHER = "chacha20-poly1305";
 const KEY_BYTES = 32;
 const SALT_BYTES = 16;
-const TAG_BYTES = 16;
 const BLOCK_SIZE = 8;
 /** A constant nonce is safe because every text has its own salt, so each key encrypts only one seed. */
 const NONCE = new Uint8Array(12);
@@ -78,9 +75,7 @@ function sealed(above: string, seed: Uint8Array, sealing: Sealing): string {
   const salt = random.bytes(SALT_BYTES);
   const head = `${above}scrypt: ln=${cost},r=${BLOCK_SIZE},p=1 salt=${toHex(salt)}\n`;
   const key = keyOf(passphrase, { cost, salt });
-  const cipher = createCipheriv(CIPHER, key, NONCE, { authTagLength: TAG_BYTES });
-  cipher.setAAD(utf8(head), { plaintextLength: SEED_BYTES });
-  const box = Buffer.concat([cipher.update(seed), cipher.final(), cipher.getAuthTag()]);
+  const box = encrypt(seed, { key, nonce: NONCE, head: utf8(head) });
   return `${head}sealed seed: ${toHex(box)}\n`;
 }
 
@@ -116,16 +111,9 @@ export function decodeIdentity(bytes: Uint8Array): ExportedIdentity {
 export function unsealSeed(identity: SealedIdentity, passphrase: string): Uint8Array {
   const { publicKey, head, box } = identity;
   const key = keyOf(passphrase, identity);
-  const decipher = createDecipheriv(CIPHER, key, NONCE, { authTagLength: TAG_BYTES });
-  decipher.setAAD(utf8(head), { plaintextLength: SEED_BYTES }).setAuthTag(box.subarray(SEED_BYTES));
-  const seed = new Uint8Array(decipher.update(box.subarray(0, SEED_BYTES)));
-  try {
-    decipher.final();
-  } catch (error) {
-    throw new LatticeError("unauthenticated", "the passphrase is wrong, or the file is damaged", {
-      cause: error,
-    });
-  }
+  const seed = decrypt(box, { key, nonce: NONCE, head: utf8(head) });
+  if (seed === undefined)
+    throw new LatticeError("unauthenticated", "the passphrase is wrong, or the file is damaged");
   return whole({ publicKey, seed }).seed;
 }
 
@@ -144,9 +132,9 @@ function notOne(text: string): LatticeError {
 function keyOf(passphrase: string, { cost, salt }: Pick<SealedIdentity, "cost" | "salt">): Uint8Array {
   const N = 2 ** cost;
   // scrypt needs 128 * N * r bytes, and this is twice that.
-  const options = { N, r: BLOCK_SIZE, p: 1, maxmem: 256 * (N + 2) * BLOCK_SIZE };
+  const options = { N, r: BLOCK_SIZE, p: 1, dkLen: KEY_BYTES, maxmem: 256 * (N + 2) * BLOCK_SIZE };
   // Keyboards and systems encode the same letter differently.
-  return scryptSync(passphrase.normalize("NFKC"), salt, KEY_BYTES, options);
+  return scrypt(passphrase.normalize("NFKC"), salt, options);
 }
 
 function bytesOf(hex: string): Uint8Array {

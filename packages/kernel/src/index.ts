@@ -1,3 +1,4 @@
+export * from "#on-disk";
 export { admit, parseRole, type RoleName } from "./admit.ts";
 export { inPastOf, parentsOf } from "./causal-past.ts";
 export { createGenesis, parseGenesis, verifyGenesis, type NewGenesis } from "./genesis.ts";
@@ -8,8 +9,6 @@ export {
   type ExportedIdentity,
   type SealedIdentity,
 } from "./exported-identity.ts";
-export { loadIdentity, loadIdentitySeed, placeIdentitySeed, readIdentitySeed } from "./identity.ts";
-export { directoryPlace, storePaths, type DirectoryPlaceOptions } from "./directory-place.ts";
 export { durableTips } from "./durable-tips.ts";
 export { encodeMessage } from "./encode-message.ts";
 export type { FingerprintTree } from "./fingerprint-tree.ts";
@@ -19,7 +18,7 @@ export type { Floating } from "./floating.ts";
 export { WitnessLog, type Fork } from "./log.ts";
 export { type Witnessed } from "./records.ts";
 export type { OfferedLog } from "./offered-log.ts";
-export { openStore, openStoreAt, type OpenStoreAtOptions, type OpenStoreOptions } from "./open-store.ts";
+export { openStoreAt, type OpenStoreAtOptions } from "./open-store.ts";
 export { toBatches, type Batch } from "./outgoing.ts";
 export type { DraftState, StorePlace } from "./place.ts";
 export type { Pipelined, PipelinedCall } from "./pipeline.ts";

@@ -162,7 +162,7 @@ export class Replica {
   ownTip(): Tip {
     const tips = this.log.tipsOf(this.self);
     const greatest = tips.reduce<Tip | undefined>(
-      (best, tip) => (best && Buffer.compare(best.id, tip.id) > 0 ? best : tip),
+      (best, tip) => (best && compareBytes(best.id, tip.id) > 0 ? best : tip),
       undefined,
     );
     return greatest ?? { author: this.self, seq: 0, id: this.log.at(1).intention.id };

@@ -1,5 +1,14 @@
 /** Byte strings: comparison, concatenation and text forms. */
 
+/** Node's internal function, because creating a Buffer would cost more than the conversion. */
+const latin1Slice = (
+  globalThis as {
+    Buffer?: { prototype: { latin1Slice?: (this: Uint8Array, start: number, end: number) => string } };
+  }
+).Buffer?.prototype.latin1Slice;
+/** False in browsers, even if a page brings an imitation. */
+const hasBuffer = latin1Slice !== undefined;
+
 /** Compares two byte strings for sorting. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const common = Math.min(a.length, b.length, LOOP_BYTES);
@@ -8,7 +17,14 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
     const difference = a[at]! - b[at]!;
     if (difference !== 0) return difference;
   }
-  return common < LOOP_BYTES ? a.length - b.length : Buffer.compare(a, b);
+  return common < LOOP_BYTES ? a.length - b.length : compareLong(a, b);
+}
+
+function compareLong(a: Uint8Array, b: Uint8Array): number {
+  if (hasBuffer) return Buffer.compare(a, b);
+  const common = Math.min(a.length, b.length);
+  for (let at = 0; at < common; at++) if (a[at] !== b[at]) return a[at]! - b[at]!;
+  return a.length - b.length;
 }
 
 const LOOP_BYTES = 48;
@@ -16,7 +32,7 @@ const LOOP_BYTES = 48;
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a === b) return true;
   if (a.length !== b.length) return false;
-  if (a.length > LOOP_BYTES) return Buffer.compare(a, b) === 0;
+  if (a.length > LOOP_BYTES) return compareLong(a, b) === 0;
   for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
   return true;
 }
@@ -70,19 +86,21 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
 }
 
 export function toHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
+  if (hasBuffer) return Buffer.from(bytes).toString("hex");
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** Returns undefined unless the text is an even number of hex digits. */
 export function fromHex(text: string): Uint8Array | undefined {
   if (text.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(text)) return undefined;
-  return new Uint8Array(Buffer.from(text, "hex"));
+  if (hasBuffer) return new Uint8Array(Buffer.from(text, "hex"));
+  return Uint8Array.from(text.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 }
 
 /** Converts a byte string to a unique `Map` key. Keys sort like the byte strings. */
 export function bytesKey(bytes: Uint8Array): string {
   const { length } = bytes;
-  if (length > HEAP_BYTES_MAX) return latin1Slice.call(bytes, 0, length);
+  if (length > HEAP_BYTES_MAX) return latin1Slice?.call(bytes, 0, length) ?? longKey(bytes);
   // The native function would move a short array out of the heap.
   const codes = CODES[length]!;
   for (let at = 0; at < length; at++) codes[at] = bytes[at]!;
@@ -91,14 +109,22 @@ export function bytesKey(bytes: Uint8Array): string {
 
 const CODES = Array.from({ length: HEAP_BYTES_MAX + 1 }, (_, length) => [...new Uint8Array(length)]);
 
-/** Node's internal function, because creating a Buffer would cost more than the conversion. */
-const { latin1Slice } = Buffer.prototype as unknown as {
-  latin1Slice: (this: Uint8Array, start: number, end: number) => string;
-};
+/** Converts in parts, because the number of arguments is limited. */
+function longKey(bytes: Uint8Array): string {
+  let key = "";
+  for (let at = 0; at < bytes.length; at += KEY_PART_BYTES)
+    key += String.fromCharCode.apply(
+      undefined,
+      bytes.subarray(at, at + KEY_PART_BYTES) as unknown as number[],
+    );
+  return key;
+}
+
+const KEY_PART_BYTES = 4096;
 
 /** The inverse of `bytesKey`. */
 export function bytesFromKey(key: string): Uint8Array {
-  if (key.length <= HEAP_BYTES_MAX) return charCodes(key);
+  if (key.length <= HEAP_BYTES_MAX || !hasBuffer) return charCodes(key);
   const buffer = Buffer.from(key, "latin1");
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
 }

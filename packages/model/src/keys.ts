@@ -3,12 +3,13 @@
  *
  * Signatures are valid according to ZIP215, which gives the same result everywhere. Native libraries differ
  * in edge cases, but they never accept what ZIP215 rejects. So the fast native library runs first, and the
- * slower implementation checks again what it rejects.
+ * slower implementation checks again what it rejects. Browsers have only the slower one.
  */
-import { createHash, createPrivateKey, createPublicKey, sign, verify, type KeyObject } from "node:crypto";
-import { hashes, Point, verify as nobleVerify } from "@noble/ed25519";
+import { getPublicKey, hashes, Point, sign as nobleSign, verify as nobleVerify } from "@noble/ed25519";
+import { nativeEd25519, sha512 } from "#platform";
 import { BoundedCache } from "./bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
+import type { KeyPair, Verifier } from "./platform/native-ed25519.ts";
 
 /** An Ed25519 public key of 32 bytes. It identifies an author, a node or a peer. */
 export type PubKey = Uint8Array & { readonly "~public key": true };
@@ -17,10 +18,7 @@ export const PUBKEY_BYTES = 32;
 export const SEED_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-const PKCS8_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
-const SPKI_HEAD = Buffer.from("302a300506032b6570032100", "hex");
-
-hashes.sha512 = (message: Uint8Array) => new Uint8Array(createHash("sha512").update(message).digest());
+hashes.sha512 = sha512;
 
 /** Signs with one identity without revealing its seed. */
 export interface Signer {
@@ -29,21 +27,20 @@ export interface Signer {
 }
 
 export function signerFromSeed(seed: Uint8Array): Signer {
-  const key = createPrivateKey({
-    key: Buffer.concat([PKCS8_HEAD, seed]),
-    format: "der",
-    type: "pkcs8",
-  });
-  const spki = createPublicKey(key).export({ format: "der", type: "spki" });
-  const publicKey = new Uint8Array(spki.subarray(SPKI_HEAD.length)) as PubKey;
+  const pair = nativeEd25519?.signer(seed) ?? noblePair(new Uint8Array(seed));
+  const publicKey = pair.publicKey as PubKey;
   return {
     publicKey,
     sign(message) {
-      const signature = new Uint8Array(sign(null, message, key));
+      const signature = pair.sign(message);
       verdicts?.set(verdictKey(publicKey, message, signature), true);
       return signature;
     },
   };
+}
+
+function noblePair(seed: Uint8Array): KeyPair {
+  return { publicKey: getPublicKey(seed), sign: (message) => nobleSign(message, seed) };
 }
 
 /** Verifies untrusted input according to ZIP215. Never throws. */
@@ -71,8 +68,7 @@ function verdictKey(key: PubKey, message: Uint8Array, signature: Uint8Array): st
 }
 
 function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
-  const native = nativeKey(key);
-  if (native !== undefined && verify(null, message, native, signature)) return true;
+  if (nativeVerifier(key)?.(message, signature) === true) return true;
   try {
     return nobleVerify(signature, message, key, { zip215: true });
   } catch {
@@ -82,17 +78,11 @@ function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boole
 
 /** The number of parsed keys in the cache. Stores have few members. */
 const KEY_CACHE_COUNT_MAX = 1024;
-const parsedKeys = new BoundedCache<KeyObject | undefined>(KEY_CACHE_COUNT_MAX);
+const parsedKeys = new BoundedCache<Verifier | undefined>(KEY_CACHE_COUNT_MAX);
 const identityKeys = new BoundedCache<boolean>(KEY_CACHE_COUNT_MAX);
 
-function nativeKey(key: PubKey): KeyObject | undefined {
-  return parsedKeys.getOrCompute(bytesKey(key), () => {
-    try {
-      return createPublicKey({ key: Buffer.concat([SPKI_HEAD, key]), format: "der", type: "spki" });
-    } catch {
-      return undefined;
-    }
-  });
+function nativeVerifier(key: PubKey): Verifier | undefined {
+  return parsedKeys.getOrCompute(bytesKey(key), () => nativeEd25519?.verifier(key));
 }
 
 /**

@@ -1,12 +1,11 @@
 /** Finds a member that knows this node, among those that a link names. It leaves no store behind if there is none. */
-import { once } from "node:events";
 import { equalBytes, LatticeError, toHex, type Clock, type Hash, type PubKey } from "@lattice/model";
 import { attemptsText, UnreachableError } from "@lattice/net";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
 import { DIAL_WAIT_MS, SIMULTANEOUS_MS } from "./limits.ts";
 import type { Dialler, Named } from "./reach/dialler.ts";
-import { withTimeout } from "./reach/with-timeout.ts";
+import { nextAbort, withTimeout } from "./reach/with-timeout.ts";
 
 export interface FollowOptions {
   readonly self: PubKey;
@@ -38,9 +37,7 @@ export async function followLink(
       if (verdict === "accepted") return member;
       if (verdict === "refused") throw new LatticeError("permission-denied", REFUSED);
       // The member is dialling this node at the same time, or prefers a recent session with the old one.
-      await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) =>
-        once(pause, "abort"),
-      );
+      await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) => nextAbort(pause));
     }
   };
   try {

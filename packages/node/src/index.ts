@@ -1,3 +1,4 @@
+export * from "#on-disk";
 export type { NodeEvent, NodeEventKind } from "./events.ts";
 export type { NodeFigures, OpenStoreFigures, PeerFigures, StoreFigures } from "./figures.ts";
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./inventory.ts";
@@ -9,7 +10,6 @@ export type { RoleOutcome, RoleRequest } from "./members/role-changes.ts";
 export { Node } from "./node.ts";
 export type { NodeOptions } from "./node-parts.ts";
 export type { PeerSync, PeerVerdict } from "./peer-sync.ts";
-export { placesIn } from "./places.ts";
 export type { MemberHolding, StoreHoldings } from "./receipts/holdings.ts";
 export type { Entry } from "./store-catalog.ts";
 export type { MemberReadiness, Upgrade } from "./upgrade.ts";

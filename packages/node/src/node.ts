@@ -90,7 +90,12 @@ export class Node implements AsyncDisposable {
   }
 
   get types(): readonly StoreType[] {
-    return this.#parts.options.types;
+    return this.#parts.stores.types;
+  }
+
+  /** Adds a store type to a running node, and opens the stores that have waited for it. */
+  addType(type: StoreType): Promise<void> {
+    return this.#parts.stores.addType(type);
   }
 
   addresses(): readonly string[] {
@@ -225,6 +230,20 @@ export class Node implements AsyncDisposable {
     return this.#parts.catalog.byGenesis(
       (decodeStoreLink(tokenText) ?? decodeInviteToken(tokenText)).genesisHash,
     );
+  }
+
+  /** Dials all missing members now, also if earlier attempts have failed. */
+  redial(): void {
+    this.#parts.connector.redial(undefined, { hasNewWay: true });
+    for (const store of this.#parts.catalog.open()) this.#parts.connector.retryNow(store);
+  }
+
+  /**
+   * Removes this node's copy of a root store and those below it, without any check. The node stays a member, so
+   * `join` brings the copy back.
+   */
+  forget(root: Entry): Promise<void> {
+    return this.#parts.stores.remove(this.#parts.catalog.subtree(root));
   }
 
   /** Compares a store with every member and exchanges what differs. */

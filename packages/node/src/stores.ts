@@ -104,6 +104,17 @@ export class Stores {
     );
   }
 
+  get types(): readonly StoreType[] {
+    return [...this.#typeByName.values()];
+  }
+
+  /** Opens the stores that have waited for this type. Ignores a type whose name is known. */
+  async addType(type: StoreType): Promise<void> {
+    if (this.#typeByName.has(type.type)) return;
+    this.#typeByName.set(type.type, type);
+    for (const { row } of this.#catalog.entries()) if (row.type === type.type) await this.#reopen(row);
+  }
+
   /**
    * Adds a store with this genesis, or returns the existing one. Can be called twice at once: by the
    * creator of a child, and because its parent lists it.

@@ -1,5 +1,5 @@
 /**
- * The storage port in memory, for tests and the simulator. It is also the simplest definition of what the
+ * The storage port in memory, for pages, tests and the simulator. It is also the simplest definition of what the
  * port means. It can simulate a crash.
  */
 import { LatticeError } from "@lattice/model";
@@ -14,10 +14,10 @@ import { Transactor } from "./transactor.ts";
 export interface MemoryStorageOptions {
   readonly tables: readonly string[];
   /**
-   * Simulates the disk: a flush waits for it. If it rejects, the flush rejects too, and everything that was
-   * not durable is rolled back.
+   * The disk, real or simulated: a flush waits for it. If it rejects, the flush rejects too, and everything that was
+   * not durable is rolled back. It must read the changed rows before it awaits anything.
    */
-  readonly disk?: () => Promise<void>;
+  readonly disk?: (changes: readonly RowChange[]) => Promise<void>;
   /**
    * The call that makes transactions durable: `flush()` or only `checkpoint()`. With the latter, a failed checkpoint
    * rolls nothing back, and `close()` makes nothing durable. Default: "flush".
@@ -35,13 +35,13 @@ export class MemoryStorage implements CheckpointedStorage {
   readonly #views = new Set<MemoryView>();
   #closed: Promise<void> | undefined;
 
-  /** `rows` is only for `crash`. */
+  /** `rows` has the durable content of each table, and the storage changes it. Default: empty tables. */
   constructor(options: MemoryStorageOptions, rows?: ReadonlyMap<string, MemoryRows>) {
     this.#options = options;
     this.#rows = rows ?? new Map(options.tables.map((name) => [name, new SortedMap<Uint8Array>()]));
     this.#transactor = new Transactor<RowChange>({
-      makeDurable: async () => await options.disk?.(),
-      schedule: queueMicrotask,
+      makeDurable: async (changes) => await options.disk?.(changes),
+      schedule: (begin) => queueMicrotask(begin),
       keepsRefused: this.#isCheckpointed,
     });
     this.#tables = new Map(

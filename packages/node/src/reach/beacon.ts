@@ -7,11 +7,11 @@
  * The key comes from the store's genesis, which has a random nonce and which only members get. To anybody else a beacon is
  * random bytes. It is bound to its addresses, so a stranger cannot repeat it from another one.
  */
-import { createHmac } from "node:crypto";
 import {
   bytesKey,
   compareBytes,
   concatBytes,
+  hmacSha256,
   sha256Parts,
   utf8,
   type PubKey,
@@ -60,10 +60,5 @@ export function findSender(
 }
 
 function tagOf({ key, member }: Sender, nonce: Uint8Array, addresses: readonly string[]): Uint8Array {
-  return createHmac("sha256", key)
-    .update(nonce)
-    .update(member)
-    .update(addresses.join(" "))
-    .digest()
-    .subarray(0, TAG_BYTES);
+  return hmacSha256(key, concatBytes(nonce, member, utf8(addresses.join(" ")))).subarray(0, TAG_BYTES);
 }

@@ -1,5 +1,4 @@
 /** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
-import { once } from "node:events";
 import { bytesKey, type Clock, equalBytes, type Hash, type PubKey, steadyNow } from "@lattice/model";
 import {
   type Channel,
@@ -17,7 +16,7 @@ import type { Directory } from "./directory.ts";
 import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
 import { RELAY_PROTOCOL } from "./relay.ts";
 import { ask } from "./requests.ts";
-import { withTimeout } from "./with-timeout.ts";
+import { nextAbort, withTimeout } from "./with-timeout.ts";
 
 export interface DiallerOptions {
   readonly transport: Transport;
@@ -115,7 +114,7 @@ export class Dialler {
       timeoutMs > 0 &&
       transport.traversal?.listening.some((address) => scopeOf(address) !== "machine") === true
     )
-      await withTimeout({ clock, timeoutMs, signal }, (over) => once(over, "abort"));
+      await withTimeout({ clock, timeoutMs, signal }, (over) => nextAbort(over));
   }
 
   #knownWays(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {

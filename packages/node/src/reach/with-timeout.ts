@@ -18,3 +18,8 @@ export async function withTimeout<T>(
     abort();
   }
 }
+
+/** Resolves when the signal aborts from now on. */
+export function nextAbort(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
+}

@@ -1,5 +1,4 @@
 /** Finds the step at which sync with a member fails. All interfaces show these texts. Service. */
-import { once } from "node:events";
 import type { Clock, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { parseEndpoint, type Transport } from "@lattice/net";
@@ -10,7 +9,7 @@ import type { Departures } from "../members/departures.ts";
 import type { Membership } from "../membership.ts";
 import type { PeerStates } from "../peer-states.ts";
 import type { Reach } from "../reach/reach.ts";
-import { withTimeout } from "../reach/with-timeout.ts";
+import { nextAbort, withTimeout } from "../reach/with-timeout.ts";
 import type { RootClocks } from "../root-clocks.ts";
 import type { Warnings } from "../warnings.ts";
 import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
@@ -131,6 +130,6 @@ function compare(session: SyncSession, over: AbortSignal): Promise<Compared | un
       ({ same }): Compared => (same ? "same" : "different"),
       () => undefined,
     ),
-    once(over, "abort").then((): Compared => (session.lastHeardMs === lastHeardMs ? "silent" : "busy")),
+    nextAbort(over).then((): Compared => (session.lastHeardMs === lastHeardMs ? "silent" : "busy")),
   ]);
 }

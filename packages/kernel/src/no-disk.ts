@@ -1,0 +1,2 @@
+/** `#on-disk` in browsers, which have no files. */
+export type {};

@@ -1,0 +1,2 @@
+/** `#on-disk` in Node: the exports that need files. */
+export { placesIn } from "./places.ts";
