@@ -1003,6 +1003,9 @@ importers:
       '@lattice/storage':
         specifier: workspace:*
         version: link:../storage
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
