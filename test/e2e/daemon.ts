@@ -54,11 +54,11 @@ export function newNode(
 }
 
 /** A running node for all tests of the file or `describe` that calls this. */
-export function sharedNode(): NodeProcess {
+export function sharedNode(...flags: string[]): NodeProcess {
   const directory = mkdtempSync(join(tmpdir(), "lattice-e2e-"));
   const node = new QuickNode(directory);
   running.add(node);
-  beforeAll(() => node.start());
+  beforeAll(() => node.start(...flags));
   afterAll(async () => {
     await node.kill();
     running.delete(node);

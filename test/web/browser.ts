@@ -16,7 +16,7 @@ import {
 import { afterAll, afterEach, beforeAll, describe, expect } from "vitest";
 import type { NodeProcess } from "../e2e/daemon.ts";
 
-const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
+export const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
 const isRequired = (process.env["LATTICE_REQUIRE_CHROMIUM"] ?? "") !== "";
 const isThere = existsSync(CHROMIUM);
 
@@ -35,7 +35,7 @@ export function expectSoon<T>(read: () => T | Promise<T>) {
 /** Folder for the screenshots in the documentation. Default: none are taken. */
 const pictures = process.env["LATTICE_WEB_PICTURES"];
 
-const ARGUMENTS = [
+export const ARGUMENTS = [
   "--no-sandbox",
   "--disable-gpu",
   "--disable-quic",

@@ -1,0 +1,40 @@
+/** Moves the identity of a page, in the format of `lattice identity export`. */
+import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
+import { checkText } from "./check-arguments.ts";
+import { borrowing, type SiteOptions } from "./site-options.ts";
+
+export interface IdentityOptions extends SiteOptions {
+  readonly passphrase?: string | undefined;
+}
+
+/** The public key of this page, as other members see it. */
+export async function publicKey(options: SiteOptions = {}): Promise<string> {
+  return toHex(signerFromSeed(await seedOf("publicKey", options)).publicKey);
+}
+
+/** Returns the identity as text, encrypted if there is a passphrase. Whoever has it can write as this page. */
+export async function exportIdentity(options: IdentityOptions = {}): Promise<string> {
+  checkOptions("exportIdentity", options, { passphrase: "string?" });
+  const { identityText } = await import("./identity-text.ts");
+  return identityText(await seedOf("exportIdentity", options), options.passphrase);
+}
+
+/**
+ * Replaces the identity of a page that has no stores, and returns the public key. `join` with the result of
+ * `peer link` then brings back a store. Throws `unauthenticated` if the passphrase is wrong or missing.
+ */
+export async function importIdentity(text: string, options: IdentityOptions = {}): Promise<string> {
+  checkText("the identity", text);
+  checkOptions("importIdentity", options, { passphrase: "string?" });
+  const { seedIn } = await import("./identity-text.ts");
+  const seed = seedIn(text, options.passphrase);
+  const how = { signal: options.signal, isWrite: true };
+  await borrowing("importIdentity", options, ({ calls }) => calls.request("replaceSeed", seed, how));
+  return toHex(signerFromSeed(seed).publicKey);
+}
+
+function seedOf(caller: string, options: SiteOptions): Promise<Uint8Array> {
+  return borrowing(caller, options, ({ calls }) =>
+    calls.request("seed", undefined, { signal: options.signal }),
+  );
+}

@@ -1,0 +1,10 @@
+export { LatticeError } from "@lattice/model";
+export type { MapChange, MapConflict, MapRange, MapValue } from "@lattice/kvstore";
+export { exportIdentity, importIdentity, publicKey, type IdentityOptions } from "./identity.ts";
+export { takeInvite } from "./invite-link.ts";
+export { join, listStores, open, type JoinOptions, type OpenOptions } from "./join.ts";
+export type { StoreInfo } from "./member/find-store.ts";
+export type { JoinProgress } from "./member/join-once.ts";
+export type { StoreStatus } from "./member/store-status.ts";
+export type { ChildOptions, PageMap, PageStore, SignalOptions, StoreOf } from "./page-store.ts";
+export type { SiteOptions } from "./site-options.ts";

@@ -1,0 +1,80 @@
+/** The ways to a store: `join` the first time, `open` from then on. */
+import type { KvStoreClient } from "@lattice/kvstore";
+import { checkOptions } from "@lattice/model";
+import type { StoreType } from "@lattice/store";
+import { checkedType, checkText } from "./check-arguments.ts";
+import { inviteIn } from "./invite-link.ts";
+import type { StoreInfo } from "./member/find-store.ts";
+import type { JoinProgress } from "./member/join-once.ts";
+import { storeOf, type StoreOf } from "./page-store.ts";
+import { borrowing, shareOf, type SiteOptions } from "./site-options.ts";
+import { keeping } from "./tab-share.ts";
+import { abortError } from "./tabs/calls.ts";
+
+export interface OpenOptions<Client> extends SiteOptions {
+  /** Default: `kvstore`. */
+  readonly type?: StoreType<Client> | undefined;
+}
+
+export interface JoinOptions<Client> extends OpenOptions<Client> {
+  /** The name of this page in the list of members. */
+  readonly name?: string | undefined;
+  readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
+}
+
+/**
+ * Makes this page a member of a store, and resolves when it has a copy. `invite` is an invite, a link to a page with
+ * an invite after its `#`, or the result of `peer link`. If the page is a member already, this opens its copy, also
+ * offline and after the invite has expired.
+ */
+export async function join<Client = KvStoreClient>(
+  invite: string,
+  options: JoinOptions<Client> = {},
+): Promise<StoreOf<Client>> {
+  checkText("the invite", invite);
+  checkOptions("join", options, { name: "string?", onProgress: "function?" });
+  const { name, onProgress, signal } = options;
+  const type = checkedType(options.type);
+  const share = shareOf("join", options);
+  const request = { invite: inviteIn(invite) ?? invite, type: type.type, name };
+  return await keeping(share, async () => {
+    for await (const { store, ...progress } of share.calls.stream("join", request, { signal })) {
+      onProgress?.(progress);
+      if (store === undefined) continue;
+      askForPersistence();
+      return storeOf(share, store, type);
+    }
+    throw abortError(signal!);
+  });
+}
+
+/**
+ * Opens a store that this page has joined, also offline. `store` is its name, its id or the start of its id. Default:
+ * the only one. Throws `not-found` if there is none.
+ */
+export async function open<Client = KvStoreClient>(
+  store?: string,
+  options: OpenOptions<Client> = {},
+): Promise<StoreOf<Client>> {
+  if (store !== undefined) checkText("the name or id of the store", store);
+  const share = shareOf("open", options);
+  const type = checkedType(options.type);
+  return await keeping(share, async () => {
+    const info = await share.calls.request("find", { store, type: type.type }, { signal: options.signal });
+    askForPersistence();
+    return storeOf(share, info, type);
+  });
+}
+
+/** All stores of this page, parents before their children. */
+export function listStores(options: SiteOptions = {}): Promise<StoreInfo[]> {
+  return borrowing("listStores", options, ({ calls }) =>
+    calls.request("list", undefined, { signal: options.signal }),
+  );
+}
+
+/** Does not wait, because some browsers ask the user. The status has the answer. */
+function askForPersistence(): void {
+  const storage = navigator.storage as Partial<StorageManager> | undefined;
+  void storage?.persist?.().catch(() => undefined);
+}

@@ -1,0 +1,31 @@
+/** Limits and tuning of pages. */
+
+/** Rows are stored in blocks of about this size, because IndexedDB is slow for many small records. */
+export const BLOCK_BYTES = 1 << 20;
+/** When this many small blocks have gathered at the end of a file, they are merged. */
+export const SMALL_BLOCK_COUNT_MAX = 64;
+export const SMALL_BLOCK_BYTES = 128 << 10;
+/** A file is rewritten when its outdated rows take more than this, and more than the others. */
+export const OUTDATED_BYTES_MIN = 1 << 20;
+/** The state is saved this long after a change. After a crash, the writes of that time are applied again. */
+export const STATE_DELAY_MS = 200;
+
+export const PING_MS = 1_000;
+/** Without Web Locks, a new tab must ask whether there is a leader. It asks this often until it knows. */
+export const FIRST_PING_MS = 100;
+/** After this many pings without an answer, a tab takes over. */
+export const MISSED_PINGS_MAX = 5;
+/** The leader ends the streams of a tab that is silent this long. Hidden tabs run their timers once a minute. */
+export const TAB_SILENCE_MS_MAX = 150_000;
+/** The number of tabs whose latest write the database remembers. */
+export const TAB_COUNT_MAX = 32;
+/** The events of a stream that the leader sends ahead of their reader. */
+export const STREAM_WINDOW_COUNT = 256;
+
+/** How often a watched status is checked: while a confirmation is expected, and otherwise. */
+export const STATUS_BUSY_MS = 100;
+export const STATUS_IDLE_MS = 2_000;
+/** How long to wait for a child store that has not arrived yet. */
+export const CHILD_WAIT_MS = 5_000;
+/** A wait for a confirmation dials missing members this often. */
+export const CONFIRM_ROUND_MS = 30_000;

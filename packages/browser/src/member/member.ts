@@ -1,0 +1,150 @@
+/** The node that runs in the leading tab, and everything that tabs can ask of it. Service. */
+import { counted, LatticeError, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
+import type { Transport } from "@lattice/net";
+import { Node } from "@lattice/node";
+import type { StoreType } from "@lattice/store";
+import { CONFIRM_ROUND_MS } from "../limits.ts";
+import type { Block } from "../storage/block.ts";
+import type { Lease } from "../storage/lease.ts";
+import { PageDisk } from "../storage/page-disk.ts";
+import {
+  assertType,
+  findChild,
+  findStore,
+  infoOf,
+  openedStore,
+  resolve,
+  type StoreInfo,
+} from "./find-store.ts";
+import { joinOnce, type JoinRequest } from "./join-once.ts";
+import { assertMember, callMethod, streamMethod, type MethodCall } from "./store-calls.ts";
+import { statusOf, watchStatus } from "./store-status.ts";
+
+export interface MemberOptions {
+  readonly lease: Lease;
+  readonly blocks: readonly Block[];
+  readonly types: readonly StoreType[];
+  readonly openTransport: (options: { seed: Uint8Array }) => Promise<Transport>;
+  /** Called when the member must be started again, because its identity was replaced. */
+  readonly onReplaced: () => void;
+}
+
+export interface Member {
+  readonly node: Node;
+  readonly handlers: Handlers;
+  close(): Promise<void>;
+}
+
+/** Each takes one argument that can be cloned, and returns a promise or a stream of such values. */
+export type Handlers = ReturnType<typeof handlersOf>;
+
+interface ChildRequest {
+  readonly parent: string;
+  readonly name: string;
+  readonly type: string;
+}
+
+export async function startMember({ blocks, openTransport, ...options }: MemberOptions): Promise<Member> {
+  const { lease, types, onReplaced } = options;
+  const disk = new PageDisk(lease, blocks);
+  const transport = await openTransport({ seed: lease.seed });
+  const node = await Node.start({
+    placeOf: (id) => disk.placeOf(id),
+    inventory: disk.openInventory(),
+    signer: signerFromSeed(lease.seed),
+    transport,
+    types,
+    clock: systemClock,
+    random: systemRandom,
+    relayQuotaBytes: 0,
+  }).catch(async (error: unknown) => {
+    await transport.close();
+    throw error;
+  });
+  const close = (): Promise<void> => node.close().finally(() => disk.save());
+  return { node, handlers: handlersOf(node, { disk, lease, onReplaced }), close };
+}
+
+function handlersOf(
+  node: Node,
+  { disk, lease, onReplaced }: Pick<MemberOptions, "lease" | "onReplaced"> & { disk: PageDisk },
+) {
+  let isReplaced = false;
+  return {
+    join(request: JoinRequest, signal: AbortSignal) {
+      if (isReplaced) throw new LatticeError("unavailable", "the identity is being replaced: try again");
+      return joinOnce(node, request, signal);
+    },
+    list: async (): Promise<StoreInfo[]> => node.entries().map((entry) => infoOf(node, entry)),
+    async find(request: { store: string | undefined; type: string }): Promise<StoreInfo> {
+      const entry = findStore(node, request);
+      assertType(entry, request.type);
+      const info = infoOf(node, entry);
+      openedStore(node, info.id);
+      return info;
+    },
+    async findChild({ parent, name, type }: ChildRequest, signal: AbortSignal): Promise<StoreInfo> {
+      const entry = await findChild(node, openedStore(node, parent), name, signal);
+      assertType(entry, type);
+      return infoOf(node, entry);
+    },
+    async createChild({ parent, name, type }: ChildRequest): Promise<StoreInfo> {
+      return infoOf(node, await node.createStore({ name, type, parent: openedStore(node, parent) }));
+    },
+    call: (call: MethodCall, signal: AbortSignal) => callMethod(node, call, signal),
+    subscribe: (call: MethodCall, signal: AbortSignal) => streamMethod(node, call, signal),
+    status: async (store: string) => await statusOf(node, openedStore(node, store)),
+    watchStatus: (store: string, signal: AbortSignal) => watchStatus(node, openedStore(node, store), signal),
+    confirmed: (store: string, signal: AbortSignal) => untilConfirmed(node, store, signal),
+    leave: async (store: string, signal: AbortSignal) =>
+      await node.departures.leave(openedStore(node, store), { signal }),
+    async forget({ store, force }: { store: string; force: boolean }): Promise<void> {
+      await forget(node, store, force);
+      await disk.save();
+    },
+    redial: async () => node.redial(),
+    seed: async (): Promise<Uint8Array> => lease.seed,
+    async replaceSeed(seed: Uint8Array): Promise<void> {
+      const count = node.entries().length;
+      if (count > 0)
+        throw new LatticeError(
+          "failed-precondition",
+          `this page has ${counted(count, "store")} under its present identity: forget them first`,
+        );
+      isReplaced = true;
+      await lease.putSeed(seed).finally(onReplaced);
+    },
+  };
+}
+
+async function untilConfirmed(node: Node, id: string, signal: AbortSignal): Promise<void> {
+  const store = openedStore(node, id);
+  const limit = { timeoutMs: CONFIRM_ROUND_MS, signal };
+  while (node.holdings.of(store).unconfirmedCount > 0) {
+    assertMember(node, openedStore(node, id));
+    if ((await node.holdings.wait(store, (holders) => holders.length > 1, limit)).length > 1) return;
+  }
+}
+
+async function forget(node: Node, id: string, force: boolean): Promise<void> {
+  const root = resolve(node, id);
+  if (root.row.parentHash !== undefined)
+    throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
+  const infos = node.entries().map((entry) => ({ entry, ...infoOf(node, entry) }));
+  const ids = new Set([infoOf(node, root).id]);
+  for (const { id: child, parent = "" } of infos) if (ids.has(parent)) ids.add(child);
+  // A store that has never been open has no writes of this page. Any other that is closed may have some.
+  const unsafe = force
+    ? undefined
+    : infos.find(
+        ({ id: each, entry: { store, row } }) =>
+          ids.has(each) &&
+          (store === undefined ? row.genesis === undefined : node.holdings.isOnlyHere(store)),
+      );
+  if (unsafe !== undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      `some writes in "${unsafe.name || unsafe.id}" may exist only in this browser: await confirmed() first, or pass { force: true }`,
+    );
+  await node.forget(root);
+}

@@ -1,0 +1,76 @@
+/** Tells a page how its copy of a store relates to those of the other members. */
+import type { Store } from "@lattice/kernel";
+import type { Node } from "@lattice/node";
+import { STATUS_BUSY_MS, STATUS_IDLE_MS } from "../limits.ts";
+
+export interface StoreStatus {
+  /** Whether the page is connected to another member. */
+  readonly isOnline: boolean;
+  /** Whether a connected member had the same writes in the last comparison. */
+  readonly isInSync: boolean;
+  /** The number of this page's latest writes that no other member has confirmed. They may exist only here. */
+  readonly unconfirmedCount: number;
+  readonly membership: "member" | "leaving" | "left" | "removed";
+  /** Whether the browser has promised not to delete the data of this site when it needs space. */
+  readonly isPersistent: boolean;
+  /** Problems to show to the user, one line each. */
+  readonly warnings: readonly string[];
+}
+
+const INSECURE =
+  "this page cannot start offline, and the browser may delete its data: serve it over https or from localhost";
+
+export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {
+  const isPersistent = (await (navigator.storage as StorageManager | undefined)?.persisted()) ?? false;
+  const peers = node.livePeers(store);
+  return {
+    isOnline: peers.length > 0,
+    isInSync: peers.some((peer) => node.isInSync(store, peer)),
+    unconfirmedCount: node.holdings.of(store).unconfirmedCount,
+    membership: node.departures.stateOf(store)?.kind ?? "member",
+    isPersistent,
+    warnings: [
+      ...node.storeWarnings(store),
+      node.returns.whyPaused(store),
+      store.diskProblem ?? "",
+      store.replica.projection.paused,
+      store.replica.isCloned
+        ? "another page or node has written with this identity: use it in one place only"
+        : "",
+      (globalThis.isSecureContext as boolean | undefined) === false ? INSECURE : "",
+    ].filter((text) => text !== ""),
+  };
+}
+
+/** Yields the status now, and whenever it has changed. */
+export async function* watchStatus(
+  node: Node,
+  store: Store,
+  signal: AbortSignal,
+): AsyncIterable<StoreStatus> {
+  const ended = new AbortController();
+  let change = Promise.withResolvers<void>();
+  const wake = (): void => change.resolve();
+  const stopListening = store.listen({ witnessed: wake, diskFull: wake, diskRecovered: wake, failed: wake });
+  void onEach(node.events.subscribe(ended.signal), wake);
+  signal.addEventListener("abort", wake);
+  try {
+    for (let last = ""; !signal.aborted && store.isOpen; change = Promise.withResolvers()) {
+      const status = await statusOf(node, store);
+      if (JSON.stringify(status) !== last) yield status;
+      last = JSON.stringify(status);
+      // Receipts and refusals come without an event.
+      const isBusy = status.isOnline && status.unconfirmedCount > 0;
+      const timer = setTimeout(wake, isBusy ? STATUS_BUSY_MS : STATUS_IDLE_MS);
+      await change.promise;
+      clearTimeout(timer);
+    }
+  } finally {
+    stopListening();
+    ended.abort();
+  }
+}
+
+async function onEach(events: AsyncIterable<unknown>, callback: () => void): Promise<void> {
+  for await (const _event of events) callback();
+}

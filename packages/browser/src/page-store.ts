@@ -1,0 +1,173 @@
+/** What a page holds in its hands: a store of any type, or a map. They share a file because each returns the other. */
+import {
+  kvstore,
+  KvMap,
+  type KvStoreClient,
+  type MapChange,
+  type MapConflict,
+  type MapRange,
+  type MapValue,
+} from "@lattice/kvstore";
+import type { CallOptions, Methods, StoreType } from "@lattice/store";
+import { checkText, checkedType } from "./check-arguments.ts";
+import type { StoreInfo } from "./member/find-store.ts";
+import type { StoreStatus } from "./member/store-status.ts";
+import { storeClient } from "./store-client.ts";
+import { keeping, type TabShare } from "./tab-share.ts";
+
+export interface SignalOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A `PageMap` for the default type, and a `PageStore` for every other. */
+export type StoreOf<Client> = Client extends KvStoreClient ? PageMap : PageStore<Client>;
+
+export interface ChildOptions<Client> extends SignalOptions {
+  /** Default: `kvstore`. */
+  readonly type?: StoreType<Client> | undefined;
+}
+
+/** This page's copy of a store. Use `join` or `open` to get one. */
+export class PageStore<Client> implements AsyncDisposable {
+  readonly #share: TabShare;
+  readonly id: string;
+  /** The name of the store when it was opened; empty if it had none. */
+  readonly name: string;
+  /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
+  readonly client: Methods<Client>;
+
+  constructor(share: TabShare, { id, name }: StoreInfo, type: StoreType<Client>) {
+    this.#share = share;
+    this.id = id;
+    this.name = name;
+    this.client = storeClient(share, id, type);
+  }
+
+  async status({ signal }: SignalOptions = {}): Promise<StoreStatus> {
+    return await this.#share.calls.request("status", this.id, { signal: this.#share.until(signal) });
+  }
+
+  /** Yields the status now and after each change, until the signal aborts or the store is closed. */
+  async *watchStatus({ signal }: SignalOptions = {}): AsyncGenerator<StoreStatus, void> {
+    yield* this.#share.calls.stream("watchStatus", this.id, { signal: this.#share.until(signal) });
+  }
+
+  /** Resolves when another member has all of this page's writes so far on disk. Waits while the page is offline. */
+  async confirmed({ signal }: SignalOptions = {}): Promise<void> {
+    await this.#share.calls.request("confirmed", this.id, { signal: this.#share.until(signal) });
+  }
+
+  /** The stores directly below this one. */
+  async children({ signal }: SignalOptions = {}): Promise<StoreInfo[]> {
+    const all = await this.#share.calls.request("list", undefined, { signal: this.#share.until(signal) });
+    return all.filter(({ parent }) => parent === this.id);
+  }
+
+  /** Opens a store directly below this one, by its name or id. It must be closed on its own. */
+  child<Child = KvStoreClient>(name: string, options: ChildOptions<Child> = {}): Promise<StoreOf<Child>> {
+    return this.#below("findChild", name, options);
+  }
+
+  /** Creates a store below this one, which all members get. Only admins and owners may do that. */
+  createChild<Child = KvStoreClient>(
+    name: string,
+    options: ChildOptions<Child> = {},
+  ): Promise<StoreOf<Child>> {
+    return this.#below("createChild", name, options);
+  }
+
+  /** Ends this page's membership as soon as another member has its writes. The copy stays; see `forget`. */
+  async leave({ signal }: SignalOptions = {}): Promise<void> {
+    await this.#share.calls.request("leave", this.id, { signal: this.#share.until(signal) });
+  }
+
+  /**
+   * Deletes the copy of this root store and of its children, in all tabs, and closes it. The page stays a member.
+   * Without `force`, throws `failed-precondition` if a write may exist only here.
+   */
+  async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {
+    const { calls } = this.#share;
+    await this.#share.writing(() => calls.request("forget", { store: this.id, force }, { isWrite: true }));
+    await this.close();
+  }
+
+  /** Waits for running writes and ends all streams. Syncing stops when all stores of all tabs are closed. Can be called twice. */
+  close(): Promise<void> {
+    return this.#share.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #below<Child>(
+    call: "findChild" | "createChild",
+    name: string,
+    options: ChildOptions<Child>,
+  ): Promise<StoreOf<Child>> {
+    checkText("the name of a child store", name);
+    const type = checkedType(options.type);
+    const share = this.#share.another(type);
+    const request = { parent: this.id, name, type: type.type };
+    const how = { signal: options.signal, isWrite: call === "createChild" };
+    return await keeping(share, async () =>
+      storeOf(share, await share.calls.request(call, request, how), type),
+    );
+  }
+}
+
+/** This page's copy of a `core:kvstore`, with text and JSON. See `KvMap` of `@lattice/kvstore` for the details. */
+export class PageMap extends PageStore<KvStoreClient> {
+  readonly #map = new KvMap(this.client);
+
+  /** Stores text and bytes unchanged, and everything else as JSON. Resolves when the write is on this device's disk. */
+  put(key: string, value: MapValue, options?: CallOptions): Promise<void> {
+    return this.#map.set(key, value, options);
+  }
+
+  /** The same as `put`, under the name that maps have in Node. */
+  set(key: string, value: MapValue, options?: CallOptions): Promise<void> {
+    return this.#map.set(key, value, options);
+  }
+
+  get(key: string, options?: CallOptions): Promise<string | undefined> {
+    return this.#map.get(key, options);
+  }
+
+  getJson(key: string, options?: CallOptions): Promise<unknown> {
+    return this.#map.getJson(key, options);
+  }
+
+  getBytes(key: string, options?: CallOptions): Promise<Uint8Array | undefined> {
+    return this.#map.getBytes(key, options);
+  }
+
+  has(key: string, options?: CallOptions): Promise<boolean> {
+    return this.#map.has(key, options);
+  }
+
+  /** Returns whether there was something to delete. */
+  delete(key: string, options?: CallOptions): Promise<boolean> {
+    return this.#map.delete(key, options);
+  }
+
+  entries(range?: MapRange): AsyncGenerator<[key: string, value: string], void> {
+    return this.#map.entries(range);
+  }
+
+  /** First the current value of every key, then every change, until the signal aborts or the store is closed. */
+  watch(range?: MapRange): AsyncGenerator<MapChange, void> {
+    return this.#map.watch(range);
+  }
+
+  /** All keys that were changed at several places at once. `put` and `delete` end a conflict. */
+  conflicts(range?: MapRange): AsyncGenerator<MapConflict, void> {
+    return this.#map.conflicts(range);
+  }
+}
+
+export function storeOf<Client>(share: TabShare, info: StoreInfo, type: StoreType<Client>): StoreOf<Client> {
+  const store =
+    type.type === kvstore.type ? new PageMap(share, info, kvstore) : new PageStore(share, info, type);
+  return store as StoreOf<Client>;
+}

@@ -1,0 +1,159 @@
+/**
+ * The right of one tab to write to the database. Locks and pings only choose that tab, and can be wrong. This class
+ * alone keeps two tabs from forking the log.
+ *
+ * Invariants
+ *  1. A write commits only if no other lease has written since this one read the database.
+ *  2. A write of a call commits together with the note that the call has started, or after it.
+ */
+import { LatticeError, SEED_BYTES, systemRandom } from "@lattice/model";
+import { TAB_COUNT_MAX } from "../limits.ts";
+import type { Block } from "./block.ts";
+import { openDatabase, resultOf, transact, type Stores } from "./indexed-db.ts";
+
+/** Each transaction checks and replaces this record. */
+interface Holder {
+  /** Greater for each later lease. */
+  readonly term: number;
+  readonly tab: string;
+  readonly writeCount: number;
+  /** For each tab, the number of its latest call that may have written. */
+  readonly started: ReadonlyMap<string, number>;
+}
+
+interface Contents {
+  readonly before: Holder;
+  readonly term: number;
+  readonly seed: Uint8Array | undefined;
+  readonly blocks: Block[];
+}
+
+export interface LeaseOptions {
+  readonly database: string;
+  readonly tab: string;
+  /** The greatest term that this tab has heard of. */
+  readonly term: number;
+  /** Called once if another tab has written, or the browser has closed the database. */
+  readonly onLost: () => void;
+}
+
+const NOBODY: Holder = { term: 0, tab: "", writeCount: 0, started: new Map() };
+
+export class Lease {
+  readonly #database: IDBDatabase;
+  readonly #options: LeaseOptions;
+  readonly #before: Holder;
+  readonly #started: Map<string, number>;
+  #writeCount = 0;
+  #isLost = false;
+  readonly term: number;
+  readonly seed: Uint8Array;
+
+  private constructor(database: IDBDatabase, options: LeaseOptions, { before, term, seed }: Contents) {
+    this.#database = database;
+    this.#options = options;
+    this.#before = before;
+    this.#started = new Map(before.started);
+    this.term = term;
+    this.seed = seed ?? systemRandom.bytes(SEED_BYTES);
+    database.onclose = database.onversionchange = () => this.#lose();
+  }
+
+  /** Takes the lease from whoever has it, and reads the whole database. Creates an identity if there is none. */
+  static async take(options: LeaseOptions): Promise<{ lease: Lease; blocks: Block[] }> {
+    const database = await openDatabase(options.database);
+    try {
+      const contents = await claim(database, options);
+      const lease = new Lease(database, options, contents);
+      if (contents.seed === undefined) await lease.putSeed(lease.seed);
+      return { lease, blocks: contents.blocks };
+    } catch (error) {
+      database.close();
+      throw error;
+    }
+  }
+
+  get isLost(): boolean {
+    return this.#isLost;
+  }
+
+  /** Must be called before a call that writes. Returns false if it may have written under an earlier lease. */
+  start(tab: string, call: number): boolean {
+    if (call <= (this.#before.started.get(tab) ?? 0)) return false;
+    const latest = Math.max(call, this.#started.get(tab) ?? 0);
+    this.#started.delete(tab);
+    this.#started.set(tab, latest);
+    if (this.#started.size > TAB_COUNT_MAX) this.#started.delete(this.#started.keys().next().value!);
+    return true;
+  }
+
+  /** The next lease gets this identity. */
+  putSeed(seed: Uint8Array): Promise<void> {
+    return this.write("strict", ({ meta }) => void meta.put(new Uint8Array(seed), "seed"));
+  }
+
+  /** Rejects with `in-use` if the lease is lost, and with `disk-full`. Nothing is written then. */
+  async write<T>(durability: "relaxed" | "strict", body: (stores: Stores) => T | Promise<T>): Promise<T> {
+    if (this.#isLost) throw lostError();
+    return await transact(this.#database, durability, async (stores) => {
+      if (!this.#mayFollow(await holderIn(stores))) {
+        this.#lose();
+        throw lostError();
+      }
+      const holder = { term: this.term, tab: this.#options.tab, writeCount: ++this.#writeCount };
+      stores.meta.put({ ...holder, started: this.#started } satisfies Holder, "holder");
+      return await body(stores);
+    });
+  }
+
+  /** Transactions that have begun still commit. */
+  close(): void {
+    this.#isLost = true;
+    this.#database.close();
+  }
+
+  #mayFollow({ term, tab, writeCount }: Holder): boolean {
+    if (term === this.term && tab === this.#options.tab) return true;
+    const before = this.#before;
+    return term === before.term && tab === before.tab && writeCount === before.writeCount;
+  }
+
+  #lose(): void {
+    if (this.#isLost) return;
+    this.close();
+    this.#options.onLost();
+  }
+}
+
+/** Without room for the claim, it only reads, so that the page still opens. Its first write then makes the claim. */
+async function claim(database: IDBDatabase, options: LeaseOptions): Promise<Contents> {
+  try {
+    return await transact(database, "relaxed", async (stores) => {
+      const contents = await read(stores, options);
+      const { before, term } = contents;
+      stores.meta.put({ ...before, term, tab: options.tab, writeCount: 0 } satisfies Holder, "holder");
+      return contents;
+    });
+  } catch (error) {
+    if (LatticeError.from(error).code !== "disk-full") throw error;
+    return await transact(database, "read", (stores) => read(stores, options));
+  }
+}
+
+async function read(stores: Stores, options: LeaseOptions): Promise<Contents> {
+  const [before, seed, blocks] = await Promise.all([
+    holderIn(stores),
+    resultOf(stores.meta.get("seed") as IDBRequest<Uint8Array | undefined>),
+    resultOf(stores.blocks.getAll() as IDBRequest<Block[]>),
+  ]);
+  // With the time in it, the term also grows after the user has cleared the data of the site.
+  return { before, seed, blocks, term: Math.max(Date.now(), before.term + 1, options.term + 1) };
+}
+
+async function holderIn({ meta }: Stores): Promise<Holder> {
+  return (await resultOf(meta.get("holder") as IDBRequest<Holder | undefined>)) ?? NOBODY;
+}
+
+function lostError(): LatticeError {
+  return new LatticeError("in-use", "another tab has taken over the stores of this site");
+}

@@ -1,0 +1,160 @@
+/** The open calls of one tab. When the leader changes, they are sent to the new one. */
+import { LatticeError } from "@lattice/model";
+import { STREAM_WINDOW_COUNT } from "../limits.ts";
+import type { Handlers } from "../member/member.ts";
+import type { ToCaller, ToLeader } from "./message.ts";
+
+type Name = keyof Handlers;
+type Argument<N extends Name> = Parameters<Handlers[N]>[0];
+type Reply<N extends Name> = Awaited<ReturnType<Handlers[N]>>;
+type Event<N extends Name> = ReturnType<Handlers[N]> extends AsyncIterable<infer Item> ? Item : never;
+
+export interface RequestOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly isWrite?: boolean;
+}
+
+interface StreamOptions<N extends Name> {
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the argument with which a new leader continues after an event. Default: the first argument. */
+  readonly after?: (event: Event<N>) => Argument<N>;
+}
+
+interface OpenCall {
+  readonly name: Name;
+  readonly isWrite: boolean;
+  /** Called each time the call is sent. */
+  readonly argument: () => unknown;
+  readonly onEvent?: (value: unknown) => void;
+  readonly end: PromiseWithResolvers<unknown>;
+}
+
+export class Calls {
+  readonly #tab: string;
+  readonly #send: (message: ToLeader) => void;
+  readonly #open = new Map<number, OpenCall>();
+  #count = 0;
+  #term: number | undefined;
+  #failure: LatticeError | undefined;
+
+  constructor(tab: string, send: (message: ToLeader) => void) {
+    this.#tab = tab;
+    this.#send = send;
+  }
+
+  /** Rejects with `cancelled` if the signal aborts. */
+  async request<N extends Name>(
+    name: N,
+    argument: Argument<N>,
+    options: RequestOptions = {},
+  ): Promise<Reply<N>> {
+    const { signal, isWrite = false } = options;
+    const end = Promise.withResolvers<unknown>();
+    const { stop } = this.#begin({ name, isWrite, argument: () => argument, end }, signal);
+    return (await end.promise.finally(stop)) as Reply<N>;
+  }
+
+  /** Ends if the signal aborts. */
+  async *stream<N extends Name>(
+    name: N,
+    first: Argument<N>,
+    options: StreamOptions<N> = {},
+  ): AsyncGenerator<Event<N>, void> {
+    const { signal, after } = options;
+    const queue: Event<N>[] = [];
+    let argument = first;
+    let wake = (): void => undefined;
+    let hasEnded = false;
+    const onEvent = (value: unknown): void => {
+      queue.push(value as Event<N>);
+      if (after !== undefined) argument = after(value as Event<N>);
+      wake();
+    };
+    const onEnd = (): void => {
+      hasEnded = true;
+      wake();
+    };
+    const end = Promise.withResolvers<unknown>();
+    end.promise.then(onEnd, onEnd);
+    const { id, stop } = this.#begin(
+      { name, isWrite: false, argument: () => argument, onEvent, end },
+      signal,
+    );
+    try {
+      for (let count = 1; ; count++) {
+        while (queue.length === 0 && !hasEnded) await new Promise<void>((resolve) => (wake = resolve));
+        if (signal?.aborted === true) return;
+        if (queue.length === 0) return void (await end.promise);
+        if (count % (STREAM_WINDOW_COUNT / 2) === 0) this.#tell("more", id);
+        yield queue.shift()!;
+      }
+    } finally {
+      stop();
+    }
+  }
+
+  /** Sends all calls to the leader of a term. Without a term, holds them back. */
+  follow(term: number | undefined): void {
+    if (term === this.#term) return;
+    this.#term = term;
+    for (const id of [...this.#open.keys()]) this.#sendCall(id);
+  }
+
+  receive(message: ToCaller): void {
+    const call = this.#open.get(message.id);
+    if (call === undefined) return;
+    // An earlier leader that reports a write as done is right.
+    if (message.term !== this.#term && !(call.isWrite && message.kind === "done")) return;
+    if (message.kind === "dropped") return this.#sendCall(message.id);
+    if (message.kind === "event") return call.onEvent?.(message.value);
+    this.#open.delete(message.id);
+    if (message.kind === "failed")
+      call.end.reject(new LatticeError(message.code, message.message, { details: message.details }));
+    else call.end.resolve(message.value);
+  }
+
+  /** Rejects all calls, also later ones. */
+  fail(error: LatticeError): void {
+    this.#failure ??= error;
+    for (const { end } of this.#open.values()) end.reject(error);
+    this.#open.clear();
+  }
+
+  #begin(call: OpenCall, signal: AbortSignal | undefined): { id: number; stop: () => void } {
+    const id = ++this.#count;
+    const abort = (): void => {
+      call.end.reject(abortError(signal!));
+      stop();
+    };
+    const stop = (): void => {
+      signal?.removeEventListener("abort", abort);
+      if (this.#open.delete(id)) this.#tell("cancel", id);
+    };
+    if (signal?.aborted === true) abort();
+    else if (this.#failure !== undefined) call.end.reject(this.#failure);
+    else {
+      signal?.addEventListener("abort", abort);
+      this.#open.set(id, call);
+      this.#sendCall(id);
+    }
+    return { id, stop };
+  }
+
+  #sendCall(id: number): void {
+    const call = this.#open.get(id);
+    if (this.#term === undefined || call === undefined) return;
+    const { name, isWrite, argument } = call;
+    this.#send({ kind: "call", tab: this.#tab, id, term: this.#term, name, isWrite, argument: argument() });
+  }
+
+  #tell(kind: "more" | "cancel", id: number): void {
+    if (this.#term !== undefined) this.#send({ kind, tab: this.#tab, id, term: this.#term });
+  }
+}
+
+export function abortError({ reason }: AbortSignal): LatticeError {
+  if (reason instanceof LatticeError) return reason;
+  return (reason as Error | undefined)?.name === "TimeoutError"
+    ? new LatticeError("timeout", "the call took longer than its signal allows")
+    : new LatticeError("cancelled", "the call was cancelled");
+}

@@ -1,0 +1,97 @@
+/**
+ * Decides when this tab leads: when it gets the Web Lock, or when the leader does not answer. Insecure origins have no
+ * locks, and a frozen tab keeps its lock. Two tabs may lead for a moment, which `Lease` makes harmless.
+ */
+import { FIRST_PING_MS, MISSED_PINGS_MAX, PING_MS } from "../limits.ts";
+
+export interface ElectionOptions {
+  readonly name: string;
+  readonly ping: () => void;
+  /** Leads until the signal aborts or it has a reason of its own. Never rejects. */
+  readonly lead: (deposed: AbortSignal) => Promise<void>;
+}
+
+export class Election {
+  readonly #options: ElectionOptions;
+  readonly #locks = navigator.locks as LockManager | undefined;
+  /** Ends the wait for the lock. */
+  #waiting: AbortController | undefined;
+  #leading: { readonly deposed: AbortController; readonly done: Promise<void> } | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #missedCount = 0;
+  /** Doubles whenever this tab takes over by force, so that two slow tabs do not depose each other for ever. */
+  #missedMax = MISSED_PINGS_MAX;
+  #isSettled = false;
+  #isClosed = false;
+
+  constructor(options: ElectionOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#request({ steal: false });
+    this.#tick();
+  }
+
+  noteLeader(): void {
+    this.#missedCount = 0;
+    this.#isSettled = true;
+  }
+
+  /** The leader has said goodbye. If there are locks, its lock decides who follows. */
+  noteVacancy(): void {
+    if (this.#locks === undefined) this.takeOver();
+  }
+
+  takeOver(): void {
+    if (this.#leading !== undefined || this.#isClosed) return;
+    this.#missedCount = 0;
+    if (this.#locks === undefined) void this.#lead(new AbortController());
+    else this.#request({ steal: true });
+  }
+
+  stepDown(): void {
+    this.#leading?.deposed.abort();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#waiting?.abort();
+    this.stepDown();
+    await this.#leading?.done;
+  }
+
+  #tick(): void {
+    if (this.#leading === undefined && ++this.#missedCount > this.#missedMax) {
+      if (this.#isSettled || this.#locks !== undefined) this.#missedMax *= 2;
+      this.takeOver();
+    }
+    this.#options.ping();
+    const isHurried = !this.#isSettled && this.#locks === undefined;
+    this.#timer = setTimeout(() => this.#tick(), isHurried ? FIRST_PING_MS : PING_MS);
+  }
+
+  #request({ steal }: { steal: boolean }): void {
+    if (this.#locks === undefined || this.#isClosed) return;
+    this.#waiting?.abort();
+    const [waiting, deposed] = [new AbortController(), new AbortController()];
+    this.#waiting = waiting;
+    const options = steal ? { steal } : { signal: waiting.signal };
+    this.#locks
+      .request(this.#options.name, options, () => (waiting.signal.aborted ? undefined : this.#lead(deposed)))
+      // The wait was ended, or another tab has stolen the lock.
+      .catch(() => deposed.abort());
+  }
+
+  #lead(deposed: AbortController): Promise<void> {
+    this.#isSettled = true;
+    const done = this.#options.lead(deposed.signal).then(() => {
+      this.#leading = undefined;
+      this.#missedCount = 0;
+      this.#request({ steal: false });
+    });
+    this.#leading = { deposed, done };
+    return done;
+  }
+}
