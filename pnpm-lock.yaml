@@ -342,7 +342,7 @@ importers:
         specifier: workspace:*
         version: link:../../packages/kvstore
 
-  examples/todo-page:
+  examples/served-page:
     dependencies:
       '@lattice/http-client':
         specifier: workspace:*
@@ -353,6 +353,16 @@ importers:
       '@lattice/runtime':
         specifier: workspace:*
         version: link:../../packages/runtime
+    devDependencies:
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+
+  examples/todo-page:
+    dependencies:
+      '@lattice/browser':
+        specifier: workspace:*
+        version: link:../../packages/browser
     devDependencies:
       esbuild:
         specifier: 0.28.2
@@ -433,6 +443,12 @@ importers:
       '@lattice/store':
         specifier: workspace:*
         version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
     devDependencies:
       '@lattice/testkit':
         specifier: workspace:*
@@ -659,6 +675,9 @@ importers:
 
   packages/model:
     dependencies:
+      '@noble/curves':
+        specifier: 2.4.0
+        version: 2.4.0
       '@noble/ed25519':
         specifier: 3.2.0
         version: 3.2.0
