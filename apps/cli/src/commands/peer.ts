@@ -1,4 +1,5 @@
 import { parseDurationMs } from "../duration.ts";
+import { UsageError } from "../errors.ts";
 import { storeKey } from "../store-key.ts";
 import { explainOlderNode } from "../wait.ts";
 import type { Command } from "./command.ts";
@@ -70,22 +71,26 @@ export const peerCommands: readonly Command[] = [
       },
       { name: "expires", value: "SPAN", help: "lifetime, such as 12h or 7d (7d)" },
       { name: "qr", help: "also show a QR code, on stderr" },
+      { name: "page", value: "URL", help: "print a link with which this web page joins" },
     ],
     async run(context, args) {
       const { output, session, signal } = context;
       const expires = args.value("expires");
       const expiresInMs = expires === undefined ? 0n : BigInt(parseDurationMs(expires));
       const role = args.value("role") ?? "";
+      const page = args.value("page");
+      const before = page === undefined ? "" : `${pageUrl(page)}#`;
       const request = { store: storeKey(await context.store()), role, expiresInMs };
       const reply = await (await context.client()).store.invite(request, { signal });
       warnIfRemoved(
         context,
         await (await context.client()).store.resolve({ store: request.store }, { signal }),
       );
-      output.show("InviteReply", reply, () => [reply.token]);
+      output.show("InviteReply", reply, () => [before + reply.token]);
       if (args.has("qr")) {
         const { qrLines } = await import("../print/qr-code.ts");
-        for (const line of qrLines(reply.token, session.options.console.paintError)) output.aside(line);
+        for (const line of qrLines(before + reply.token, session.options.console.paintError))
+          output.aside(line);
       }
       const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
       const limit = reply.local
@@ -134,3 +139,8 @@ export const peerCommands: readonly Command[] = [
     },
   },
 ];
+
+function pageUrl(text: string): string {
+  if (/^https?:\/\/[^#]+$/i.test(text) && URL.canParse(text)) return new URL(text).href;
+  throw new UsageError(`--page: "${text}" must be an address such as https://example.org/notes, without "#"`);
+}
