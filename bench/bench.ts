@@ -1,5 +1,6 @@
 /** `pnpm bench`: measures performance on this machine. It prints figures and asserts nothing. */
 import { cpus } from "node:os";
+import { benchBrowser } from "./browser.ts";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./durable-put.ts";
@@ -25,6 +26,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   members: benchMembers,
   idle: benchIdle,
   open: benchOpen,
+  browser: benchBrowser,
   help: benchHelp,
   cli: benchCli,
   raft: benchRaft,

@@ -1,6 +1,6 @@
 /** Bundles code for Node, with all packages that it needs except for their native code. */
 import { resolve } from "node:path";
-import { build, type BuildOptions } from "esbuild";
+import { build, type BuildOptions, type Plugin } from "esbuild";
 import { lazyCommonJs, parserOnly, requiredHttp } from "./adapted-packages.ts";
 import { nativeCode } from "./native-code.ts";
 
@@ -11,12 +11,14 @@ export interface BundleOptions {
   readonly outdir: string;
   /** Packages that remain dependencies. */
   readonly external?: readonly string[];
-  /** Without code for Node. */
+  /** For both Node and browsers. */
   readonly isForBrowsers?: boolean;
   /** Whether the source maps contain the sources, which the published packages do not have. */
   readonly withSources?: boolean;
   /** Without comments and indentation. Names stay. */
   readonly isCompact?: boolean;
+  /** Replaces the options for Node or for browsers. */
+  readonly overrides?: BuildOptions;
 }
 
 export interface Bundled {
@@ -35,7 +37,7 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     bundle: true,
     splitting: true,
     format: "esm",
-    ...(isForBrowsers ? FOR_BROWSERS : FOR_NODE),
+    ...(options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE)),
     ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
     define: { PACKAGE_NAME: JSON.stringify(options.name) },
     conditions: ["@lattice/source"],
@@ -64,7 +66,32 @@ const FOR_NODE: BuildOptions = {
   plugins: [nativeCode, requiredHttp, parserOnly, lazyCommonJs],
 };
 
-const FOR_BROWSERS: BuildOptions = { platform: "neutral", target: "es2022", mainFields: ["module", "main"] };
+/** Leaves the choice between Node and browsers to whoever loads the bundle; see platform-imports.ts. */
+const conditionalImports: Plugin = {
+  name: "conditional-imports",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^#/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
+  },
+};
+
+/** Otherwise the bundle keeps imports of nothing, about which the bundlers of pages warn. */
+export const sharedProtobuf: Plugin = {
+  name: "shared-protobuf",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^@protobuf-ts\// }, ({ path }) => ({
+      path,
+      external: true,
+      sideEffects: false,
+    }));
+  },
+};
+
+const FOR_BROWSERS: BuildOptions = {
+  platform: "neutral",
+  target: "es2022",
+  mainFields: ["module", "main"],
+  plugins: [conditionalImports, sharedProtobuf],
+};
 
 function packagesOf(inputs: readonly string[]): string[] {
   // Inputs from a plugin have its name before the path.

@@ -5,11 +5,13 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle } from "../bundle/bundle.ts";
+import { bundlePage } from "../bundle/bundle-page.ts";
 import { nativeDependencies } from "../bundle/native-code.ts";
 import { root } from "../run.ts";
 import { copyDeclarations } from "./declarations.ts";
 import { thirdPartyNotices } from "./notices.ts";
 import { readManifest } from "./pack.ts";
+import { bundlePlatformImports } from "./platform-imports.ts";
 import { publishSourceMaps } from "./source-maps.ts";
 
 export interface Library {
@@ -26,6 +28,7 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "kvstore", isForBrowsers: true },
   { folder: "logstore", isForBrowsers: true },
   { folder: "http-client", isForBrowsers: true },
+  { folder: "browser", isForBrowsers: true },
   { folder: "kernel" },
   { folder: "api" },
   { folder: "runtime" },
@@ -64,7 +67,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     return { subpath, name: file.replace(/^\.\/src\/|\.ts$/g, ""), types: join(source, types) };
   });
   const programs = Object.values(manifest.bin ?? {}).map((file) => file.replace(/^\.\/dist\/|\.js$/g, ""));
-  const { packages } = await bundle({
+  const options = {
     name: `@lattice/${folder}`,
     entries: Object.fromEntries([
       ...[...entries.map(({ name }) => name), ...programs].map((name) => [
@@ -80,7 +83,10 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     withSources: true,
     // The bundlers of pages need the comments that mark code as free of side effects.
     isCompact: !isForBrowsers,
-  });
+  };
+  const bundled = await (folder === "browser" ? bundlePage : bundle)(options);
+  const { imports, packages: more } = await bundlePlatformImports(bundled, options);
+  const packages = [...new Set([...bundled.packages, ...more])];
   publishSourceMaps(join(into, "dist"));
   const places = copyDeclarations({
     packages: join(root, "packages"),
@@ -97,11 +103,13 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
   const {
     scripts: _scripts,
     devDependencies: _dev,
+    imports: _imports,
     ...own
   } = manifest as LibraryManifest & Record<string, unknown>;
   return {
     ...own,
     sideEffects: false,
+    ...(Object.keys(imports).length > 0 && { imports }),
     exports: { ...Object.fromEntries(exported), "./package.json": "./package.json" } as object,
     files: ["dist", "types", "THIRD-PARTY-NOTICES.txt", ...also],
     dependencies: sharedOf(manifest),

@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "../run.ts";
 import type { Installed } from "./installed.ts";
 import {
+  BUNDLED_MEMBERS,
   BUNDLED_PAGES,
   BUNDLED_PROGRAMS,
   HTTP_CLIENT,
@@ -46,7 +47,7 @@ const TARBALL_TRIALS: readonly TarballTrial[] = [
     packages: LIBRARIES,
     // The oldest supported version. It checks the declarations too.
     also: ["typescript@5.4", "@types/node@22", ...TOOLS],
-    uses: [TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_PROGRAMS],
+    uses: [TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_MEMBERS, ...BUNDLED_PROGRAMS],
   },
   {
     packages: ["store", "testkit", "cli"],

@@ -23,6 +23,7 @@ export const LIBRARIES: readonly string[] = [
   "api",
   "runtime",
   "testkit",
+  "browser",
 ];
 
 /** Runs a node, which must have both transports. */
@@ -182,5 +183,29 @@ export const BUNDLED_PAGES: readonly Use[] = [
     const figure = `a page of ${(bytes / 1000).toFixed(1)} kB gzipped with ${command[0]}`;
     if (bytes === 0 || bytes > 40_000) throw new Error(`${figure}; expected up to 40 kB`);
     return figure;
+  },
+}));
+
+/** A member with a store type from another package. Without splitting, esbuild includes all transports. */
+export const BUNDLED_MEMBERS: readonly Use[] = [
+  ["esbuild", "member.js", "--bundle", "--outdir=member-esbuild"],
+  ["vite", "build", "--outDir", "member-vite"],
+].map((command) => ({
+  files: () => ({
+    "member.js": `
+        import { join } from "@lattice/browser";
+        import { logstore } from "@lattice/logstore";
+        import { kvstore } from "@lattice/kvstore";
+        join(location.href, { type: logstore, types: [kvstore] }).then(({ client }) => client.count({}));
+      `,
+    "index.html": '<script type="module" src="./member.js"></script>',
+  }),
+  command,
+  inspect: (folder) => {
+    const files = globSync(`member-${command[0]}/**/*.js`, { cwd: folder });
+    const code = files.map((file) => readFileSync(join(folder, file), "utf8")).join("");
+    if (!code.includes("indexedDB") || /browser-external|["']node:/.test(code))
+      throw new Error(`the member that ${command[0]} has bundled needs Node`);
+    return `a member with ${command[0]}`;
   },
 }));

@@ -1,0 +1,115 @@
+/** Runs on an IndexedDB in memory. test/web has the real one, with quotas and a killed browser. */
+import { utf8 } from "@lattice/model";
+import type { Storage } from "@lattice/storage";
+import { describeStorage } from "@lattice/testkit";
+import { IDBKeyRange, indexedDB } from "fake-indexeddb";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { SMALL_BLOCK_COUNT_MAX } from "../src/limits.ts";
+import { Lease } from "../src/storage/lease.ts";
+import { SavedTables } from "../src/storage/saved-tables.ts";
+
+beforeAll(() => void vi.stubGlobal("indexedDB", indexedDB).stubGlobal("IDBKeyRange", IDBKeyRange));
+afterAll(() => void vi.unstubAllGlobals());
+
+let count = 0;
+const newDatabase = (): string => `database ${++count}`;
+
+async function take(database: string) {
+  const onLost = vi.fn<() => void>();
+  const { lease, blocks } = await Lease.take({ database, tab: `tab ${++count}`, term: 0, onLost });
+  return { lease, blocks, onLost, file: new SavedTables(lease, "file", blocks) };
+}
+
+const origins = new WeakMap<Storage, { database: string; tables: readonly string[] }>();
+
+async function open(database: string, tables: readonly string[] = ["t"]): Promise<Storage> {
+  const storage = (await take(database)).file.openDurable(tables);
+  origins.set(storage, { database, tables });
+  return storage;
+}
+
+/** The new lease ends the old one, as after a crash. */
+function openAgain(storage: Storage): Promise<Storage> {
+  const { database, tables } = origins.get(storage)!;
+  return open(database, tables);
+}
+
+function put(storage: Storage, key: string, value: Uint8Array = utf8(key)): Promise<void> {
+  storage.transaction((table) => table("t").put(utf8(key), value));
+  return storage.flush();
+}
+
+function keysOf(storage: Storage): string[] {
+  return Array.from(storage.table("t").range(), ([key]) => new TextDecoder().decode(key));
+}
+
+describeStorage("the storage of a page", {
+  open: (tables) => open(newDatabase(), tables),
+  reopen: (storage) => storage.close().then(() => openAgain(storage)),
+  crash: openAgain,
+  runs: 25,
+});
+
+describe("blocks", () => {
+  it("stay few after many small flushes, and keep deletes of rows in earlier blocks", async () => {
+    const database = newDatabase();
+    const storage = await open(database);
+    await put(storage, "large", new Uint8Array(200_000));
+    storage.transaction((table) => table("t").delete(utf8("large")));
+    for (let at = 0; at < 200; at++) await put(storage, `key ${at}`);
+    expect((await take(database)).blocks.length).toBeLessThanOrEqual(SMALL_BLOCK_COUNT_MAX + 1);
+    expect(keysOf(await open(database))).toEqual(keysOf(storage));
+  });
+
+  it("drop outdated rows", async () => {
+    const database = newDatabase();
+    const storage = await open(database);
+    for (let at = 0; at < 30; at++) await put(storage, "key", new Uint8Array(500_000).fill(at));
+    const { file } = await take(database);
+    expect(file.bytes).toBeLessThan(3_000_000);
+    expect(file.openDurable(["t"]).table("t").get(utf8("key"))?.at(-1)).toBe(29);
+  });
+
+  it("of a lazy storage have whole flushes, and nothing after a removal", async () => {
+    const database = newDatabase();
+    const { file } = await take(database);
+    await put(file.openLazy(["t"]), "removed");
+    void file.save();
+    await put(file.openLazy(["t"]), "removed too");
+    file.remove();
+    const storage = file.openLazy(["t"]);
+    await put(storage, "flushed");
+    storage.transaction((table) => table("t").put(utf8("not flushed"), utf8("")));
+    await file.save();
+    expect(keysOf(await open(database))).toEqual(["flushed"]);
+  });
+});
+
+describe("a lease", () => {
+  it("writes nothing after another tab has taken the next one", async () => {
+    const database = newDatabase();
+    const first = await take(database);
+    const stale = first.file.openDurable(["t"]);
+    await put(stale, "before");
+    await put(await open(database), "of the second");
+    await expect(put(stale, "after")).rejects.toMatchObject({ code: "in-use" });
+    expect(first.onLost).toHaveBeenCalledOnce();
+    expect(keysOf(await open(database))).toEqual(["before", "of the second"]);
+  });
+
+  it("refuses only the calls that may have written under an earlier one", async () => {
+    const database = newDatabase();
+    const first = await take(database);
+    first.lease.start("caller", 1);
+    await put(first.file.openDurable(["t"]), "of call 1");
+    first.lease.start("caller", 2);
+    await take(database);
+    const { lease } = await take(database);
+    expect([lease.start("caller", 1), lease.start("caller", 2), lease.start("other", 1)]).toEqual([
+      false,
+      true,
+      true,
+    ]);
+    expect(lease.seed).toEqual(first.lease.seed);
+  });
+});
