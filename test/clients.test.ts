@@ -88,7 +88,7 @@ const LANGUAGES: readonly Language[] = [
     fence: "ts",
     tool: process.execPath,
     // Node finds the packages from here.
-    cwd: join(ROOT, "examples/todo-page"),
+    cwd: join(ROOT, "examples/served-page"),
     run: (file) => [
       process.execPath,
       ...["--no-warnings", "--input-type=module-typescript", "--eval", readFileSync(file, "utf8")],

@@ -1,13 +1,14 @@
 /** A host for the files of a page, and browsers that visit it and can be killed. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { basename, extname, join } from "node:path";
 import { build } from "esbuild";
 import { chromium, type BrowserContext, type Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
+import { slimPage } from "../../scripts/bundle/slim-page.ts";
 import { ARGUMENTS, CHROMIUM } from "./browser.ts";
 
 /** Leads to this machine, but browsers treat it like `192.168.…`. */
@@ -15,31 +16,26 @@ export const INSECURE_HOST = "insecure.test";
 
 const HTML = `<!doctype html><link rel="icon" href="data:,"><script type="module" src="/member.program.js"></script>`;
 
-/** Serves member.program.ts for all tests of the `describe` that creates it. */
+const TYPES: Readonly<Record<string, string>> = { ".js": "text/javascript", ".css": "text/css" };
+
+/** Serves a page for all tests of the `describe` that creates it. */
 export class Site {
   readonly requests: string[] = [];
+  /** While this is set, no request gets an answer. */
+  isDown = false;
   #port = 0;
 
-  constructor() {
-    const files = new Map<string, Uint8Array>();
+  /** Without a folder, it serves member.program.ts. */
+  constructor(folder?: string) {
+    let files = new Map<string, Uint8Array | string>();
     const server = createServer(({ url = "" }, response) => {
       this.requests.push(url);
-      const script = files.get(url.slice(1));
-      response
-        .writeHead(200, { "content-type": script ? "text/javascript" : "text/html" })
-        .end(script ?? HTML);
+      if (this.isDown) return void response.destroy();
+      const name = files.has(url.slice(1)) ? url.slice(1) : "index.html";
+      response.writeHead(200, { "content-type": TYPES[extname(name)] ?? "text/html" }).end(files.get(name));
     });
     beforeAll(async () => {
-      const { outputFiles } = await build({
-        entryPoints: [join(import.meta.dirname, "member.program.ts")],
-        conditions: ["@lattice/source"],
-        bundle: true,
-        splitting: true,
-        format: "esm",
-        outdir: "page",
-        write: false,
-      });
-      for (const { path, contents } of outputFiles) files.set(basename(path), contents);
+      files = folder === undefined ? await programFiles() : filesIn(folder);
       await once(server.listen(0, "127.0.0.1"), "listening");
       this.#port = (server.address() as AddressInfo).port;
     });
@@ -49,6 +45,25 @@ export class Site {
   url(host = "localhost"): string {
     return `http://${host}:${this.#port}/`;
   }
+}
+
+async function programFiles(): Promise<Map<string, Uint8Array | string>> {
+  const { outputFiles } = await build({
+    entryPoints: [join(import.meta.dirname, "member.program.ts")],
+    conditions: ["@lattice/source"],
+    plugins: [slimPage],
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    outdir: "page",
+    write: false,
+  });
+  const scripts = outputFiles.map(({ path, contents }) => [basename(path), contents] as const);
+  return new Map<string, Uint8Array | string>([["index.html", HTML], ...scripts]);
+}
+
+function filesIn(folder: string): Map<string, Uint8Array> {
+  return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
 }
 
 /** A browser with its own data, which outlives its processes. */
@@ -61,16 +76,17 @@ export class Profile {
   constructor() {
     beforeAll(() => void (this.#directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"))));
     afterAll(async () => {
-      await this.#context?.close();
+      await this.close();
       rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
     });
   }
 
   /** Starts the browser if it does not run. */
-  async open(url: string): Promise<Page> {
+  async open(url: string, { isOffline = false } = {}): Promise<Page> {
     this.#context ??= await chromium.launchPersistentContext(this.#directory, {
       executablePath: CHROMIUM,
       headless: true,
+      offline: isOffline,
       args: [...ARGUMENTS, `--host-resolver-rules=MAP ${INSECURE_HOST} 127.0.0.1`, "--no-proxy-server"],
     });
     const page = await this.#context.newPage();
@@ -81,6 +97,11 @@ export class Profile {
 
   setOffline(isOffline: boolean): Promise<void> {
     return this.#context!.setOffline(isOffline);
+  }
+
+  async close(): Promise<void> {
+    await this.#context?.close();
+    this.#context = undefined;
   }
 
   /** Ends all processes of this browser with SIGKILL. */

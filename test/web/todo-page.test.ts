@@ -1,141 +1,78 @@
-/**
- * Uses examples/todo-page in two tabs, on the command line and with a second node. Each test continues from
- * the previous one.
- */
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** Uses examples/todo-page as its README says. Each test continues from the previous one. */
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { json, type NodeProcess } from "../e2e/daemon.ts";
-import { QuickNode } from "../e2e/quick-node.ts";
+import { expect, it } from "vitest";
+import { expectRefusal, json, sharedNode } from "../e2e/daemon.ts";
 import { expectAccessible } from "./accessibility.ts";
-import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage } from "./browser.ts";
+import { describeInBrowser, expectShown, expectSoon, WatchedPage } from "./browser.ts";
+import { INSECURE_HOST, Profile, run, Site } from "./site.ts";
 
-const MAIN = join(import.meta.dirname, "../../examples/todo-page/dist/main.js");
+describeInBrowser("the todo list that is a member", () => {
+  const node = sharedNode("--browsers");
+  const site = new Site(join(import.meta.dirname, "../../examples/todo-page/dist"));
+  const browser = new Profile();
+  let page: Page;
 
-/** The example, and the command line for its data directory. */
-class TodoNode {
-  readonly commands: NodeProcess;
-  #port = "0";
-  #process: ChildProcess | undefined;
+  const listed = (): Promise<string> => node.answer("list", "todo/", "--store", "todo");
+  const linkTo = (url: string): Promise<string> =>
+    node.answer("peer", "invite", "--store", "todo", "--page", url);
 
-  constructor(directory: string) {
-    this.commands = new QuickNode(directory);
-  }
-
-  /** Returns the link to the page. */
-  async start(): Promise<string> {
-    const child = spawn(process.execPath, [MAIN, this.commands.dataDirectory, this.#port], {
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    this.#process = child;
-    const ended = once(child, "exit").then(() => Promise.reject(new Error("it did not start")));
-    const [line] = (await Promise.race([once(child.stdout, "data"), ended])) as [Buffer];
-    ended.catch(() => undefined);
-    const link = line.toString().trim();
-    this.#port = new URL(link).port;
-    return link;
-  }
-
-  async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
-    const child = this.#process;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    const exited = once(child, "exit");
-    child.kill(signal);
-    await exited;
-  }
-}
-
-describeInBrowser("the todo list", () => {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-todo-"));
-  const todo = new TodoNode(join(directory, "a"));
-  const other = new QuickNode(join(directory, "b"));
-  const browser = new Browser();
-  let link = "";
-  let one: WatchedPage;
-  let two: WatchedPage;
-
-  const killAll = (): void => void Promise.all([todo.end("SIGKILL"), other.kill()]);
-  beforeAll(async () => {
-    process.once("exit", killAll);
-    link = await todo.start();
-    one = await browser.open();
-    two = await browser.open();
-  });
-  afterAll(async () => {
-    process.off("exit", killAll);
-    await Promise.all([todo.end("SIGKILL"), other.kill()]);
-    rmSync(directory, { recursive: true, force: true });
+  it("asks for an invite, and says what is wrong with a bad one", async () => {
+    await node.answer("store", "create", "todo", "--root");
+    page = await browser.open(site.url());
+    await page.getByLabel("Invite").fill("hello");
+    await page.getByRole("button", { name: "Join" }).click();
+    await expectShown(page.getByRole("alert").getByText("invite"));
+    expectRefusal(await node.run(["peer", "invite", "--store", "todo", "--page", "example.org"]), "https://");
   });
 
-  const listed = (node: NodeProcess): Promise<string> => node.answer("list", "todo/", "--store", "todo");
-
-  it("rejects visitors without a token", async () => {
-    await one.goToOrigin(link);
-    await expectShown(one.page.getByText("no token: open the link"));
+  it("joins by a link, and gives the team a new item", async () => {
+    await page.goto(await linkTo(site.url()));
+    await add(page, "bread");
+    await expectSoon(listed).toMatch(/^todo\/\S+ +\[ \] bread$/m);
+    await expectShown(page.getByText("Online. The team has all your changes."));
+    expect(page.url()).toBe(site.url());
+    await expectAccessible(new WatchedPage(page));
   });
 
-  it("shows a new item in every tab and on the command line", async () => {
-    await one.page.goto(link);
-    await two.goToOrigin(link);
-    await one.page.getByLabel("What is to be done").fill("bread");
-    await one.page.getByRole("button", { name: "Add" }).click();
-    for (const { page } of [one, two]) await expectShown(boxOf(page, "bread"));
-    expect(await listed(todo.commands)).toMatch(/^todo\/\S+ +\[ \] bread$/m);
-    await expectAccessible(one);
+  it("starts in flight mode, takes writes, and hands them over when it is online again", async () => {
+    const { entries } = await json<{ entries: { key: string }[] }>(node, "list", "--store", "todo");
+    await run(page, "await navigator.serviceWorker.ready");
+    await browser.close();
+    await node.answer("put", entries[0]!.key, "[ ] brown bread", "--store", "todo");
+    site.isDown = true;
+    page = await browser.open(site.url(), { isOffline: true });
+    await boxOf(page, "bread").check();
+    await add(page, "milk");
+    await expectShown(page.getByText("Offline. 2 changes are only on this device."));
+    await browser.setOffline(false);
+    await expectShown(page.getByText("Online. The team has all your changes."));
+    expect(await listed()).toMatch(/\[ \] milk$/m);
   });
 
-  it("shows a checked item in the other tab and on the command line", async () => {
-    await two.page.getByLabel("bread").check();
-    await expectSoon(() => boxOf(one.page, "bread").isChecked()).toBe(true);
-    await expectSoon(() => listed(todo.commands)).toMatch(/\[x\] bread$/m);
+  it("shows both versions of an item that was changed meanwhile, and keeps the chosen one", async () => {
+    await page.getByRole("button", { name: "[ ] brown bread" }).click();
+    await page.getByText("Conflicting versions").waitFor({ state: "detached" });
+    await expectSoon(listed).toMatch(/\[ \] brown bread$/m);
+    await page.getByRole("listitem").filter({ hasText: "milk" }).getByRole("button").click();
+    await expectSoon(listed).not.toContain("milk");
   });
 
-  it("shows what the command line adds and removes", async () => {
-    await todo.commands.answer("put", "todo/milk", "[ ] milk", "--store", "todo");
-    for (const { page } of [one, two]) await expectShown(boxOf(page, "milk"));
-    await todo.commands.answer("delete", "todo/milk", "--store", "todo");
-    for (const { page } of [one, two]) await boxOf(page, "milk").waitFor({ state: "detached" });
-  });
-
-  it("shows both versions of an item that was changed on two nodes, and keeps the chosen one", async () => {
-    const { entries } = await json<{ entries: { key: string }[] }>(todo.commands, "list", "--store", "todo");
-    const { key } = entries[0]!;
-    await other.start();
-    await other.answer("join", await todo.commands.answer("peer", "invite", "--store", "todo"));
-    await expectSoon(() => listed(other)).toMatch(/\[x\] bread$/m);
-
-    await todo.end("SIGTERM");
-    await other.answer("put", key, "[ ] brown bread", "--store", "todo");
-    await other.stop();
-    await todo.start();
-    await one.page.reload();
-    await one.page.getByLabel("bread").uncheck();
-    await expectSoon(() => listed(todo.commands)).toMatch(/\[ \] bread$/m);
-    await other.start();
-
-    for (const { page } of [one, two]) await expectShown(page.getByText("Conflicting versions, keep:"));
-    await two.page.getByRole("button", { name: "[ ] brown bread" }).click();
-    for (const { page } of [one, two]) {
-      await page.getByText("Conflicting versions").waitFor({ state: "detached" });
-      await expectShown(boxOf(page, "brown bread"));
-    }
-    await expectSoon(() => listed(other)).toMatch(/\[ \] brown bread$/m);
-  });
-
-  it("removes an item", async () => {
-    await one.page.getByRole("listitem").getByRole("button", { name: "Remove" }).click();
-    for (const { page } of [one, two]) await expectSoon(() => page.getByRole("listitem").count()).toBe(0);
-    expect(await listed(todo.commands)).toBe("");
-  });
-
-  it("sends requests only to its node and reports no errors", () => {
-    expect([...one.complaints, ...two.complaints]).toEqual([]);
+  it("works on an insecure origin, and says that it cannot start offline there", async () => {
+    site.isDown = false;
+    const insecure = await browser.open(await linkTo(site.url(INSECURE_HOST)));
+    await add(insecure, "salt");
+    await expectShown(insecure.getByText("this page cannot start offline"));
+    await expectShown(boxOf(page, "salt"));
+    expect(browser.errors).toEqual([]);
   });
 });
+
+async function add(page: Page, text: string): Promise<void> {
+  await page.getByLabel("What is to be done").fill(text);
+  await page.getByRole("button", { name: "Add" }).click();
+  await expectShown(boxOf(page, text));
+}
 
 function boxOf(page: Page, text: string): Locator {
   return page.getByRole("checkbox", { name: text, exact: true });
