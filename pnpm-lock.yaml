@@ -511,6 +511,22 @@ importers:
         specifier: 2.11.1
         version: 2.11.1
 
+  packages/counter:
+    dependencies:
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/etcd-proto:
     dependencies:
       '@lattice/model':
@@ -640,6 +656,22 @@ importers:
       '@lattice/model':
         specifier: workspace:*
         version: link:../model
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
+  packages/list:
+    dependencies:
       '@lattice/store':
         specifier: workspace:*
         version: link:../store
@@ -800,6 +832,9 @@ importers:
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../kvstore
+      '@lattice/set':
+        specifier: workspace:*
+        version: link:../set
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -922,6 +957,22 @@ importers:
         specifier: workspace:*
         version: link:../proto
 
+  packages/set:
+    dependencies:
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/sim:
     dependencies:
       '@lattice/check':
@@ -979,6 +1030,12 @@ importers:
         specifier: workspace:*
         version: link:../systemstore
     devDependencies:
+      '@lattice/list':
+        specifier: workspace:*
+        version: link:../list
+      '@lattice/set':
+        specifier: workspace:*
+        version: link:../set
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit

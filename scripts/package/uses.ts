@@ -24,6 +24,9 @@ export const LIBRARIES: readonly string[] = [
   "runtime",
   "testkit",
   "browser",
+  "set",
+  "counter",
+  "list",
 ];
 
 /** Runs a node, which must have both transports. */
