@@ -1,5 +1,10 @@
 /** Runs in the page of transports.test.ts. */
-import { openBrowserTransport, type BrowserCarrier, type Channel, type Transport } from "../../packages/net/src/browser.ts";
+import {
+  openBrowserTransport,
+  type BrowserCarrier,
+  type Channel,
+  type Transport,
+} from "../../packages/net/src/browser.ts";
 import { ECHO, echo, exchange } from "./echo.ts";
 
 let transport: Transport | undefined;

@@ -50,12 +50,18 @@ async function bundlePage(): Promise<void> {
 
 function contentOf(path: string): { body: string; contentType: string } {
   const body = files.get(path);
-  return body === undefined ? { body: HTML, contentType: "text/html" } : { body, contentType: "text/javascript" };
+  return body === undefined
+    ? { body: HTML, contentType: "text/html" }
+    : { body, contentType: "text/javascript" };
 }
 
 async function openNode(browsers: BrowserListening, seed: Uint8Array = randomBytes(32)): Promise<Transport> {
   const onWarning = (text: string): never => expect.fail(text);
-  const node = await openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }], browsers: { ...browsers, onWarning } });
+  const node = await openLibp2pTransport({
+    seed,
+    listen: [{ host: "127.0.0.1" }],
+    browsers: { ...browsers, onWarning },
+  });
   onTestFinished(() => node.close());
   node.handle(ECHO, echo);
   return node;
@@ -66,13 +72,18 @@ function contactOf(node: Transport): { peer: number[]; addresses: readonly strin
 }
 
 function portOf(node: Transport, carrier: BrowserCarrier): number {
-  return node.addresses().map(parseBrowserEndpoint).find((each) => each?.carrier === carrier)!.port;
+  return node
+    .addresses()
+    .map(parseBrowserEndpoint)
+    .find((each) => each?.carrier === carrier)!.port;
 }
 
 /** The gateways among the children of this process. */
 function gatewayPids(carrier: BrowserCarrier): number[] {
   const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").split(" ").filter(Boolean);
-  return children.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").endsWith(`\0${carrier}\0`)).map(Number);
+  return children
+    .filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").endsWith(`\0${carrier}\0`))
+    .map(Number);
 }
 
 async function sendGarbage(node: Transport, carrier: BrowserCarrier): Promise<void> {
@@ -111,10 +122,16 @@ describeInBrowser("the transport of a page", () => {
   });
   afterAll(() => void server.close().closeAllConnections());
 
-  const start = (carriers?: BrowserCarrier[]): Promise<number[]> => page.evaluate((each) => member.start(each), carriers);
+  const start = (carriers?: BrowserCarrier[]): Promise<number[]> =>
+    page.evaluate((each) => member.start(each), carriers);
   /** Returns the carrier that the page has used. */
-  const dial = async (contact: ReturnType<typeof contactOf>, bytes = 100): Promise<BrowserCarrier | undefined> =>
-    parseBrowserEndpoint(await page.evaluate(([to, count]) => member.exchange(to, count), [contact, bytes] as const))?.carrier;
+  const dial = async (
+    contact: ReturnType<typeof contactOf>,
+    bytes = 100,
+  ): Promise<BrowserCarrier | undefined> =>
+    parseBrowserEndpoint(
+      await page.evaluate(([to, count]) => member.exchange(to, count), [contact, bytes] as const),
+    )?.carrier;
 
   test("loads at most 85 kB gzipped before it needs WebTransport or WebRTC", () => {
     const imported = metafile.outputs["page.js"]!.imports.filter(({ kind }) => kind === "import-statement");
@@ -141,19 +158,22 @@ describeInBrowser("the transport of a page", () => {
     expect(gatewayPids(carrier)).toEqual(pids);
   });
 
-  test.each(["webtransport", "webrtc"] as const)("the gateway for %s comes back after kill -9", async (carrier) => {
-    const node = await openNode({ carriers: [carrier] });
-    const contact = contactOf(node);
-    const key = Uint8Array.from(await start()) as Transport["self"];
-    await page.evaluate((to) => member.hold(to), contact);
-    const toPage = await node.open(key, ECHO);
-    process.kill(gatewayPids(carrier)[0]!, "SIGKILL");
-    await expectSoon(() => toPage.closed).toBe(true);
-    await expectSoon(() => page.evaluate(() => member.isHeldClosed())).toBe(true);
-    await expectSoon(() => dial(contact)).toBe(carrier);
-    await node.close();
-    expect(gatewayPids(carrier)).toEqual([]);
-  });
+  test.each(["webtransport", "webrtc"] as const)(
+    "the gateway for %s comes back after kill -9",
+    async (carrier) => {
+      const node = await openNode({ carriers: [carrier] });
+      const contact = contactOf(node);
+      const key = Uint8Array.from(await start()) as Transport["self"];
+      await page.evaluate((to) => member.hold(to), contact);
+      const toPage = await node.open(key, ECHO);
+      process.kill(gatewayPids(carrier)[0]!, "SIGKILL");
+      await expectSoon(() => toPage.closed).toBe(true);
+      await expectSoon(() => page.evaluate(() => member.isHeldClosed())).toBe(true);
+      await expectSoon(() => dial(contact)).toBe(carrier);
+      await node.close();
+      expect(gatewayPids(carrier)).toEqual([]);
+    },
+  );
 
   test("the addresses of a node still work after its restart", async () => {
     const seed = randomBytes(32);
@@ -195,7 +215,11 @@ describeInBrowser("the transport of a page", () => {
     await secure.route("**", (route) => route.fulfill(contentOf(new URL(route.request().url()).pathname)));
     await secure.goto("https://page.invalid/");
     await secure.evaluate(() => member.start());
-    const addresses = ["/ip4/192.168.1.2/tcp/1/ws", "/ip4/127.0.0.1/tcp/1/ws", "/dns/a.invalid/tcp/443/tls/ws"];
+    const addresses = [
+      "/ip4/192.168.1.2/tcp/1/ws",
+      "/ip4/127.0.0.1/tcp/1/ws",
+      "/dns/a.invalid/tcp/443/tls/ws",
+    ];
     expect(await secure.evaluate((all) => all.map(member.canDial), addresses)).toEqual([false, true, true]);
   });
 });

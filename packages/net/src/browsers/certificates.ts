@@ -16,6 +16,7 @@ export interface Certificate {
 const TAGS = {
   integer: 0x02,
   bits: 0x03,
+  octets: 0x04,
   oid: 0x06,
   text: 0x0c,
   shortTime: 0x17,
@@ -23,10 +24,17 @@ const TAGS = {
   sequence: 0x30,
   set: 0x31,
   version: 0xa0,
+  extensions: 0xa3,
 } as const;
 const ECDSA_WITH_SHA256 = der("sequence", der("oid", Buffer.from("2a8648ce3d040302", "hex")));
 const COMMON_NAME = der("oid", Buffer.from("550403", "hex"));
 const NAME = der("sequence", der("set", der("sequence", COMMON_NAME, der("text", Buffer.from("gateway")))));
+const BASIC_CONSTRAINTS = der("oid", Buffer.from("551d13", "hex"));
+/** Chromium refuses a certificate without any. This one says that it is no authority. */
+const EXTENSIONS = der(
+  "extensions",
+  der("sequence", der("sequence", BASIC_CONSTRAINTS, der("octets", der("sequence")))),
+);
 const SHA256_MULTIHASH = Buffer.of(0x12, 32);
 
 export function periodAt(timeMs: number): number {
@@ -71,6 +79,7 @@ function derive(
     der("sequence", time(fromMs), time(toMs)),
     NAME,
     createPublicKey(key).export({ type: "spki", format: "der" }),
+    EXTENSIONS,
   );
   const signature = p256.sign(body, secretKey, { format: "der" });
   const bytes = der("sequence", body, ECDSA_WITH_SHA256, der("bits", Buffer.of(0), signature));

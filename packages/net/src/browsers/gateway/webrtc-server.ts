@@ -26,12 +26,14 @@ export async function listenForWebRtc({
   handOver: node,
 }: GatewayOrder): Promise<Bound> {
   const bound = await bindAll({ hosts: hosts.slice(0, 1), port }, freePort);
-  const transport = webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } })(
-    (await throwawayIdentity()) as never,
-  );
+  const upgrader = upgraderFor(node);
+  const transport = webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } })({
+    ...(await throwawayIdentity()),
+    upgrader,
+  } as never);
   await (transport as unknown as Startable).start();
   const address = formatBrowserEndpoint({ carrier: "webrtc", host: hosts[0]!, port: bound.port, suffix: "" });
-  await transport.createListener({ upgrader: upgraderFor(node) }).listen(multiaddr(address));
+  await transport.createListener({ upgrader }).listen(multiaddr(address));
   return bound;
 }
 

@@ -32,7 +32,7 @@ export async function listenForWebTransport(order: GatewayOrder): Promise<Bound>
       events.EventQUICServerConnection.name,
       ({ detail }: events.EventQUICServerConnection) => {
         detail.addEventListener(events.EventQUICConnectionStopped.name, () => count--, { once: true });
- if (++count > CONNECTIONS_COUNT_MAX) stop(detail);
+        if (++count > CONNECTIONS_COUNT_MAX) stop(detail);
         else serve(detail, { encrypter, node: order.handOver });
       },
     );
