@@ -23,7 +23,7 @@ function declared(): Set<string> {
   const extensions = readFileSync(join(root, "pnpm-workspace.yaml"), "utf8").split("packageExtensions:")[1]!;
   names.push(...extensions.match(/(?<=^ {6}"?)[@/a-z0-9-]+(?="?: \d)/gm)!);
   // The native code of a dependency for one platform is not listed.
-  const isPart = /^@(lmdb|koromix)\/|^@chainsafe\/libp2p-quic-/;
+  const isPart = /^@(lmdb|koromix|node-datachannel)\/|^@(chainsafe\/libp2p-|matrixai\/)quic-/;
   return new Set(names.filter((name) => !name.startsWith("@lattice/") && !isPart.test(name)));
 }
 

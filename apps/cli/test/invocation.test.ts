@@ -198,10 +198,12 @@ describe("network flags", () => {
       relayQuotaBytes: 2 << 20,
     });
     expect(read(["--embedded", "--no-relay"]).network).toEqual({ relayQuotaBytes: 0 });
+    expect(read(["--daemon", "--browser-port", "7"]).network).toEqual({ browsers: { port: 7 } });
   });
 
   test.each([
     ["--announce a peer list", "--announce needs --daemon or --embedded"],
+    ["--daemon --browser-port 65535", "not a port from 1 to 65534"],
     ["--daemon --relay-quota 1G", "not a whole number of MiB"],
     ["--daemon --relay-quota 1 --no-relay", "not both"],
   ])("%s is refused", (line, text) => expect(() => read(line.split(" "))).toThrow(text));

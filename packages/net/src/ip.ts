@@ -1,13 +1,13 @@
 /** Classifies IP addresses, also in a browser. Pure. */
-import { parseIPv4, parseIPv6 } from "@chainsafe/is-ip/parse";
 
-const IPV4_IN_IPV6 = 0xffffn << 32n;
+const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+/** May end with a zone. */
+const IPV6_CHARS = /^([\da-f:.]+)(?:%[\w.:-]+)?$/i;
 
 /** 0 unless `host` is an IP address. */
 export function ipVersion(host: string): 0 | 4 | 6 {
-  if (/(?:^|\.|:(?=\d+\.))0\d/.test(host) && host.includes(".")) return 0;
-  if (host.includes(":")) return parseIPv6(host) === undefined ? 0 : 6;
-  return parseIPv4(host) === undefined ? 0 : 4;
+  if (IPV4.test(host)) return 4;
+  return urlOf(host) === undefined ? 0 : 6;
 }
 
 /** Returns a test for IP addresses. An IPv4 subnet also matches its addresses in IPv6 notation. */
@@ -23,7 +23,18 @@ export function subnets(...cidrs: string[]): (host: string) => boolean {
 }
 
 function numberOf(host: string): bigint | undefined {
-  const bytes = host.includes(":") ? parseIPv6(host) : parseIPv4(host);
-  const number = bytes?.reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
-  return bytes?.length === 4 ? IPV4_IN_IPV6 | number! : number;
+  const url = urlOf(IPV4.test(host) ? `::ffff:${host}` : host);
+  if (url === undefined) return undefined;
+  const [head = [], tail = []] = new URL(url).hostname
+    .slice(1, -1)
+    .split("::")
+    .map((part) => part.match(/\w+/g) ?? []);
+  const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill("0"), ...tail];
+  return BigInt(`0x${groups.map((group) => group.padStart(4, "0")).join("")}`);
+}
+
+/** The parser of URLs knows all notations of IPv6. */
+function urlOf(ipv6: string): string | undefined {
+  const url = `http://[${IPV6_CHARS.exec(ipv6)?.[1] ?? ""}]`;
+  return URL.canParse(url) ? url : undefined;
 }

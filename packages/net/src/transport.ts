@@ -68,6 +68,8 @@ export interface Transport extends AsyncDisposable {
   readonly self: PubKey;
   /** Undefined if the transport has no routers to get through. */
   readonly traversal?: Traversal | undefined;
+  /** A page accepts no connections, not even through a relay. */
+  readonly isPage?: boolean;
   /** Nodes and pages dial different kinds of addresses. Default: all. */
   canDial?(address: string): boolean;
   /** Returns the addresses at which others can reach this node, as multiaddrs without the /p2p part. */

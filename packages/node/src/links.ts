@@ -15,6 +15,8 @@ export interface LinksOptions {
   readonly rootOf?: (store: Store) => Store | undefined;
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
+  /** A page dials by itself. */
+  readonly isPage?: (peer: PubKey) => boolean;
 }
 
 export class Links {
@@ -86,6 +88,7 @@ export class Links {
   needsDial({ store, peer, session, dialing, awaited }: Link): boolean {
     if (session !== undefined || dialing !== undefined) return false;
     const isRoot = this.#options.rootOf?.(store) === undefined;
+    if (isRoot && this.#options.isPage?.(peer) === true) return awaited.length > 0;
     return isRoot || awaited.length > 0 || this.#inRoot(store, peer)?.session !== undefined;
   }
 

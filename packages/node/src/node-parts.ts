@@ -154,6 +154,7 @@ export class NodeParts {
       stores: () => (this.startup.isDone ? this.catalog.open() : []),
       rootOf: (store) => store.parent && this.catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
+      isPage: (peer) => this.reach.book.isPage(peer),
       mayRead: (store, peer) => this.membership.mayRead(store, peer),
       whyRemoved: (store, peer) => this.membership.whyRemoved(store, peer),
       onLeave: (store, peer, notice) => void this.departures.noteLeave(store, peer, notice),

@@ -5,3 +5,4 @@ export { openRuntime, type Runtime, type RuntimeOptions } from "./open-runtime.t
 export { openTracing, type OpenTracing } from "./open-tracing.ts";
 export { shippedStoreTypes } from "./store-types.ts";
 export { VERSION } from "./version.ts";
+export type { BrowserOptions } from "./browser-ports.ts";

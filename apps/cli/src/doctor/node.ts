@@ -152,6 +152,7 @@ function ofOwners(name: string, { parentId }: daemon.Store, peers: readonly daem
 function ofPeers(name: string, { parentId }: daemon.Store, peers: readonly daemon.Peer[]): Finding[] {
   return peers
     .filter((peer) => !peer.live && (parentId.length === 0 || peer.problem?.check === "membership"))
+    .filter((peer) => peer.problem !== undefined || !peer.route.startsWith("page"))
     .map((peer) => {
       const text = `${labelOf(peer)} is not connected`;
       // An older node gives no reason.

@@ -82,7 +82,7 @@ export class Connections {
   #routeOf(connection: Connection, dialled: string | undefined): Route {
     const relay = relayOf(connection);
     if (relay !== undefined) return { kind: "relayed", relay };
-    // A reverse proxy makes every page seem near, and a page has no addresses that need trust.
+    // A reverse proxy makes every page seem near, and a page has no addresses of its own that need trust.
     const page = PAGE_ADDRESS.exec(connection.remoteAddr.toString())?.[0];
     if (page !== undefined && connection.direction === "inbound")
       return { kind: "direct", address: page, scope: "public" };

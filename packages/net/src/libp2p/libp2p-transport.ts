@@ -73,6 +73,10 @@ export class Libp2pTransport implements Transport {
     this.traversal = options.makeTraversal?.({ connections, dialler, closed });
   }
 
+  get isPage(): boolean {
+    return this.traversal === undefined;
+  }
+
   canDial(address: string): boolean {
     return this.#dialling.canDial(address);
   }

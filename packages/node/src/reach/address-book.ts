@@ -87,6 +87,11 @@ export class AddressBook {
     return this.#contacts.get(key)!;
   }
 
+  /** Nobody can dial a page. */
+  isPage(peer: PubKey): boolean {
+    return this.contact(peer).record?.isPage === true;
+  }
+
   /** Where a recent beacon of the peer came from. */
   nearby(peer: PubKey): readonly string[] {
     const heard = this.#nearby.get(bytesKey(peer));
@@ -95,6 +100,7 @@ export class AddressBook {
 
   /** The addresses to dial, best first. A dial must `ration` them. */
   candidates(peer: PubKey): string[] {
+    if (this.isPage(peer)) return [];
     const { proven } = this.contact(peer);
     const all = this.addresses(peer);
     const usable = all.filter((address) => this.#options.transport?.canDial?.(address) ?? true);

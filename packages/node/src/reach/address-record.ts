@@ -21,10 +21,16 @@ export interface AddressRecord extends Signed {
   readonly member: PubKey;
   readonly timeMs: number;
   readonly addresses: readonly string[];
+  readonly isPage: boolean;
 }
 
-export function signAddresses(signer: Signer, addresses: readonly string[], timeMs: number): AddressRecord {
-  const fields = { member: signer.publicKey, timeMs, addresses: [...addresses] };
+export function signAddresses(
+  signer: Signer,
+  addresses: readonly string[],
+  timeMs: number,
+  { isPage = false }: { isPage?: boolean | undefined } = {},
+): AddressRecord {
+  const fields = { member: signer.publicKey, timeMs, addresses: [...addresses], isPage };
   const body = sync.AddressRecordBody.toBinary(fields);
   return { ...fields, body, signature: signer.sign(signedBytes(body)) };
 }
@@ -35,9 +41,9 @@ export function decodeAddresses(signed: Signed): AddressRecord | undefined {
   // Copies, since a view would keep the whole frame in memory.
   const [body, signature] = [new Uint8Array(signed.body), new Uint8Array(signed.signature)];
   try {
-    const { member, timeMs, addresses } = decodeBounded(sync.AddressRecordBody, body, body.length);
+    const { member, timeMs, addresses, isPage } = decodeBounded(sync.AddressRecordBody, body, body.length);
     return isAddressBook({ peer: member, addresses })
-      ? { member: member as PubKey, timeMs, addresses, body, signature }
+      ? { member: member as PubKey, timeMs, addresses, isPage, body, signature }
       : undefined;
   } catch {
     return undefined;

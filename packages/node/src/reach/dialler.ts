@@ -1,5 +1,13 @@
 /** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
-import { bytesKey, type Clock, equalBytes, type Hash, type PubKey, steadyNow } from "@lattice/model";
+import {
+  bytesKey,
+  type Clock,
+  equalBytes,
+  type Hash,
+  LatticeError,
+  type PubKey,
+  steadyNow,
+} from "@lattice/model";
 import {
   type Channel,
   failedAttempt,
@@ -50,6 +58,7 @@ export class Dialler {
     protocol: string,
     { signal, isDirect = false }: { signal: AbortSignal; isDirect?: boolean },
   ): Promise<Channel> {
+    if (this.#options.book.isPage(peer)) return await this.#openToPage(peer, protocol, signal);
     const known = this.#knownWays(peer);
     const tunnels = (isDirect ? [] : this.#relaysTo(peer)).map((relay) =>
       this.#tunnel(relay, this.#knownWays(relay), { target: peer }),
@@ -104,6 +113,16 @@ export class Dialler {
     const channel = await this.#options.transport.open(peer, protocol, ways);
     this.#options.book.noteReached(channel, ways.addresses ?? []);
     return channel;
+  }
+
+  /** Only a connection that the page has dialled leads there. */
+  async #openToPage(peer: PubKey, protocol: string, signal: AbortSignal): Promise<Channel> {
+    try {
+      return await this.#options.transport.open(peer, protocol, { signal });
+    } catch (error) {
+      if (!(error instanceof UnreachableError)) throw error;
+      throw new LatticeError("unavailable", "it is a page, which syncs when it connects to a node");
+    }
   }
 
   /** A node that runs for one command would otherwise give up just before it learns of a way. That aborts the signal. */

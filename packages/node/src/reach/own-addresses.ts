@@ -42,11 +42,14 @@ export class OwnAddresses {
 
   /** Returns the same object while the addresses stay the same. */
   record(): AddressRecord {
-    const { signer, clock } = this.#options;
+    const { signer, clock, transport } = this.#options;
     const addresses = this.list();
     const text = addresses.join();
     if (this.#signed?.text !== text)
-      this.#signed = { text, record: signAddresses(signer, addresses, Math.max(0, Math.floor(clock.now()))) };
+      this.#signed = {
+        text,
+        record: signAddresses(signer, addresses, Math.max(0, Math.floor(clock.now())), transport),
+      };
     return this.#signed.record;
   }
 

@@ -68,13 +68,12 @@ export class Reach {
     this.#nearby = new NearbySearch({
       ...options,
       isAnybodyMissing: () =>
-        roster
-          .roots()
-          .some((store) =>
-            roster
-              .peersOf(store)
-              .some((peer) => connector.session(store, peer) === undefined || connector.isRelayed(peer)),
-          ),
+        roster.roots().some((store) =>
+          roster
+            .peersOf(store)
+            .filter((peer) => !this.book.isPage(peer))
+            .some((peer) => connector.session(store, peer) === undefined || connector.isRelayed(peer)),
+        ),
       onFound: (peer, addresses) =>
         this.#tryAgain(peer, { hasNewWay: this.book.noteNearby(peer, addresses) }),
     });

@@ -9,6 +9,7 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
   readonly name: string;
   readonly nameOf: (member: PubKey) => string;
   readonly isConnected: boolean;
+  readonly isPage?: boolean;
   readonly hasDiscovery: boolean;
   readonly isNearby: boolean;
   /** Connected members that are connected to this one. */
@@ -25,7 +26,12 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
 const CONNECT = 'run "peer connect HOST:PORT" with an address from its "node status"';
 const ELSEWHERE = 'forward its port and run "peer connect HOST:PORT", or add a member that both can reach';
 
-export function routeText({ isConnected, route, nextTryInMs, nameOf, neighbours }: ConnectionFacts): string {
+export function routeText(facts: ConnectionFacts): string {
+  const { isConnected, route, nextTryInMs, nameOf, neighbours } = facts;
+  if (facts.isPage === true) {
+    if (isConnected) return "page";
+    return neighbours.length > 0 ? `page, connected to ${nameOf(neighbours[0]!.peer)}` : "page, offline";
+  }
   const next = nextTryInMs < 1_000 ? "trying now" : `next try in ${durationText(nextTryInMs)}`;
   if (!isConnected) return `${neighbours.length > 0 ? "online but unreachable" : "offline"}, ${next}`;
   if (route?.kind === "relayed") return `through ${nameOf(route.relay)}`;
@@ -34,6 +40,13 @@ export function routeText({ isConnected, route, nextTryInMs, nameOf, neighbours 
 
 /** Without a connection, the last step is the one that fails. */
 export function connectionSteps(facts: ConnectionFacts): Step[] {
+  // Pages come and go, and this node can do nothing about it.
+  if (
+    facts.isPage === true &&
+    !facts.isConnected &&
+    !["refused", "fault"].includes(facts.failure?.kind ?? "")
+  )
+    return [ok("dial", "it is a page, which syncs when it connects to a node")];
   const steps = [discovery(facts), address(facts)];
   if (facts.isConnected)
     return [

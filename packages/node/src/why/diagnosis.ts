@@ -109,6 +109,7 @@ export class Diagnosis {
       name: membership.labelOf(store, peer),
       nameOf: (member) => membership.labelOf(store, member),
       isConnected: session !== undefined,
+      isPage: reach.book.isPage(peer),
       hasDiscovery: transport.traversal?.hasDiscovery === true,
       isNearby: reach.book.nearby(peer).length > 0,
       neighbours: reach.directory.neighbours(peer),

@@ -445,6 +445,12 @@ export interface AddressRecordBody {
      * @generated from protobuf field: repeated string addresses = 3
      */
     addresses: string[];
+    /**
+     * The member is a page. It accepts no connection, not even through a relay.
+     *
+     * @generated from protobuf field: bool is_page = 4
+     */
+    isPage: boolean;
 }
 /**
  * Asks the other side to announce new intentions instead of sending them.
@@ -1982,7 +1988,8 @@ class AddressRecordBody$Type extends MessageType<AddressRecordBody> {
         super("lattice.sync.v1.AddressRecordBody", [
             { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "time_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
-            { no: 3, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "is_page", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<AddressRecordBody>): AddressRecordBody {
@@ -1990,6 +1997,7 @@ class AddressRecordBody$Type extends MessageType<AddressRecordBody> {
         message.member = new Uint8Array(0);
         message.timeMs = 0;
         message.addresses = [];
+        message.isPage = false;
         if (value !== undefined)
             reflectionMergePartial<AddressRecordBody>(this, message, value);
         return message;
@@ -2007,6 +2015,9 @@ class AddressRecordBody$Type extends MessageType<AddressRecordBody> {
                     break;
                 case /* repeated string addresses */ 3:
                     message.addresses.push(reader.string());
+                    break;
+                case /* bool is_page */ 4:
+                    message.isPage = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2029,6 +2040,9 @@ class AddressRecordBody$Type extends MessageType<AddressRecordBody> {
         /* repeated string addresses = 3; */
         for (let i = 0; i < message.addresses.length; i++)
             writer.tag(3, WireType.LengthDelimited).string(message.addresses[i]);
+        /* bool is_page = 4; */
+        if (message.isPage !== false)
+            writer.tag(4, WireType.Varint).bool(message.isPage);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -1,0 +1,57 @@
+/** A daemon that listens for pages. test/web has the pages. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
+import { isReleasedMissing, releasedCommand } from "../released/released-command.ts";
+import { expectSame, json, newNode, type NodeProcess } from "./daemon.ts";
+
+async function addressesForPages(node: NodeProcess): Promise<string[]> {
+  return (await json<{ addresses: string[] }>(node, "node", "status")).addresses.filter(isForBrowsers);
+}
+
+function childrenOf({ pid }: NodeProcess): string[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+}
+
+/** An orphan that nobody reaps stays as a zombie. */
+function isRunning(pid: string): boolean {
+  try {
+    return !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
+  } catch {
+    return false;
+  }
+}
+
+it.skipIf(process.platform !== "linux")("its gateways die with it, and its ports stay", async () => {
+  const node = newNode();
+  await node.start("--browsers");
+  const withoutHashes = async (): Promise<string[]> =>
+    (await addressesForPages(node)).map((address) => address.replace(/\/certhash.*/, ""));
+  const before = await withoutHashes();
+  expect(before.map((address) => address.split("/").at(-1))).toEqual(["webrtc-direct", "ws", "webtransport"]);
+  const gateways = childrenOf(node);
+  expect(gateways).toHaveLength(2);
+  await node.kill();
+  await expect.poll(() => gateways.filter(isRunning), { timeout: 60_000 }).toEqual([]);
+  await node.start("--browsers");
+  expect(await withoutHashes()).toEqual(before);
+  await node.stop();
+  expect(await node.errors).toBe("");
+});
+
+it.skipIf(isReleasedMissing)(
+  "a node of the first release joins by an invite with addresses for pages",
+  async () => {
+    const [node, old] = [newNode(), newNode(undefined, {}, releasedCommand())];
+    await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
+    expect((await addressesForPages(node)).map((address) => parseBrowserEndpoint(address)!.isTls)).toContain(
+      true,
+    );
+    await node.answer("store", "create", "--root");
+    await old.answer("join", await node.answer("peer", "invite"));
+    await old.answer("put", "a", "1");
+    await old.stop();
+    await old.start();
+    await expectSame(old, node);
+  },
+);
