@@ -17,6 +17,8 @@ export interface BundleOptions {
   readonly withSources?: boolean;
   /** Without comments and indentation. Names stay. */
   readonly isCompact?: boolean;
+  /** Replaces the options for Node or for browsers. */
+  readonly overrides?: BuildOptions;
 }
 
 export interface Bundled {
@@ -35,7 +37,7 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     bundle: true,
     splitting: true,
     format: "esm",
-    ...(isForBrowsers ? FOR_BROWSERS : FOR_NODE),
+    ...(options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE)),
     ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
     define: { PACKAGE_NAME: JSON.stringify(options.name) },
     conditions: ["@lattice/source"],

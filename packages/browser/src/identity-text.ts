@@ -1,4 +1,3 @@
-/** Loaded on demand, because of its ciphers. */
 import { decodeIdentity, encodeIdentity, unsealSeed } from "@lattice/kernel";
 import { LatticeError, systemRandom, utf8 } from "@lattice/model";
 

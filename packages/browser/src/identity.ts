@@ -1,6 +1,7 @@
 /** Moves the identity of a page, in the format of `lattice identity export`. */
 import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
 import { checkText } from "./check-arguments.ts";
+import { identityText, seedIn } from "./identity-text.ts";
 import { borrowing, type SiteOptions } from "./site-options.ts";
 
 export interface IdentityOptions extends SiteOptions {
@@ -15,7 +16,6 @@ export async function publicKey(options: SiteOptions = {}): Promise<string> {
 /** Returns the identity as text, encrypted if there is a passphrase. Whoever has it can write as this page. */
 export async function exportIdentity(options: IdentityOptions = {}): Promise<string> {
   checkOptions("exportIdentity", options, { passphrase: "string?" });
-  const { identityText } = await import("./identity-text.ts");
   return identityText(await seedOf("exportIdentity", options), options.passphrase);
 }
 
@@ -26,7 +26,6 @@ export async function exportIdentity(options: IdentityOptions = {}): Promise<str
 export async function importIdentity(text: string, options: IdentityOptions = {}): Promise<string> {
   checkText("the identity", text);
   checkOptions("importIdentity", options, { passphrase: "string?" });
-  const { seedIn } = await import("./identity-text.ts");
   const seed = seedIn(text, options.passphrase);
   const how = { signal: options.signal, isWrite: true };
   await borrowing("importIdentity", options, ({ calls }) => calls.request("replaceSeed", seed, how));

@@ -1,15 +1,12 @@
 /**
  * Ed25519 identities and signatures (weaver.md §1).
  *
- * Signatures are valid according to ZIP215, which gives the same result everywhere. Native libraries differ
- * in edge cases, but they never accept what ZIP215 rejects. So the fast native library runs first, and the
- * slower implementation checks again what it rejects. Browsers have only the slower one.
+ * Signatures are valid according to ZIP215, which gives the same result everywhere.
  */
-import { getPublicKey, hashes, Point, sign as nobleSign, verify as nobleVerify } from "@noble/ed25519";
-import { nativeEd25519, sha512 } from "#platform";
+import { isSmallOrder, keyPair, verifyZip215 } from "#ed25519";
 import { BoundedCache } from "./bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
-import type { KeyPair, Verifier } from "./platform/native-ed25519.ts";
+import { KEY_CACHE_COUNT_MAX } from "./ed25519/limits.ts";
 
 /** An Ed25519 public key of 32 bytes. It identifies an author, a node or a peer. */
 export type PubKey = Uint8Array & { readonly "~public key": true };
@@ -18,8 +15,6 @@ export const PUBKEY_BYTES = 32;
 export const SEED_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-hashes.sha512 = sha512;
-
 /** Signs with one identity without revealing its seed. */
 export interface Signer {
   readonly publicKey: PubKey;
@@ -27,7 +22,7 @@ export interface Signer {
 }
 
 export function signerFromSeed(seed: Uint8Array): Signer {
-  const pair = nativeEd25519?.signer(seed) ?? noblePair(new Uint8Array(seed));
+  const pair = keyPair(seed);
   const publicKey = pair.publicKey as PubKey;
   return {
     publicKey,
@@ -37,10 +32,6 @@ export function signerFromSeed(seed: Uint8Array): Signer {
       return signature;
     },
   };
-}
-
-function noblePair(seed: Uint8Array): KeyPair {
-  return { publicKey: getPublicKey(seed), sign: (message) => nobleSign(message, seed) };
 }
 
 /** Verifies untrusted input according to ZIP215. Never throws. */
@@ -68,22 +59,14 @@ function verdictKey(key: PubKey, message: Uint8Array, signature: Uint8Array): st
 }
 
 function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
-  if (nativeVerifier(key)?.(message, signature) === true) return true;
   try {
-    return nobleVerify(signature, message, key, { zip215: true });
+    return verifyZip215(key, message, signature);
   } catch {
     return false;
   }
 }
 
-/** The number of parsed keys in the cache. Stores have few members. */
-const KEY_CACHE_COUNT_MAX = 1024;
-const parsedKeys = new BoundedCache<Verifier | undefined>(KEY_CACHE_COUNT_MAX);
 const identityKeys = new BoundedCache<boolean>(KEY_CACHE_COUNT_MAX);
-
-function nativeVerifier(key: PubKey): Verifier | undefined {
-  return parsedKeys.getOrCompute(bytesKey(key), () => nativeEd25519?.verifier(key));
-}
 
 /**
  * Whether a key can be an identity: a point on the curve in canonical encoding, and not of small order,
@@ -93,7 +76,7 @@ export function isIdentityKey(key: Uint8Array): key is PubKey {
   if (key.length !== PUBKEY_BYTES) return false;
   return identityKeys.getOrCompute(bytesKey(key), () => {
     try {
-      return !Point.fromBytes(key, false).isSmallOrder();
+      return !isSmallOrder(key);
     } catch {
       return false;
     }

@@ -1,9 +1,8 @@
 /** `#platform` in browsers. Web Crypto is asynchronous, and missing on insecure origins, so hashes are computed here. */
 import { hmac } from "@noble/hashes/hmac.js";
-import { sha256, sha512 } from "@noble/hashes/sha2.js";
-import type { NativeEd25519 } from "./native-ed25519.ts";
+import { sha256 } from "@noble/hashes/sha2.js";
 
-export { sha256, sha512 };
+export { sha256 };
 
 export function sha256All(parts: Iterable<Uint8Array>): Uint8Array {
   const hasher = sha256.create();
@@ -24,8 +23,6 @@ export function crc32(data: Uint8Array, before = 0): number {
   }
   return ~sum >>> 0;
 }
-
-export const nativeEd25519: NativeEd25519 | undefined = undefined;
 
 /** The limit of one call to `getRandomValues`. */
 const RANDOM_BYTES_MAX = 1 << 16;

@@ -1,7 +1,6 @@
-/** `#platform` in Node: native hashes, signatures, random bytes and timers. browser.ts has the same exports. */
-import crypto, { createHash, createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
+/** `#platform` in Node: native hashes, random bytes and timers. browser.ts has the same exports. */
+import crypto, { createHash } from "node:crypto";
 import zlib from "node:zlib";
-import type { NativeEd25519 } from "./native-ed25519.ts";
 
 // These are not imported by name, because old Node versions lack them. The import would fail before
 // need-node.ts could report the required version.
@@ -24,35 +23,9 @@ export function sha256All(parts: Iterable<Uint8Array>): Uint8Array {
   return plain(hasher.digest());
 }
 
-export function sha512(data: Uint8Array): Uint8Array<ArrayBuffer> {
-  return new Uint8Array(createHash("sha512").update(data).digest());
-}
-
 export function hmacSha256(key: Uint8Array, data: Uint8Array): Uint8Array {
   return plain(crypto.createHmac("sha256", key).update(data).digest());
 }
-
-const PKCS8_HEAD = "302e020100300506032b657004220420";
-const SPKI_HEAD = "302a300506032b6570032100";
-
-export const nativeEd25519: NativeEd25519 | undefined = {
-  signer(seed) {
-    const key = createPrivateKey({ key: withHead(PKCS8_HEAD, seed), format: "der", type: "pkcs8" });
-    const spki = createPublicKey(key).export({ format: "der", type: "spki" });
-    return {
-      publicKey: new Uint8Array(spki.subarray(SPKI_HEAD.length / 2)),
-      sign: (message) => new Uint8Array(sign(null, message, key)),
-    };
-  },
-  verifier(publicKey) {
-    try {
-      const key = createPublicKey({ key: withHead(SPKI_HEAD, publicKey), format: "der", type: "spki" });
-      return (message, signature) => verify(null, message, key, signature);
-    } catch {
-      return undefined;
-    }
-  },
-};
 
 export function randomBytes(count: number): Uint8Array {
   return new Uint8Array(crypto.randomBytes(count));
@@ -67,10 +40,6 @@ export function after(ms: number, callback: () => void): () => void {
   const timer = setTimeout(callback, ms);
   timer.unref();
   return () => clearTimeout(timer);
-}
-
-function withHead(head: string, key: Uint8Array): Buffer {
-  return Buffer.concat([Buffer.from(head, "hex"), key]);
 }
 
 /** Converts to a Uint8Array, because `slice` of a Buffer returns a view instead of a copy. */

@@ -1,0 +1,14 @@
+import { join } from "node:path";
+import { bundle, type Bundled, type BundleOptions } from "./bundle.ts";
+import { slimPage } from "./slim-page.ts";
+
+/** Bundles `@lattice/browser`. The runtime of protobuf stays a dependency, because the page's store types share it. */
+export function bundlePage(options: Pick<BundleOptions, "outdir" | "withSources">): Promise<Bundled> {
+  return bundle({
+    ...options,
+    name: "@lattice/browser",
+    entries: { index: join(import.meta.dirname, "../../packages/browser/src/index.ts") },
+    external: ["@protobuf-ts/runtime", "@protobuf-ts/runtime-rpc"],
+    overrides: { platform: "browser", target: "es2022", plugins: [slimPage] },
+  });
+}
