@@ -298,6 +298,9 @@ importers:
       '@lattice/api':
         specifier: workspace:*
         version: link:../packages/api
+      '@lattice/browser':
+        specifier: workspace:*
+        version: link:../packages/browser
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../packages/etcd-proto

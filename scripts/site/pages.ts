@@ -22,6 +22,7 @@ export const SECTIONS: readonly Section[] = [
       page("Guide", "docs/guide.md", "index.html"),
       page("Concepts", "docs/concepts.md"),
       page("Members", "docs/members.md"),
+      page("Pages as members", "docs/browser.md"),
       page("Store types", "docs/store-types.md"),
     ],
   },

@@ -16,6 +16,7 @@ describeInBrowser("pages that are members", () => {
   let ann: Page;
   let bob: Page;
   let invite = "";
+  let bobsInvite = "";
 
   beforeAll(() => node.answer("store", "create", "notes", "--root"));
 
@@ -50,8 +51,9 @@ describeInBrowser("pages that are members", () => {
   });
 
   it("shows the writes of one page in the watch of another", async () => {
+    bobsInvite = await newInvite();
     bob = await bobsBrowser.open(site.url());
-    await run(bob, `notes = await lattice.join("${await newInvite()}", { name: "bob" })`);
+    await run(bob, `notes = await lattice.join("${bobsInvite}", { name: "bob" })`);
     await run(
       bob,
       `seen = {}; (async () => { for await (const c of notes.watch()) seen[c.key] = c.value; })()`,
@@ -107,6 +109,36 @@ describeInBrowser("pages that are members", () => {
     expect(await failure(ann, `events.client.append({ content: "text" })`)).toMatch(/must be a Uint8Array/);
     await run(ann, "await events.close()");
     expect(await failure(ann, "events.client.count({})")).toMatch(/^closed/);
+  });
+
+  it("lets a tab with another store type take over, while the watch of the first goes on", async () => {
+    const second = await bobsBrowser.open(site.url());
+    await run(second, `events = await lattice.open("events", { type: logstore })`);
+    await expectSoon(() => run(second, "return Number((await events.client.count({})).count)")).toBe(2);
+    await run(second, `await (await lattice.open()).put("tab", "second")`);
+    await expectSoon(() => run(bob, "return seen.tab")).toBe("second");
+    await second.close();
+    await run(ann, `await notes.delete("tab")`);
+    await expectSoon(() => run(bob, "return seen.tab")).toBeUndefined();
+  });
+
+  it("creates a child store only as an admin", async () => {
+    expect(await failure(ann, `notes.createChild("drafts")`)).toMatch(/^permission-denied/);
+    const admin = await node.answer("peer", "invite", "--store", "notes", "--role", "admin");
+    await run(
+      ann,
+      `boss = await lattice.join("${admin}", { database: "admin" });
+      const drafts = await boss.createChild("drafts");
+      await drafts.put("plan", "none"); await drafts.confirmed(); await drafts.close()`,
+    );
+    expect(await node.answer("get", "plan", "--store", "drafts")).toBe("none");
+  });
+
+  it("leaves a store", async () => {
+    await run(ann, "await boss.leave()");
+    await expectSoon(() => run(ann, "return (await boss.status()).membership")).toBe("left");
+    expect(await failure(ann, `boss.put("late", "x")`)).toMatch(/^permission-denied: .*has left/);
+    await run(ann, "await boss.forget()");
   });
 
   it("refuses writes beyond the quota, and loses none that it has acknowledged", async () => {
@@ -165,6 +197,10 @@ describeInBrowser("pages that are members", () => {
     await expectSoon(() => run(bob, "return globalThis.latest?.membership")).toBe("removed");
     expect(await failure(bob, `notes.put("late", "x")`)).toMatch(/^permission-denied/);
     expect(await run(bob, `return notes.get("first")`)).toBe("from bob");
+    expect(await failure(bob, `lattice.join("${bobsInvite}")`)).toMatch(/cannot join again/);
+    await bob.reload();
+    await run(bob, "notes = await lattice.open()");
+    await expectSoon(() => run(bob, "return (await notes.status()).membership")).toBe("removed");
   });
 
   it("leaves no error uncaught", () => {

@@ -3,7 +3,7 @@ import type { KvStoreClient } from "@lattice/kvstore";
 import { checkOptions } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { checkedType, checkText } from "./check-arguments.ts";
-import { inviteIn } from "./invite-link.ts";
+import { inviteIn, takeInvite } from "./invite-link.ts";
 import type { StoreInfo } from "./member/find-store.ts";
 import type { JoinProgress } from "./member/join-once.ts";
 import { storeOf, type StoreOf } from "./page-store.ts";
@@ -37,6 +37,7 @@ export async function join<Client = KvStoreClient>(
   const type = checkedType(options.type);
   const share = shareOf("join", options);
   const request = { invite: inviteIn(invite) ?? invite, type: type.type, name };
+  if ("history" in globalThis && inviteIn(location.href) === request.invite) takeInvite();
   return await keeping(share, async () => {
     for await (const { store, ...progress } of share.calls.stream("join", request, { signal })) {
       onProgress?.(progress);

@@ -1,4 +1,4 @@
-/** What a page holds in its hands: a store of any type, or a map. They share a file because each returns the other. */
+/** An open store of any type, and an open map. They share a file because each returns the other. */
 import {
   kvstore,
   KvMap,

@@ -3,6 +3,7 @@ import { checkOptions, LatticeError } from "@lattice/model";
 import { openBrowserTransport } from "@lattice/net/browser";
 import type { StoreType } from "@lattice/store";
 import { checkedType } from "./check-arguments.ts";
+import { INSECURE } from "./member/store-status.ts";
 import { TabShare } from "./tab-share.ts";
 
 export interface SiteOptions {
@@ -24,9 +25,20 @@ export function shareOf(
       "failed-precondition",
       `${caller} needs a browser with IndexedDB: in Node, use openMap of @lattice/runtime`,
     );
+  warnIfInsecure();
   const { database = "lattice", type, types = [] } = options;
   const all = [kvstore, type, ...types].map((each) => checkedType<unknown>(each));
   return new TabShare({ database, types: all, openTransport: openBrowserTransport });
+}
+
+let hasWarned = false;
+
+/** For authors of pages that do not show the status. */
+function warnIfInsecure(): void {
+  if (hasWarned || globalThis.isSecureContext) return;
+  hasWarned = true;
+  // oxlint-disable-next-line no-console
+  console.warn(`Lattice: ${INSECURE}`);
 }
 
 /** Runs work that needs no open store afterwards. */

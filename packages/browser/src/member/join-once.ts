@@ -1,4 +1,4 @@
-import { equalBytes } from "@lattice/model";
+import { equalBytes, LatticeError } from "@lattice/model";
 import type { Entry, JoinStep, Node } from "@lattice/node";
 import { assertType, infoOf, openedStore, type StoreInfo } from "./find-store.ts";
 
@@ -26,6 +26,8 @@ export async function* joinOnce(
     if (known === undefined || !isMember(node, known))
       for await (const { stage, intentionCount } of node.join(invite, { signal }))
         if (stage !== "done") yield { stage, writeCount: intentionCount };
+  } catch (error) {
+    throw withRemoval(node, known, LatticeError.from(error));
   } finally {
     // A wrong type explains every other error.
     const entry = node.storeOfInvite(invite);
@@ -41,4 +43,13 @@ function isMember(node: Node, { store, row }: Entry): boolean {
   const isStranded = row.isReturning === true && store.system.memberCount() === 1;
   const isListed = store.system.members().some(({ key }) => equalBytes(key, node.self));
   return isListed && !isStranded && !node.departures.isOutside(store);
+}
+
+/** A page that joins with the same invite at each start must learn why that no longer works. */
+function withRemoval(node: Node, known: Entry | undefined, error: LatticeError): LatticeError {
+  const state = known?.store?.isOpen === true ? node.departures.stateOf(known.store) : undefined;
+  if (state === undefined) return error;
+  return new LatticeError(error.code, `${state.text}; it cannot join again: ${error.message}`, {
+    cause: error,
+  });
 }

@@ -17,7 +17,7 @@ export interface StoreStatus {
   readonly warnings: readonly string[];
 }
 
-const INSECURE =
+export const INSECURE =
   "this page cannot start offline, and the browser may delete its data: serve it over https or from localhost";
 
 export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {

@@ -19,7 +19,7 @@ export class Election {
   #leading: { readonly deposed: AbortController; readonly done: Promise<void> } | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #missedCount = 0;
-  /** Doubles whenever this tab takes over by force, so that two slow tabs do not depose each other for ever. */
+  /** Doubles whenever this tab is deposed, so that two slow tabs do not depose each other for ever. */
   #missedMax = MISSED_PINGS_MAX;
   #isSettled = false;
   #isClosed = false;
@@ -63,10 +63,7 @@ export class Election {
   }
 
   #tick(): void {
-    if (this.#leading === undefined && ++this.#missedCount > this.#missedMax) {
-      if (this.#isSettled || this.#locks !== undefined) this.#missedMax *= 2;
-      this.takeOver();
-    }
+    if (this.#leading === undefined && ++this.#missedCount > this.#missedMax) this.takeOver();
     this.#options.ping();
     const isHurried = !this.#isSettled && this.#locks === undefined;
     this.#timer = setTimeout(() => this.#tick(), isHurried ? FIRST_PING_MS : PING_MS);
@@ -89,6 +86,7 @@ export class Election {
     const done = this.#options.lead(deposed.signal).then(() => {
       this.#leading = undefined;
       this.#missedCount = 0;
+      if (deposed.signal.aborted) this.#missedMax *= 2;
       this.#request({ steal: false });
     });
     this.#leading = { deposed, done };

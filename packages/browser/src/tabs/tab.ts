@@ -15,6 +15,11 @@ export interface TabOptions extends Pick<MemberOptions, "openTransport" | "types
   readonly database: string;
 }
 
+interface Known {
+  readonly term: number;
+  readonly types: readonly string[];
+}
+
 export class Tab {
   readonly #options: TabOptions;
   readonly #id = toHex(systemRandom.bytes(8));
@@ -23,7 +28,7 @@ export class Tab {
   readonly #types = new Map<string, StoreType>();
   readonly #listening = new AbortController();
   /** The latest leader that this tab has heard of. */
-  #known: { readonly term: number; readonly types: readonly string[] } = { term: 0, types: [] };
+  #known: Known = { term: 0, types: [] };
   /** Set while this tab leads. */
   #leader: Leader | undefined;
   #closed: Promise<void> | undefined;
@@ -49,8 +54,8 @@ export class Tab {
     const fresh = types.filter(({ type }) => !this.#types.has(type));
     if (fresh.length === 0) return;
     for (const type of fresh) this.#types.set(type.type, type);
-    if (this.#leader === undefined) return this.#known.term > 0 ? this.#follow() : undefined;
-    this.#leader.addTypes(fresh);
+    if (this.#leader !== undefined) this.#leader.addTypes(fresh);
+    else if (this.#known.term > 0) this.#follow();
   }
 
   /** If this tab leads, another one takes over. Can be called twice. */
@@ -73,12 +78,7 @@ export class Tab {
         this.#leader?.noteAlive(message.tab);
         return this.#announce();
       case "lead":
-        if (message.term < this.#known.term) return;
-        this.#election.noteLeader();
-        if (message.term === this.#known.term) return void (this.#known = message);
-        this.#known = message;
-        if (this.#leader !== undefined) this.#election.stepDown();
-        return this.#follow();
+        return this.#noteLeader(message);
       case "bye":
         this.#leader?.drop(message.tab);
         return message.term === this.#known.term ? this.#election.noteVacancy() : undefined;
@@ -89,6 +89,16 @@ export class Tab {
       default:
         return message.tab === this.#id ? this.calls.receive(message) : undefined;
     }
+  }
+
+  #noteLeader(leader: Known): void {
+    if (leader.term < this.#known.term) return;
+    const isNew = leader.term > this.#known.term;
+    this.#known = leader;
+    this.#election.noteLeader();
+    if (!isNew) return;
+    if (this.#leader !== undefined) this.#election.stepDown();
+    this.#follow();
   }
 
   /** Only a tab that knows more types than the leader takes over, so that two tabs never take turns. */
@@ -108,6 +118,7 @@ export class Tab {
       // A later leader may have announced itself while the database was read.
       if (!deposed.aborted && leader.term > this.#known.term) {
         this.#leader = leader;
+        leader.addTypes([...this.#types.values()]);
         this.#known = { term: leader.term, types: [] };
         this.#announce();
         this.calls.follow(leader.term);
