@@ -463,6 +463,12 @@ importers:
       '@lattice/store':
         specifier: workspace:*
         version: link:../store
+      '@protobuf-ts/runtime':
+        specifier: 2.11.1
+        version: 2.11.1
+      '@protobuf-ts/runtime-rpc':
+        specifier: 2.11.1
+        version: 2.11.1
     devDependencies:
       '@lattice/testkit':
         specifier: workspace:*
@@ -689,6 +695,9 @@ importers:
 
   packages/model:
     dependencies:
+      '@noble/curves':
+        specifier: 2.4.0
+        version: 2.4.0
       '@noble/ed25519':
         specifier: 3.2.0
         version: 3.2.0

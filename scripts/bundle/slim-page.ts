@@ -21,7 +21,8 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
 };
 
 /** Without these methods, protobuf-ts reads and writes a message by reflection, with the same bytes. */
-const GENERATED_METHOD = /^ {4}(?:create\(value\?|internalBinaryRead\(|internalBinaryWrite\()[^]*?^ {4}\}\n/gm;
+const GENERATED_METHOD =
+  /^ {4}(?:create\(value\?|internalBinaryRead\(|internalBinaryWrite\()[^]*?^ {4}\}\n/gm;
 
 export const slimPage: Plugin = {
   name: "slim-page",
@@ -42,7 +43,8 @@ function withoutExports(text: string, names: string): string {
   const declaration = new RegExp(`^export ((?:async )?function\\*?|class) (${names})\\b`, "gm");
   if (!declaration.test(text)) throw new Error(`slim-page.ts: there is no export ${names}`);
   return text.replace(declaration, (_all, kind: string, name: string) => {
-    const standIn = kind === "class" ? `class ${name} {}` : `function ${name}() { throw new Error("not in pages"); }`;
+    const standIn =
+      kind === "class" ? `class ${name} {}` : `function ${name}() { throw new Error("not in pages"); }`;
     return `export ${standIn} ${kind} ${name}Unused`;
   });
 }

@@ -10,8 +10,14 @@ import { ECHO, echo, exchange } from "./echo.ts";
 let transport: Transport | undefined;
 let held: Channel | undefined;
 
-function open({ peer, addresses }: { peer: number[]; addresses: readonly string[] }): Promise<Channel> {
-  return transport!.open(Uint8Array.from(peer) as Transport["self"], ECHO, { addresses });
+function open(
+  { peer, addresses }: { peer: number[]; addresses: readonly string[] },
+  signal?: AbortSignal,
+): Promise<Channel> {
+  return transport!.open(Uint8Array.from(peer) as Transport["self"], ECHO, {
+    addresses,
+    ...(signal && { signal }),
+  });
 }
 
 const member = {
@@ -31,6 +37,17 @@ const member = {
   },
   async hold(node: Parameters<typeof open>[0]): Promise<void> {
     held = await open(node);
+  },
+  /** Drops the connection while frames are on their way. */
+  async interrupt(node: Parameters<typeof open>[0], frameCount: number): Promise<void> {
+    const channel = await open(node);
+    for (let at = 0; at < frameCount; at++) await channel.send(new Uint8Array(100_000));
+    await transport!.disconnect(channel.peer);
+  },
+  /** Gives up a dial after this time, as when another carrier has won. */
+  async giveUp(node: Parameters<typeof open>[0], afterMs: number): Promise<void> {
+    await open(node, AbortSignal.timeout(afterMs)).catch(() => undefined);
+    await transport!.disconnect(Uint8Array.from(node.peer) as Transport["self"]);
   },
   isHeldClosed: (): boolean => held!.closed,
   canDial: (address: string): boolean => transport!.canDial!(address),

@@ -114,10 +114,12 @@ describeInBrowser("the transport of a page", () => {
     response.writeHead(200, { "content-type": contentType }).end(body);
   });
   let page: Page;
+  const errors: string[] = [];
 
   beforeAll(async () => {
     await Promise.all([bundlePage(), once(server.listen(0, "127.0.0.1"), "listening")]);
     ({ page } = await browser.open());
+    page.on("pageerror", ({ message }) => errors.push(message));
     await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   });
   afterAll(() => void server.close().closeAllConnections());
@@ -175,6 +177,19 @@ describeInBrowser("the transport of a page", () => {
     },
   );
 
+  test.each(BROWSER_CARRIERS)(
+    "%s can be dropped in the middle of a handshake or a write, and dialled again",
+    async (carrier) => {
+      const contact = contactOf(await openNode({ carriers: [carrier] }));
+      await start();
+      for (const afterMs of [0, 10, 20, 40, 80, 160])
+        await page.evaluate(([to, ms]) => member.giveUp(to, ms), [contact, afterMs] as const);
+      for (const count of [0, 1, 3, 8])
+        await page.evaluate(([to, frames]) => member.interrupt(to, frames), [contact, count] as const);
+      expect(await dial(contact)).toBe(carrier);
+    },
+  );
+
   test("the addresses of a node still work after its restart", async () => {
     const seed = randomBytes(32);
     const before = await openNode({}, seed);
@@ -209,6 +224,8 @@ describeInBrowser("the transport of a page", () => {
     await start();
     expect(await dial(contacts[0]!)).toBe("webrtc");
   });
+
+  test("leaves no error uncaught", () => expect(errors).toEqual([]));
 
   test("an https page skips ws:// except on its own machine", async () => {
     const { page: secure } = await browser.open();

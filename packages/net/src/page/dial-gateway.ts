@@ -22,6 +22,8 @@ export async function dialGateway(
     { muxerFactory }: { muxerFactory: StreamMuxerFactory },
   ): Promise<void> => {
     stream = await muxerFactory.createStreamMuxer(session).createStream();
+    // Chromium ends the whole page if a WebTransport stream is reset during a write and its session closes.
+    Object.assign(stream, { sendReset: () => undefined });
     stream.addEventListener("close", () => session.abort(new Error("the stream has ended")));
     stream.addEventListener("end", () => stream!.abort(new Error("the gateway has closed the stream")));
   };

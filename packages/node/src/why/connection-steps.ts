@@ -46,7 +46,7 @@ export function connectionSteps(facts: ConnectionFacts): Step[] {
     !facts.isConnected &&
     !["refused", "fault"].includes(facts.failure?.kind ?? "")
   )
-    return [ok("dial", "it is a page, which syncs when it connects to a node")];
+    return [warning("dial", "it is a page, which syncs when it connects to a node")];
   const steps = [discovery(facts), address(facts)];
   if (facts.isConnected)
     return [
