@@ -122,7 +122,7 @@ describeInBrowser("the transport of a page", () => {
     page.on("pageerror", ({ message }) => errors.push(message));
     await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   });
-  afterAll(() => void server.close().closeAllConnections());
+  afterAll(() => server.close().closeAllConnections());
 
   const start = (carriers?: BrowserCarrier[]): Promise<number[]> =>
     page.evaluate((each) => member.start(each), carriers);
