@@ -12,7 +12,7 @@ const ENTRIES = "return Object.fromEntries(await Array.fromAsync(notes.entries()
 describeInBrowser("pages that are members", () => {
   const node = sharedNode("--browsers");
   const site = new Site();
-  const [annsBrowser, bobsBrowser] = [new Profile(), new Profile()];
+  const [annsBrowser, bobsBrowser] = [new Profile({ canGoOffline: true }), new Profile()];
   let ann: Page;
   let bob: Page;
   let invite = "";
@@ -180,9 +180,9 @@ describeInBrowser("pages that are members", () => {
     ];
     const key = await run<string>(ann, "return lattice.publicKey()");
     writeFileSync(file, await run<string>(ann, `return lattice.exportIdentity({ passphrase: "sesame" })`));
-    expect(await other.answer("identity", "import", file, "--embedded")).toContain(key.slice(0, 8));
+    expect(await other.answer("node", "identity", "import", file)).toContain(key.slice(0, 8));
 
-    await other.answer("identity", "export", `${file}2`, "--passphrase", "--embedded");
+    await other.answer("node", "identity", "export", `${file}2`, "--passphrase", "--embedded");
     const text = JSON.stringify(readFileSync(`${file}2`, "utf8"));
     expect(await failure(ann, `lattice.importIdentity(${text})`)).toMatch(/^unauthenticated: .*passphrase/);
     const [here, there] = ["", `database: "second"`].map((more) => `{ passphrase: "sesame", ${more} }`);

@@ -70,10 +70,13 @@ function filesIn(folder: string): Map<string, Uint8Array> {
 export class Profile {
   /** Uncaught errors of its pages. */
   readonly errors: string[] = [];
+  readonly #canGoOffline: boolean;
   #directory = "";
   #context: BrowserContext | undefined;
 
-  constructor() {
+  /** Chromium's offline mode lets UDP pass, so a browser that can go offline has only WebSocket. */
+  constructor({ canGoOffline = false } = {}) {
+    this.#canGoOffline = canGoOffline;
     beforeAll(() => void (this.#directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"))));
     afterAll(async () => {
       await this.close();
@@ -91,6 +94,7 @@ export class Profile {
     });
     const page = await this.#context.newPage();
     page.on("pageerror", (error) => this.errors.push(error.stack ?? error.message));
+    if (this.#canGoOffline) await page.addInitScript("delete WebTransport; delete RTCPeerConnection;");
     await page.goto(url);
     return page;
   }

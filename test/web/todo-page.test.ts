@@ -10,7 +10,7 @@ import { INSECURE_HOST, Profile, run, Site } from "./site.ts";
 describeInBrowser("the todo list that is a member", () => {
   const node = sharedNode("--browsers");
   const site = new Site(join(import.meta.dirname, "../../examples/todo-page/dist"));
-  const browser = new Profile();
+  const browser = new Profile({ canGoOffline: true });
   let page: Page;
 
   const listed = (): Promise<string> => node.answer("list", "todo/", "--store", "todo");

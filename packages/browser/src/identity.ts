@@ -1,4 +1,4 @@
-/** Moves the identity of a page, in the format of `lattice identity export`. */
+/** Moves the identity of a page, in the format of `lattice node identity export`. */
 import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
 import { checkText } from "./check-arguments.ts";
 import { identityText, seedIn } from "./identity-text.ts";
