@@ -39,7 +39,7 @@ export class Site {
       await once(server.listen(0, "127.0.0.1"), "listening");
       this.#port = (server.address() as AddressInfo).port;
     });
-    afterAll(() => void server.close().closeAllConnections());
+    afterAll(() => server.close().closeAllConnections());
   }
 
   url(host = "localhost"): string {

@@ -67,6 +67,8 @@ export interface NodeOptions {
   readonly version?: string | undefined;
   /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
+  /** How long receipts of others may stay unsaved. Default: `RECEIPTS_SAVE_MS`. */
+  readonly receiptsSaveMs?: number | undefined;
   /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
   readonly opensChildrenLater?: boolean | undefined;
 }

@@ -57,11 +57,19 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
     clock: systemClock,
     random: systemRandom,
     relayQuotaBytes: 0,
+    // A tab ends without warning, and would then take confirmed writes for unconfirmed ones.
+    receiptsSaveMs: 0,
   }).catch(async (error: unknown) => {
     await transport.close();
     throw error;
   });
-  const close = (): Promise<void> => node.close().finally(() => disk.save());
+  const close = async (): Promise<void> => {
+    try {
+      await node.close();
+    } finally {
+      await disk.save();
+    }
+  };
   return { node, handlers: handlersOf(node, { disk, lease, onReplaced }), close };
 }
 

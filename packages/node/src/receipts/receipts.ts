@@ -8,6 +8,8 @@ import type { Membership } from "../membership.ts";
 import { SavedReceipts } from "./saved-receipts.ts";
 
 export interface ReceiptsOptions {
+  /** See `NodeOptions`. */
+  readonly receiptsSaveMs?: number | undefined;
   readonly signer: Signer;
   readonly clock: Clock;
   readonly inventory: Inventory;

@@ -25,11 +25,13 @@ const BODY_AT = SIGNATURE_AT + SIGNATURE_BYTES;
 export class SavedReceipts {
   readonly #inventory: Inventory;
   readonly #clock: Clock;
+  readonly #delayMs: number;
   readonly #arrivedMs = new WeakMap<Receipt, number>();
   readonly #unsaved = new Map<string, { store: StoreId; receipt: Receipt }>();
   #cancelTimer: (() => void) | undefined;
 
-  constructor(options: { inventory: Inventory; clock: Clock }) {
+  constructor(options: { inventory: Inventory; clock: Clock; receiptsSaveMs?: number | undefined }) {
+    this.#delayMs = options.receiptsSaveMs ?? RECEIPTS_SAVE_MS;
     this.#inventory = options.inventory;
     this.#clock = options.clock;
   }
@@ -44,7 +46,7 @@ export class SavedReceipts {
   add(store: StoreId, receipt: Receipt): void {
     this.#arrivedMs.set(receipt, Math.max(0, Math.floor(this.#clock.now())));
     this.#unsaved.set(bytesKey(store) + bytesKey(receipt.member), { store, receipt });
-    this.#cancelTimer ??= this.#clock.after(RECEIPTS_SAVE_MS, () => this.save());
+    this.#cancelTimer ??= this.#clock.after(this.#delayMs, () => this.save());
   }
 
   /** When the receipt was signed. A member whose clock is ahead cannot date it after its arrival. */
