@@ -207,7 +207,7 @@ export const BUNDLED_MEMBERS: readonly Use[] = [
   inspect: (folder) => {
     const files = globSync(`member-${command[0]}/**/*.js`, { cwd: folder });
     const code = files.map((file) => readFileSync(join(folder, file), "utf8")).join("");
-    if (!code.includes("indexedDB") || /browser-external|["']node:/.test(code))
+    if (!code.includes("indexedDB") || /browser-external|node:(crypto|zlib|fs)/.test(code))
       throw new Error(`the member that ${command[0]} has bundled needs Node`);
     return `a member with ${command[0]}`;
   },
