@@ -5,11 +5,13 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle } from "../bundle/bundle.ts";
+import { bundlePage } from "../bundle/bundle-page.ts";
 import { nativeDependencies } from "../bundle/native-code.ts";
 import { root } from "../run.ts";
 import { copyDeclarations } from "./declarations.ts";
 import { thirdPartyNotices } from "./notices.ts";
 import { readManifest } from "./pack.ts";
+import { bundlePlatformImports } from "./platform-imports.ts";
 import { publishSourceMaps } from "./source-maps.ts";
 
 export interface Library {
@@ -29,6 +31,7 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "counter", isForBrowsers: true },
   { folder: "list", isForBrowsers: true },
   { folder: "http-client", isForBrowsers: true },
+  { folder: "browser", isForBrowsers: true },
   { folder: "kernel" },
   { folder: "api" },
   { folder: "runtime" },
@@ -56,6 +59,8 @@ interface LibraryManifest {
 
 /** Storages start it as a worker thread and look for it beside the chunks. */
 const WORKER = join(root, "packages/storage/src/lmdb/merge-worker.ts");
+/** The same for the process that listens for pages. */
+const GATEWAY = join(root, "packages/net/src/browsers/browser-gateway.ts");
 
 export async function stageLibrary(library: Library, into: string): Promise<object> {
   const { folder, isForBrowsers = false, also = [] } = library;
@@ -65,7 +70,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     return { subpath, name: file.replace(/^\.\/src\/|\.ts$/g, ""), types: join(source, types) };
   });
   const programs = Object.values(manifest.bin ?? {}).map((file) => file.replace(/^\.\/dist\/|\.js$/g, ""));
-  const { packages } = await bundle({
+  const options = {
     name: `@lattice/${folder}`,
     entries: Object.fromEntries([
       ...[...entries.map(({ name }) => name), ...programs].map((name) => [
@@ -73,6 +78,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
         join(source, "src", `${name}.ts`),
       ]),
       ...(isForBrowsers ? [] : [["merge-worker", WORKER]]),
+      ...(folder === "runtime" ? [["browser-gateway", GATEWAY]] : []),
     ]) as Record<string, string>,
     outdir: join(into, "dist"),
     external: SHARED,
@@ -80,7 +86,10 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     withSources: true,
     // The bundlers of pages need the comments that mark code as free of side effects.
     isCompact: !isForBrowsers,
-  });
+  };
+  const bundled = await (folder === "browser" ? bundlePage : bundle)(options);
+  const { imports, packages: more } = await bundlePlatformImports(bundled, options);
+  const packages = [...new Set([...bundled.packages, ...more])];
   publishSourceMaps(join(into, "dist"));
   const places = copyDeclarations({
     packages: join(root, "packages"),
@@ -97,11 +106,13 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
   const {
     scripts: _scripts,
     devDependencies: _dev,
+    imports: _imports,
     ...own
   } = manifest as LibraryManifest & Record<string, unknown>;
   return {
     ...own,
     sideEffects: false,
+    ...(Object.keys(imports).length > 0 && { imports }),
     exports: { ...Object.fromEntries(exported), "./package.json": "./package.json" } as object,
     files: ["dist", "types", "THIRD-PARTY-NOTICES.txt", ...also],
     dependencies: sharedOf(manifest),

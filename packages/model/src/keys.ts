@@ -1,14 +1,12 @@
 /**
  * Ed25519 identities and signatures (weaver.md §1).
  *
- * Signatures are valid according to ZIP215, which gives the same result everywhere. Native libraries differ
- * in edge cases, but they never accept what ZIP215 rejects. So the fast native library runs first, and the
- * slower implementation checks again what it rejects.
+ * Signatures are valid according to ZIP215, which gives the same result everywhere.
  */
-import { createHash, createPrivateKey, createPublicKey, sign, verify, type KeyObject } from "node:crypto";
-import { hashes, Point, verify as nobleVerify } from "@noble/ed25519";
+import { isSmallOrder, keyPair, verifyZip215 } from "#ed25519";
 import { BoundedCache } from "./bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
+import { KEY_CACHE_COUNT_MAX } from "./ed25519/limits.ts";
 
 /** An Ed25519 public key of 32 bytes. It identifies an author, a node or a peer. */
 export type PubKey = Uint8Array & { readonly "~public key": true };
@@ -17,11 +15,6 @@ export const PUBKEY_BYTES = 32;
 export const SEED_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-const PKCS8_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
-const SPKI_HEAD = Buffer.from("302a300506032b6570032100", "hex");
-
-hashes.sha512 = (message: Uint8Array) => new Uint8Array(createHash("sha512").update(message).digest());
-
 /** Signs with one identity without revealing its seed. */
 export interface Signer {
   readonly publicKey: PubKey;
@@ -29,17 +22,12 @@ export interface Signer {
 }
 
 export function signerFromSeed(seed: Uint8Array): Signer {
-  const key = createPrivateKey({
-    key: Buffer.concat([PKCS8_HEAD, seed]),
-    format: "der",
-    type: "pkcs8",
-  });
-  const spki = createPublicKey(key).export({ format: "der", type: "spki" });
-  const publicKey = new Uint8Array(spki.subarray(SPKI_HEAD.length)) as PubKey;
+  const pair = keyPair(seed);
+  const publicKey = pair.publicKey as PubKey;
   return {
     publicKey,
     sign(message) {
-      const signature = new Uint8Array(sign(null, message, key));
+      const signature = pair.sign(message);
       verdicts?.set(verdictKey(publicKey, message, signature), true);
       return signature;
     },
@@ -71,29 +59,14 @@ function verdictKey(key: PubKey, message: Uint8Array, signature: Uint8Array): st
 }
 
 function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
-  const native = nativeKey(key);
-  if (native !== undefined && verify(null, message, native, signature)) return true;
   try {
-    return nobleVerify(signature, message, key, { zip215: true });
+    return verifyZip215(key, message, signature);
   } catch {
     return false;
   }
 }
 
-/** The number of parsed keys in the cache. Stores have few members. */
-const KEY_CACHE_COUNT_MAX = 1024;
-const parsedKeys = new BoundedCache<KeyObject | undefined>(KEY_CACHE_COUNT_MAX);
 const identityKeys = new BoundedCache<boolean>(KEY_CACHE_COUNT_MAX);
-
-function nativeKey(key: PubKey): KeyObject | undefined {
-  return parsedKeys.getOrCompute(bytesKey(key), () => {
-    try {
-      return createPublicKey({ key: Buffer.concat([SPKI_HEAD, key]), format: "der", type: "spki" });
-    } catch {
-      return undefined;
-    }
-  });
-}
 
 /**
  * Whether a key can be an identity: a point on the curve in canonical encoding, and not of small order,
@@ -103,7 +76,7 @@ export function isIdentityKey(key: Uint8Array): key is PubKey {
   if (key.length !== PUBKEY_BYTES) return false;
   return identityKeys.getOrCompute(bytesKey(key), () => {
     try {
-      return !Point.fromBytes(key, false).isSmallOrder();
+      return !isSmallOrder(key);
     } catch {
       return false;
     }

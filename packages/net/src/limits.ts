@@ -45,6 +45,13 @@ export const IDLE_TIMEOUT_MS = 10_000;
 export const DIAL_STAGGER_MS = 250;
 /** All addresses of a peer are started within this time. */
 export const DIAL_SPREAD_MS = 1_000;
+/** The same for a page, whose handshakes take longer. */
+export const PAGE_DIAL_SPREAD_MS = 2_000;
+/** Hosts in the addresses for pages, beside loopback. Those addresses are long, and invites contain them. */
+export const BROWSER_HOSTS_COUNT_MAX = 3;
+export const WEBSOCKET_MESSAGE_BYTES_MAX = 128 << 10;
+/** What may wait in the socket of a page. */
+export const SOCKET_QUEUE_BYTES_MAX = 1 << 20;
 /** Head start of a tunnel before the next one is tried as well. */
 export const TUNNEL_STAGGER_MS = 1_500;
 /** A connection without channels is closed after this time. */
@@ -63,3 +70,12 @@ export const LINGER_MS = 10_000;
 export const CLOSE_GRACE_MS = 1_000;
 /** Timeout for libp2p to stop after that. QUIC gives up on its connections after 3 seconds. */
 export const STOP_TIMEOUT_MS = 5_000;
+
+/** How long a WebTransport certificate is used. With the slack for wrong clocks at both ends, browsers allow 14 days. */
+export const CERTIFICATE_PERIOD_MS = 11 * 86_400_000;
+export const CERTIFICATE_SLACK_MS = 86_400_000;
+export const CERTIFICATE_CHECK_MS = 60_000;
+export const GATEWAY_START_TIMEOUT_MS = 60_000;
+/** The first and the longest pause before a gateway is started again. */
+export const GATEWAY_PAUSE_MS_MIN = 100;
+export const GATEWAY_PAUSE_MS_MAX = 10_000;

@@ -68,6 +68,8 @@ export interface NodeOptions {
   readonly version?: string | undefined;
   /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
+  /** How long receipts of others may stay unsaved. Default: `RECEIPTS_SAVE_MS`. */
+  readonly receiptsSaveMs?: number | undefined;
   /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
   readonly opensChildrenLater?: boolean | undefined;
   /** Creates the part that keeps the content of files. Default: this node has only the references to them. */
@@ -159,6 +161,7 @@ export class NodeParts {
       stores: () => (this.startup.isDone ? this.catalog.open() : []),
       rootOf: (store) => store.parent && this.catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
+      isPage: (peer) => this.reach.book.isPage(peer),
       mayRead: (store, peer) => this.membership.mayRead(store, peer),
       whyRemoved: (store, peer) => this.membership.whyRemoved(store, peer),
       onLeave: (store, peer, notice) => void this.departures.noteLeave(store, peer, notice),

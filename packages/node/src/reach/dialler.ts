@@ -1,6 +1,13 @@
 /** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
-import { once } from "node:events";
-import { bytesKey, type Clock, equalBytes, type Hash, type PubKey, steadyNow } from "@lattice/model";
+import {
+  bytesKey,
+  type Clock,
+  equalBytes,
+  type Hash,
+  LatticeError,
+  type PubKey,
+  steadyNow,
+} from "@lattice/model";
 import {
   type Channel,
   failedAttempt,
@@ -17,7 +24,7 @@ import type { Directory } from "./directory.ts";
 import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
 import { RELAY_PROTOCOL } from "./relay.ts";
 import { ask } from "./requests.ts";
-import { withTimeout } from "./with-timeout.ts";
+import { nextAbort, withTimeout } from "./with-timeout.ts";
 
 export interface DiallerOptions {
   readonly transport: Transport;
@@ -51,6 +58,7 @@ export class Dialler {
     protocol: string,
     { signal, isDirect = false }: { signal: AbortSignal; isDirect?: boolean },
   ): Promise<Channel> {
+    if (this.#options.book.isPage(peer)) return await this.#openToPage(peer, protocol, signal);
     const known = this.#knownWays(peer);
     const tunnels = (isDirect ? [] : this.#relaysTo(peer)).map((relay) =>
       this.#tunnel(relay, this.#knownWays(relay), { target: peer }),
@@ -107,6 +115,16 @@ export class Dialler {
     return channel;
   }
 
+  /** Only a connection that the page has dialled leads there. */
+  async #openToPage(peer: PubKey, protocol: string, signal: AbortSignal): Promise<Channel> {
+    try {
+      return await this.#options.transport.open(peer, protocol, { signal });
+    } catch (error) {
+      if (!(error instanceof UnreachableError)) throw error;
+      throw new LatticeError("unavailable", "it is a page, which syncs when it connects to a node");
+    }
+  }
+
   /** A node that runs for one command would otherwise give up just before it learns of a way. That aborts the signal. */
   async #graceAfterStart(signal: AbortSignal): Promise<void> {
     const { transport, clock } = this.#options;
@@ -115,7 +133,7 @@ export class Dialler {
       timeoutMs > 0 &&
       transport.traversal?.listening.some((address) => scopeOf(address) !== "machine") === true
     )
-      await withTimeout({ clock, timeoutMs, signal }, (over) => once(over, "abort"));
+      await withTimeout({ clock, timeoutMs, signal }, (over) => nextAbort(over));
   }
 
   #knownWays(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
