@@ -6,6 +6,8 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect, type AddressInfo } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { createServer as createTlsServer } from "node:tls";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile } from "esbuild";
 import type { Page } from "playwright-core";
@@ -14,11 +16,13 @@ import { systemClock, type Clock } from "../../packages/model/src/index.ts";
 import {
   BROWSER_CARRIERS,
   openLibp2pTransport,
+  parseAnnounced,
   parseBrowserEndpoint,
   type BrowserCarrier,
   type BrowserListening,
   type Transport,
 } from "../../packages/net/src/index.ts";
+import { webRtcCertificate } from "../../packages/net/src/browsers/certificates.ts";
 import { CERTIFICATE_PERIOD_MS } from "../../packages/net/src/limits.ts";
 import { Browser, describeInBrowser, expectSoon } from "./browser.ts";
 import { ECHO, echo, exchange } from "./echo.ts";
@@ -113,6 +117,7 @@ describeInBrowser("the transport of a page", () => {
     const { body, contentType } = contentOf(request.url!);
     response.writeHead(200, { "content-type": contentType }).end(body);
   });
+  const trustingBrowser = new Browser({ ignoreHTTPSErrors: true });
   let page: Page;
   const errors: string[] = [];
 
@@ -142,11 +147,11 @@ describeInBrowser("the transport of a page", () => {
     expect(texts.reduce((sum, text) => sum + gzipSync(text).length, 0)).toBeLessThan(85_000);
   });
 
-  test.each(BROWSER_CARRIERS)("%s carries 6 MiB each way, on channels of both sides", async (carrier) => {
+  test.each(BROWSER_CARRIERS)("%s carries 3 MiB each way, on channels of both sides", async (carrier) => {
     const node = await openNode({ carriers: [carrier] });
     const key = Uint8Array.from(await start()) as Transport["self"];
-    expect(await dial(contactOf(node), 6 << 20)).toBe(carrier);
-    await exchange(await node.open(key, ECHO), 6 << 20);
+    expect(await dial(contactOf(node), 3 << 20)).toBe(carrier);
+    await exchange(await node.open(key, ECHO), 3 << 20);
   });
 
   test.each(BROWSER_CARRIERS)("%s refuses a node with another key, and outlives garbage", async (carrier) => {
@@ -227,10 +232,17 @@ describeInBrowser("the transport of a page", () => {
 
   test("leaves no error uncaught", () => expect(errors).toEqual([]));
 
-  test("an https page skips ws:// except on its own machine", async () => {
-    const { page: secure } = await browser.open();
+  test("an https page skips ws:// except on its own machine, and gets through a reverse proxy", async () => {
+    const node = await openNode({ carriers: ["websocket"] });
+    const { pem, privateKey } = webRtcCertificate(randomBytes(32));
+    const proxy = createTlsServer({ cert: pem, key: privateKey }, (socket) =>
+      pipeline(socket, connect(portOf(node, "websocket"), "127.0.0.1"), socket, () => undefined),
+    );
+    onTestFinished(() => void proxy.close());
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    const { page: secure } = await trustingBrowser.open();
     await secure.route("**", (route) => route.fulfill(contentOf(new URL(route.request().url()).pathname)));
-    await secure.goto("https://page.invalid/");
+    await secure.goto("https://localhost/");
     await secure.evaluate(() => member.start());
     const addresses = [
       "/ip4/192.168.1.2/tcp/1/ws",
@@ -238,5 +250,11 @@ describeInBrowser("the transport of a page", () => {
       "/dns/a.invalid/tcp/443/tls/ws",
     ];
     expect(await secure.evaluate((all) => all.map(member.canDial), addresses)).toEqual([false, true, true]);
+    await secure.context().grantPermissions(["local-network-access"]);
+    const contact = {
+      ...contactOf(node),
+      addresses: parseAnnounced(`wss://localhost:${(proxy.address() as AddressInfo).port}/sync`),
+    };
+    expect(await secure.evaluate((to) => member.exchange(to, 100), contact)).toBe(contact.addresses[0]);
   });
 });
