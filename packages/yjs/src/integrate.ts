@@ -1,0 +1,38 @@
+import * as Y from "yjs";
+import { DEPTH_MAX } from "./limits.ts";
+import type { Update } from "./update.ts";
+
+/**
+ * Applies an update that `fits`, and returns what it has changed. Returns undefined if the update has broken the document,
+ * which must then be thrown away: Yjs cannot roll back.
+ */
+export function integrate(doc: Y.Doc, update: Update, bytes: Uint8Array): Uint8Array[] | undefined {
+  const changes: Uint8Array[] = [];
+  // With a listener, Yjs also encodes the new content, so that content that it cannot encode fails here.
+  const note = (change: Uint8Array): void => void changes.push(change);
+  doc.on("update", note);
+  try {
+    Y.applyUpdate(doc, bytes);
+    const { store } = doc;
+    const isWhole = store.pendingStructs === null && store.pendingDs === null;
+    return isWhole && update.structs.every(({ id }) => isInPlace(Y.getItem(store, id))) ? changes : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    doc.off("update", note);
+  }
+}
+
+/** An item that is out of place would break a later, honest update. */
+function isInPlace(item: Y.Item | Y.GC): boolean {
+  if (!(item instanceof Y.Item)) return true;
+  const isSibling = (other: Y.Item | null): boolean =>
+    other === null || (other.parent === item.parent && other.parentSub === item.parentSub);
+  return isSibling(item.left) && isSibling(item.right) && depthOf(item) <= DEPTH_MAX;
+}
+
+function depthOf(item: Y.Item): number {
+  let depth = 0;
+  for (let at: Y.Item | null = item; at !== null; at = (at.parent as Y.AbstractType<unknown>)._item) depth++;
+  return depth;
+}
