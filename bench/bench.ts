@@ -16,12 +16,14 @@ import { benchRaftCore } from "./raft-core.ts";
 import { benchRaftLog } from "./raft-log.ts";
 import { benchRaftNode } from "./raft-node.ts";
 import { benchScale } from "./scale.ts";
+import { benchText } from "./text.ts";
 
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   put: benchDurablePut,
   get: benchGet,
   sync: benchFirstSync,
   scale: benchScale,
+  text: benchText,
   members: benchMembers,
   idle: benchIdle,
   open: benchOpen,

@@ -39,7 +39,7 @@ function generateAll(base: string): void {
       keepsDescriptor: output.package === "proto",
     });
   }
-  for (const proto of globSync("examples/*/proto", { cwd: root })) {
+  for (const proto of globSync("{examples,packages}/*/proto", { cwd: root })) {
     const example = join(proto, "..");
     generatePackage(join(root, example), { protos, into: join(base, example, "src/gen") });
   }

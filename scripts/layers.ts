@@ -19,6 +19,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     "apps/cli": ["model", "proto", "check", "api", "runtime", "cluster", "etcd-proto"],
     "apps/web": ["model", "proto", "api", "http-client"],
     "examples/counter-store": ["store"],
+    "examples/editor-page": ["browser", "runtime", "yjs"],
     "examples/embed-store": ["kernel", "kvstore"],
     "examples/todo-page": ["http-client", "kvstore", "runtime"],
     "examples/watch-key": ["api", "kvstore", "runtime"],
@@ -85,6 +86,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     systemstore: ["model", "proto", "store"],
     kvstore: ["model", "store"],
     logstore: ["model", "store"],
+    yjs: ["store"],
   },
   {
     storage: ["model"],

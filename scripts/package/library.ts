@@ -25,6 +25,7 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "store", isForBrowsers: true },
   { folder: "kvstore", isForBrowsers: true },
   { folder: "logstore", isForBrowsers: true },
+  { folder: "yjs", isForBrowsers: true },
   { folder: "http-client", isForBrowsers: true },
   { folder: "kernel" },
   { folder: "api" },
@@ -34,11 +35,14 @@ export const LIBRARIES: readonly Library[] = [
 
 /**
  * These stay dependencies. A program has the runtime of protobuf once, because generated code and our types share its
- * classes. The others are tools, or belong to the program's own tests.
+ * classes, and likewise Yjs. The others are tools, or belong to the program's own tests.
  */
 const SHARED = [
   "@protobuf-ts/runtime",
   "@protobuf-ts/runtime-rpc",
+  "yjs",
+  "y-protocols",
+  "lib0",
   "@bufbuild/buf",
   "@protobuf-ts/plugin",
   "fast-check",

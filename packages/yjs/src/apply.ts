@@ -58,7 +58,9 @@ function contentProblem({ update, part, snapshot }: DocumentOp): string | undefi
   if (update.length === 0 || update.length > PART_BYTES_MAX)
     return `the update of one write must have 1 to ${PART_BYTES_MAX} bytes`;
   if (part !== undefined && !isValid(part)) return "the part has no valid group or index";
-  return (snapshot?.keptGroups.length ?? 0) > KEPT_GROUPS_MAX ? "the snapshot keeps too many groups" : undefined;
+  return (snapshot?.keptGroups.length ?? 0) > KEPT_GROUPS_MAX
+    ? "the snapshot keeps too many groups"
+    : undefined;
 }
 
 function isValid({ group, index, count }: Part): boolean {

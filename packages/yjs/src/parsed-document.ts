@@ -1,4 +1,5 @@
 /** A document in memory, made of those stored updates that are sound. Readers get their updates from here, never from the rows. */
+import { equalBytes } from "@lattice/store";
 import * as Y from "yjs";
 import { integrate } from "./integrate.ts";
 import { BREAKS_PER_AUTHOR_MAX, ENVELOPE_BYTES, RECENT_COUNT_MAX, SNAPSHOT_AFTER_COUNT } from "./limits.ts";
@@ -18,12 +19,13 @@ export class ParsedDocument {
   readonly accepted: Uint8Array[] = [];
   #doc = new Y.Doc();
   #waiting: Candidate[] = [];
-  readonly #breaksByAuthor = new Map<string, number>();
+  readonly #breakers: Candidate[] = [];
   readonly #recent: Uint8Array[] = [];
   #version = 0;
   #snapshotBytes = 0;
   #updateCount = 0;
   #updateBytes = 0;
+  #hasSnapshotFailed = false;
 
   constructor(updates: readonly StoredUpdate[]) {
     const live = updates.filter(({ isCut }) => !isCut);
@@ -46,7 +48,11 @@ export class ParsedDocument {
 
   get isSnapshotDue(): boolean {
     const isLong = this.#updateCount >= SNAPSHOT_AFTER_COUNT && this.#updateBytes >= this.#snapshotBytes;
-    return isLong || this.#breaksByAuthor.size > 0;
+    return (isLong || this.#breakers.length > 0) && !this.#hasSnapshotFailed;
+  }
+
+  wasBrokenBy(update: Uint8Array): boolean {
+    return this.#breakers.some(({ bytes }) => equalBytes(bytes, update));
   }
 
   add(stored: StoredUpdate): void {
@@ -64,7 +70,8 @@ export class ParsedDocument {
   snapshot(): Uint8Array | undefined {
     const bytes = Y.encodeStateAsUpdate(this.#doc);
     const update = decodeUpdate(bytes);
-    return update && integrate(new Y.Doc(), update, bytes) && bytes;
+    this.#hasSnapshotFailed = update === undefined || integrate(new Y.Doc(), update, bytes) === undefined;
+    return this.#hasSnapshotFailed ? undefined : bytes;
   }
 
   #enqueue({ author, update: bytes, isSnapshot, isCut }: StoredUpdate): void {
@@ -95,12 +102,13 @@ export class ParsedDocument {
     }
   }
 
-  #apply({ author, update, bytes }: Candidate): void {
-    const breaks = this.#breaksByAuthor.get(author.join()) ?? 0;
-    if (breaks >= BREAKS_PER_AUTHOR_MAX) return;
+  #apply(candidate: Candidate): void {
+    const { author, update, bytes } = candidate;
+    const breaks = this.#breakers.filter((each) => equalBytes(each.author, author));
+    if (breaks.length >= BREAKS_PER_AUTHOR_MAX) return;
     const changes = integrate(this.#doc, update, bytes);
     if (changes === undefined) {
-      this.#breaksByAuthor.set(author.join(), breaks + 1);
+      this.#breakers.push(candidate);
       this.#doc = new Y.Doc();
       for (const each of this.accepted) Y.applyUpdate(this.#doc, each);
       return;

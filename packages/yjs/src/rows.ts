@@ -1,5 +1,11 @@
 /** The tables of the store. They hold updates as bytes, so the state does not depend on the version of Yjs. */
-import { concatBytes, damagedState, LatticeError, type StateReader, type StateTableReader } from "@lattice/store";
+import {
+  concatBytes,
+  damagedState,
+  LatticeError,
+  type StateReader,
+  type StateTableReader,
+} from "@lattice/store";
 import { UpdateRow } from "./gen/lattice/yjs/v1/yjs.ts";
 import { NAME_BYTES_MAX } from "./limits.ts";
 

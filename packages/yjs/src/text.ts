@@ -17,7 +17,10 @@ export function textOf({ doc }: ParsedDocument, field: string): string {
   const name = field || FIELD_DEFAULT;
   if (doc.share.size > 0 && !doc.share.has(name)) {
     const names = [...doc.share.keys()].sort().map((each) => JSON.stringify(each));
-    throw new LatticeError("not-found", `the document has no field "${name}": pass --field with one of ${names.join(", ")}`);
+    throw new LatticeError(
+      "not-found",
+      `the document has no field "${name}": pass --field with one of ${names.join(", ")}`,
+    );
   }
   return itemsOf(doc, name).map(lettersOf).join("");
 }
@@ -27,11 +30,21 @@ export function insertion({ doc, client }: ParsedDocument, { field, text, positi
   if (text === "") throw new LatticeError("invalid-argument", "give the text to add");
   const name = field || FIELD_DEFAULT;
   const items = itemsOf(doc, name);
-  const [left, right] = position === undefined ? [items.at(-1)?.lastId, undefined] : neighbours(items, position);
+  const [left, right] =
+    position === undefined ? [items.at(-1)?.lastId, undefined] : neighbours(items, position);
   const id = Y.createID(client, Y.getState(doc.store, client));
   // In an update, a root type is its name.
   const parent = name as unknown as Y.ID;
-  const item = new Y.Item(id, null, left ?? null, null, right ?? null, parent, null, new Y.ContentString(text));
+  const item = new Y.Item(
+    id,
+    null,
+    left ?? null,
+    null,
+    right ?? null,
+    parent,
+    null,
+    new Y.ContentString(text),
+  );
   return encodeUpdate({ structs: [item], ds: Y.createDeleteSet() });
 }
 
@@ -48,7 +61,10 @@ function neighbours(items: readonly Y.Item[], position: number): [Y.ID | undefin
       return [Y.createID(client, clock + offset - 1), right];
     }
   }
-  throw new LatticeError("invalid-argument", `the text has ${count} characters: give a position from 0 to ${count}`);
+  throw new LatticeError(
+    "invalid-argument",
+    `the text has ${count} characters: give a position from 0 to ${count}`,
+  );
 }
 
 /** Includes deleted items. Updates do not say which type a field has, so its content must tell. */
@@ -58,7 +74,11 @@ function itemsOf(doc: Y.Doc, name: string): Y.Item[] {
   for (let item = type?._start ?? null; item !== null; item = item.right) items.push(item);
   const live = items.filter(({ deleted }) => !deleted);
   const isText = live.length === 0 ? (type?._map.size ?? 0) === 0 : live.some(isTextual);
-  if (!isText) throw new LatticeError("failed-precondition", `the field "${name}" is not a Y.Text: open it in its editor`);
+  if (!isText)
+    throw new LatticeError(
+      "failed-precondition",
+      `the field "${name}" is not a Y.Text: open it in its editor`,
+    );
   return items;
 }
 

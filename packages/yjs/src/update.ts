@@ -34,20 +34,24 @@ export function fits({ structs, ds }: Update, doc: Y.Doc): boolean {
   }
   return (
     structs.every((struct) => referencesOf(struct).every(({ client, clock }) => clock < endOf(client))) &&
-    [...ds.clients].every(([client, ranges]) => ranges.every(({ clock, len }) => clock + len <= endOf(client)))
+    [...ds.clients].every(([client, ranges]) =>
+      ranges.every(({ clock, len }) => clock + len <= endOf(client)),
+    )
   );
 }
 
 /** Keeps only the places of what the update inserts. It then shows nothing, and has no deletions of its own. */
 export function asTombstones({ structs }: Update): Update {
-  for (const struct of structs) if (struct instanceof Y.Item) struct.content = new Y.ContentDeleted(struct.length);
+  for (const struct of structs)
+    if (struct instanceof Y.Item) struct.content = new Y.ContentDeleted(struct.length);
   return { structs, ds: Y.createDeleteSet() };
 }
 
 /** `from` gives clients a first clock, which may lie inside their first struct. */
 export function encodeUpdate({ structs, ds }: Update, from?: ReadonlyMap<number, number>): Uint8Array {
   const encoder = new Y.UpdateEncoderV1();
-  const write = (...numbers: number[]): void => numbers.forEach((each) => writeVarUint(encoder.restEncoder, each));
+  const write = (...numbers: number[]): void =>
+    numbers.forEach((each) => writeVarUint(encoder.restEncoder, each));
   const runs = Map.groupBy(structs, ({ id }) => id.client);
   write(runs.size);
   for (const [client, run] of runs) {

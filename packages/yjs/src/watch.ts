@@ -2,7 +2,13 @@
 import { equalBytes, LatticeError, type Change, type Gap, type StreamContext } from "@lattice/store";
 import * as Y from "yjs";
 import { audienceOf } from "./audience.ts";
-import { Audience, type Baseline, type DocumentOp, type WatchEvent, type WatchRequest } from "./gen/lattice/yjs/v1/yjs.ts";
+import {
+  Audience,
+  type Baseline,
+  type DocumentOp,
+  WatchEvent,
+  type WatchRequest,
+} from "./gen/lattice/yjs/v1/yjs.ts";
 import { interleave } from "./interleave.ts";
 import { openDocument } from "./open-document.ts";
 import type { ParsedDocument } from "./parsed-document.ts";
@@ -10,9 +16,12 @@ import { piecesOf } from "./parts.ts";
 import { checkName } from "./rows.ts";
 
 type Context = StreamContext<DocumentOp, string>;
-type Event = Partial<WatchEvent>;
 
-export async function* watch(context: Context, request: WatchRequest, signal: AbortSignal): AsyncIterable<Event> {
+export async function* watch(
+  context: Context,
+  request: WatchRequest,
+  signal: AbortSignal,
+): AsyncIterable<WatchEvent> {
   checkName(request.name);
   const watcher = new Watcher(context, request);
   const left = new AbortController();
@@ -47,28 +56,32 @@ class Watcher {
     this.#stateVector = checkedStateVector(stateVector);
   }
 
-  updates(): Event[] {
+  updates(): WatchEvent[] {
     const { parsed, cutCount } = openDocument(this.#context, this.#name);
     const changes = this.#told?.parsed === parsed ? parsed.changesSince(this.#told.version) : undefined;
     const before = this.#stateVector;
     const stateVector = (this.#stateVector = Y.encodeStateVector(parsed.doc));
     this.#told = { parsed, version: parsed.version };
-    if (changes === undefined) return eventsOf(Y.encodeStateAsUpdate(parsed.doc, before), { stateVector, cutCount });
+    if (changes === undefined)
+      return eventsOf(Y.encodeStateAsUpdate(parsed.doc, before), { stateVector, cutCount });
     return changes.length === 0 ? [] : eventsOf(Y.mergeUpdates(changes));
   }
 
-  audience(): Event[] {
+  audience(): WatchEvent[] {
     const audience = audienceOf(this.#context.presence, this.#name);
     const before = this.#audience;
     this.#audience = Audience.toBinary(audience);
-    return before !== undefined && equalBytes(before, this.#audience) ? [] : [{ audience }];
+    return before !== undefined && equalBytes(before, this.#audience)
+      ? []
+      : [WatchEvent.create({ audience })];
   }
 }
 
-function eventsOf(update: Uint8Array, baseline?: Baseline): Event[] {
-  return piecesOf(update).map((piece, at, { length }) =>
-    at < length - 1 ? { update: piece, more: true } : { update: piece, ...(baseline && { baseline }) },
-  );
+function eventsOf(update: Uint8Array, baseline?: Baseline): WatchEvent[] {
+  return piecesOf(update).map((piece, at, { length }) => {
+    const more = at < length - 1;
+    return { update: piece, continued: at > 0, more, ...(!more && baseline && { baseline }) };
+  });
 }
 
 function checkedStateVector(bytes: Uint8Array): Uint8Array {

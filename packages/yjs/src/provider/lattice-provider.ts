@@ -137,22 +137,31 @@ export class LatticeProvider extends ObservableV2<ProviderEvents> {
     this.doc.off("destroy", this.#onDestroy);
     this.#outbox.close();
     this.#endStream();
-    this.#firstSync.reject(new LatticeError("closed", "the provider was destroyed before it had the document"));
+    this.#firstSync.reject(
+      new LatticeError("closed", "the provider was destroyed before it had the document"),
+    );
     if (this.#ownsAwareness) this.awareness.destroy();
     super.destroy();
   }
 
   readonly #onDestroy = (): void => this.destroy();
 
-  readonly #onUpdate = (_update: Uint8Array, origin: unknown, _doc: Y.Doc, transaction: Y.Transaction): void => {
+  readonly #onUpdate = (
+    _update: Uint8Array,
+    origin: unknown,
+    _doc: Y.Doc,
+    transaction: Y.Transaction,
+  ): void => {
     if (origin !== this) this.#outbox.add((unsent) => unsent.addTransaction(transaction));
   };
 
   async #follow(signal: AbortSignal): Promise<void> {
     const request = { name: this.name, stateVector: Y.encodeStateVector(this.doc) };
     const pieces: Uint8Array[] = [];
-    for await (const { update, more, baseline, audience } of this.#client.watch(request, { signal })) {
+    for await (const event of this.#client.watch(request, { signal })) {
       if (signal.aborted) return;
+      const { update, more, continued, baseline, audience } = event;
+      if (!continued) pieces.length = 0;
       if (audience !== undefined) this.#cursors.show(audience.editors);
       if (update.length > 0) pieces.push(update);
       if (more || pieces.length === 0) continue;
@@ -176,7 +185,10 @@ export class LatticeProvider extends ObservableV2<ProviderEvents> {
 
   /** Sends what the store lacks: edits from before the provider, and those that a node has lost. */
   #reconcile(update: Uint8Array, { stateVector, cutCount }: Baseline): void {
-    const [stored, local] = [Y.decodeStateVector(stateVector), Y.decodeStateVector(Y.encodeStateVector(this.doc))];
+    const [stored, local] = [
+      Y.decodeStateVector(stateVector),
+      Y.decodeStateVector(Y.encodeStateVector(this.doc)),
+    ];
     this.#outbox.add((unsent) => unsent.addInsertions({ stored, local }));
     const deletions = deletionsBeyond(this.doc, Y.decodeUpdate(update).ds);
     this.#firstCutCount ??= cutCount;
@@ -241,7 +253,9 @@ function checkArguments(client: Client, doc: Y.Doc, mergeMs: number): void {
   const fail = (message: string): never => {
     throw new LatticeError("invalid-argument", message);
   };
-  if (typeof client?.setAwareness !== "function") fail("the first argument must be the client of a lattice:yjs store");
-  if (!(doc instanceof Y.Doc)) fail("the third argument must be a Y.Doc; if it is one, the program has two copies of yjs");
+  if (typeof client?.setAwareness !== "function")
+    fail("the first argument must be the client of a lattice:yjs store");
+  if (!(doc instanceof Y.Doc))
+    fail("the third argument must be a Y.Doc; if it is one, the program has two copies of yjs");
   if (!(Number.isFinite(mergeMs) && mergeMs >= 0)) fail("mergeMs must be a number from 0 up");
 }

@@ -55,7 +55,8 @@ export class Outbox {
 
   async flush(signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted();
-    if (this.#isClosing) throw new LatticeError("closed", "the provider is destroyed: call flush before destroy");
+    if (this.#isClosing)
+      throw new LatticeError("closed", "the provider is destroyed: call flush before destroy");
     let waiter: Waiter;
     const abort = (): void => waiter.reject(signal!.reason);
     try {

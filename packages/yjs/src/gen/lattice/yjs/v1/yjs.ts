@@ -196,6 +196,12 @@ export interface WatchEvent {
      */
     more: boolean;
     /**
+     * The update began in the previous event. A client may start a broken stream again without telling its caller.
+     *
+     * @generated from protobuf field: bool continued = 5
+     */
+    continued: boolean;
+    /**
      * Set if the update has all that the caller lacked, and all deletions: at the start, and whenever the node has read the document again.
      *
      * @generated from protobuf field: lattice.yjs.v1.Baseline baseline = 3
@@ -1114,6 +1120,7 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
         super("lattice.yjs.v1.WatchEvent", [
             { no: 1, name: "update", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "more", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "continued", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 3, name: "baseline", kind: "message", T: () => Baseline },
             { no: 4, name: "audience", kind: "message", T: () => Audience }
         ]);
@@ -1122,6 +1129,7 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.update = new Uint8Array(0);
         message.more = false;
+        message.continued = false;
         if (value !== undefined)
             reflectionMergePartial<WatchEvent>(this, message, value);
         return message;
@@ -1136,6 +1144,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
                     break;
                 case /* bool more */ 2:
                     message.more = reader.bool();
+                    break;
+                case /* bool continued */ 5:
+                    message.continued = reader.bool();
                     break;
                 case /* lattice.yjs.v1.Baseline baseline */ 3:
                     message.baseline = Baseline.internalBinaryRead(reader, reader.uint32(), options, message.baseline);
@@ -1167,6 +1178,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
         /* lattice.yjs.v1.Audience audience = 4; */
         if (message.audience)
             Audience.internalBinaryWrite(message.audience, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        /* bool continued = 5; */
+        if (message.continued !== false)
+            writer.tag(5, WireType.Varint).bool(message.continued);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
