@@ -1,6 +1,6 @@
 import * as Y from "yjs";
 import { DEPTH_MAX } from "./limits.ts";
-import type { Update } from "./update.ts";
+import type { Struct, Update } from "./update.ts";
 
 /**
  * Applies an update that `fits`, and returns what it has changed. Returns undefined if the update has broken the document,
@@ -15,7 +15,7 @@ export function integrate(doc: Y.Doc, update: Update, bytes: Uint8Array): Uint8A
     Y.applyUpdate(doc, bytes);
     const { store } = doc;
     const isWhole = store.pendingStructs === null && store.pendingDs === null;
-    return isWhole && update.structs.every(({ id }) => isInPlace(Y.getItem(store, id))) ? changes : undefined;
+    return isWhole && update.structs.every((struct) => isInPlace(struct, doc)) ? changes : undefined;
   } catch {
     return undefined;
   } finally {
@@ -23,12 +23,16 @@ export function integrate(doc: Y.Doc, update: Update, bytes: Uint8Array): Uint8A
   }
 }
 
-/** An item that is out of place would break a later, honest update. */
-function isInPlace(item: Y.Item | Y.GC): boolean {
+/** An item that is out of place would break a later, honest update, or take it along when another type is deleted. */
+function isInPlace(struct: Struct, { store }: Y.Doc): boolean {
+  const item: Struct = Y.getItem(store, struct.id);
   if (!(item instanceof Y.Item)) return true;
-  const isSibling = (other: Y.Item | null): boolean =>
-    other === null || (other.parent === item.parent && other.parentSub === item.parentSub);
-  return isSibling(item.left) && isSibling(item.right) && depthOf(item) <= DEPTH_MAX;
+  const origins = struct instanceof Y.Item ? [struct.origin, struct.rightOrigin] : [];
+  const isSibling = (other: Struct | null): boolean =>
+    other === null ||
+    (other instanceof Y.Item && other.parent === item.parent && other.parentSub === item.parentSub);
+  const neighbours = [item.left, item.right, ...origins.map((id) => id && Y.getItem(store, id))];
+  return neighbours.every(isSibling) && depthOf(item) <= DEPTH_MAX;
 }
 
 function depthOf(item: Y.Item): number {

@@ -8,6 +8,9 @@ import { docOn, name, replicaOf, rowCount, textOn, updateOf, type Replica } from
 const numRuns = Number(process.env["LATTICE_FUZZ_RUNS"] ?? 100);
 const [ANN, EVE] = [1, 2];
 
+const BETWEEN_TWO_TYPES = Uint8Array.of(1, 1, 2, 0, 196, 1, 0, 1, 6, 2, 97, 98, 0);
+const AT_THE_SAME_ID = Uint8Array.of(1, 1, 2, 0, 4, 1, 4, 116, 101, 120, 116, 2, 97, 98, 0);
+
 function richDoc(): Y.Doc {
   const doc = new Y.Doc();
   doc.clientID = ANN;
@@ -99,7 +102,7 @@ it("no stored update makes a document unusable", async () => {
   });
   await fc.assert(
     fc.asyncProperty(updates, (each) => assertUsable(storeWith(each))),
-    { numRuns },
+    { numRuns, examples: [[[BETWEEN_TWO_TYPES, AT_THE_SAME_ID]]] },
   );
 });
 
