@@ -73,6 +73,8 @@ describeInBrowser("the editor", () => {
     await expectSoon(() => cursorsOn(bob.page)).toEqual([["Ann"], []]);
     await ann.picture("editor");
     await expectAccessible(ann);
+    await bob.page.getByLabel("Your name").fill("Robert");
+    await expectSoon(() => cursorsOn(ann.page)).toEqual([[], ["Robert"]]);
   });
 
   it("merges what both typed while the node was dead", async () => {

@@ -7,8 +7,6 @@ import { documents, LatticeProvider, type DocumentsClient } from "@lattice/yjs";
 import { yCollab, yUndoManagerKeymap } from "y-codemirror.next";
 import * as Y from "yjs";
 
-const COLORS = ["#b3261e", "#1a5fb4", "#1b7a3d", "#8a3ffc", "#9a5b00", "#00707a"];
-
 const nameInput = document.querySelector("input")!;
 const status = document.querySelector("#status")!;
 const problem = document.querySelector("#problem")!;
@@ -28,14 +26,16 @@ async function start(): Promise<void> {
 }
 
 function shareName({ awareness }: LatticeProvider): void {
-  const color = COLORS[awareness.clientID % COLORS.length]!;
   const share = (): void => {
     localStorage.setItem("name", nameInput.value);
-    awareness.setLocalStateField("user", {
-      name: nameInput.value || "Guest",
-      color,
-      colorLight: `${color}33`,
-    });
+    const name = nameInput.value || "Guest";
+    // The binding draws a cursor again only if its color has changed, so each name has its own.
+    const hash = [...name].reduce(
+      (sum, letter) => (sum * 31 + letter.codePointAt(0)!) % 999_983,
+      awareness.clientID,
+    );
+    const [color, colorLight] = [1, 0.2].map((alpha) => `hsl(${hash} 80% 26% / ${alpha})`);
+    awareness.setLocalStateField("user", { name, color, colorLight });
   };
   nameInput.value ||= localStorage.getItem("name") ?? "";
   nameInput.oninput = share;
