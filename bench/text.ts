@@ -55,9 +55,9 @@ async function measure(directory: string, { what, target, afterEdit }: Pace): Pr
   const [ms, wire] = [performance.now() - before.ms, readNetworkBytes() - before.wire];
   const { user, system } = process.cpuUsage(before.cpu);
   if (read.toJSON() !== written.toJSON()) throw new Error("the texts differ");
-  const writes = Array.from(log.records({ from: before.wseq + 1 }), ({ intention }) => intention);
+  const writes = Array.from(log.records({ from: before.wseq + 1 }));
   const logBytes = writes.reduce(
-    (sum, { body, signature }) => sum + body.length + (signature?.length ?? 0),
+    (sum, { intention, signature }) => sum + intention.body.length + (signature?.length ?? 0),
     0,
   );
   report(`1,500 one-letter edits, ${what}`, `${ms.toFixed(0)} ms, ${kilobytes(wire)}`, target);

@@ -9,7 +9,7 @@ import { name, newDoc } from "../../packages/yjs/test/replicas.ts";
 import { expectRefusal, expectSame, expectVerified, json, newNode, type NodeProcess } from "./daemon.ts";
 
 const TYPES = ["--types", join(import.meta.dirname, "../../packages/yjs")];
-const soon = <T>(read: () => T) => expect.poll(read, { interval: 20, timeout: 60_000 });
+const expectSoon = <T>(read: () => T) => expect.poll(read, { interval: 20, timeout: 60_000 });
 
 async function startPair(role: string): Promise<[NodeProcess, NodeProcess]> {
   const [ann, bob] = [newNode(), newNode()];
@@ -39,7 +39,7 @@ it("an editor's text survives kill -9, and a reader sees it and shows a cursor b
   const page = editorOn(httpClient({ url, token }));
   const text = writer.doc.getText("text");
   reader.awareness.setLocalStateField("user", "bob");
-  await soon(() => page.awareness.getStates().get(reader.doc.clientID)).toEqual({ user: "bob" });
+  await expectSoon(() => page.awareness.getStates().get(reader.doc.clientID)).toEqual({ user: "bob" });
   page.doc.getText("large").insert(0, "x".repeat(1_200_000));
   text.insert(0, "saved");
   await Promise.all([page.flush(), writer.flush()]);
@@ -50,7 +50,7 @@ it("an editor's text survives kill -9, and a reader sees it and shows a cursor b
   await ann.start();
   await writer.flush();
   await ann.answer("compact", name);
-  await soon(() => reader.doc.getText("text").toJSON()).toBe("saved, then unsaved");
+  await expectSoon(() => reader.doc.getText("text").toJSON()).toBe("saved, then unsaved");
   expect(reader.doc.getText("large").length).toBe(1_200_000);
 
   reader.doc.getText("text").insert(0, "no");
@@ -69,11 +69,11 @@ it("the command line edits a text, and a revocation takes back its member's edit
   await ann.answer("append", name, "!");
   await ann.answer("compact", name);
   const editor = editorOn(await overGrpc(ann));
-  await soon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world SPAM!");
+  await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world SPAM!");
 
-  const { id } = await json<{ id: string }>(bob, "node", "status");
-  await ann.answer("peer", "revoke", id, "--since", "1h", "--yes");
-  await soon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world!");
+  const { public_key } = await json<{ public_key: string }>(bob, "node", "status");
+  await ann.answer("peer", "revoke", public_key, "--since", "1h", "--yes");
+  await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world!");
   await expectVerified(ann);
   await ann.answer("store", "copy", "copy");
   expect(await ann.answer("list", "--store", "copy")).toBe(name);

@@ -16,7 +16,7 @@ export async function push(context: Context, name: string, bytes: Uint8Array): P
   if (update === undefined) throw damaged();
   if (!fits(update, doc)) {
     throw new LatticeError(
-      "failed-precondition",
+      "conflict",
       `the update builds on edits that "${name}" does not have: push those with it`,
     );
   }

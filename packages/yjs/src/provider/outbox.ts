@@ -113,7 +113,7 @@ export class Outbox {
 
   /** After an error that time does not cure, such as a missing role, the next edit or `flush` tries again. */
   #noteFailure(error: LatticeError): number {
-    const isBehind = error.code === "failed-precondition";
+    const isBehind = error.code === "conflict";
     const isPassing = isBehind || PASSING.has(error.code);
     if (isBehind) this.#options.onBehind();
     if (isPassing || error.retry) this.#pacer.request();
