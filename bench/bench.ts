@@ -18,6 +18,7 @@ import { benchRaftCore } from "./raft-core.ts";
 import { benchRaftLog } from "./raft-log.ts";
 import { benchRaftNode } from "./raft-node.ts";
 import { benchScale } from "./scale.ts";
+import { benchText } from "./text.ts";
 
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   put: benchDurablePut,
@@ -25,6 +26,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   sync: benchFirstSync,
   files: benchFiles,
   scale: benchScale,
+  text: benchText,
   members: benchMembers,
   idle: benchIdle,
   open: benchOpen,

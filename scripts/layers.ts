@@ -19,6 +19,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     "apps/cli": ["model", "proto", "check", "api", "runtime", "cluster", "etcd-proto"],
     "apps/web": ["model", "proto", "api", "http-client"],
     "examples/counter-store": ["store"],
+    "examples/editor-page": ["browser", "runtime", "yjs"],
     "examples/embed-store": ["kernel", "kvstore"],
     "examples/served-page": ["http-client", "kvstore", "runtime"],
     "examples/todo-page": ["browser"],
@@ -102,6 +103,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     set: ["store"],
     counter: ["store"],
     list: ["store"],
+    yjs: ["store"],
   },
   {
     storage: ["model"],

@@ -1,0 +1,2 @@
+export { documents } from "./documents.ts";
+export * from "./provider/index.ts";
