@@ -18,11 +18,11 @@ export function decodeOps(intention: Intention): weaver.Ops | undefined {
 export function decodePayload(
   type: StoreType,
   intention: Intention,
-  bytes: Uint8Array,
+  { schema, payload: bytes }: weaver.AppOp,
   role?: AuthorRole,
 ): Op<any> | undefined {
   const { id, hash, author, seq, timestamp } = intention;
-  const payload = decodeMessage<object>(type.payload, bytes);
+  const payload = decodeMessage<object>(type.payloadOf?.(schema) ?? type.payload, bytes);
   return payload && { id, hash, author, seq, timestamp, role, payload };
 }
 

@@ -181,7 +181,8 @@ export class ProjectionStep {
     this.restart ||= isJudgedOtherwise(before, this.#raises, projected);
   }
 
-  #appOp(record: Witnessed, { schema, payload }: weaver.AppOp): boolean {
+  #appOp(record: Witnessed, app: weaver.AppOp): boolean {
+    const { schema } = app;
     const { intention } = record;
     this.#raises ??= this.#state.raises();
     const isAgreed = schema <= agreedAt(this.#raises, schema, intention.id);
@@ -192,7 +193,7 @@ export class ProjectionStep {
     // A fence has no effect except that older software waits.
     if (isAgreed && isLevel(schema)) return true;
     if (!isAgreed) return this.#poison(intention, PoisonReason.schemaAboveAgreed);
-    this.#writes.apply(record, payload, this.#standings.roleOf(this.#meta, record));
+    this.#writes.apply(record, app, this.#standings.roleOf(this.#meta, record));
     return true;
   }
 

@@ -218,7 +218,7 @@ export class TypeMethods<Client> {
     if (witnessed === undefined) return undefined;
     const ops = decodeOps(witnessed.intention);
     if (ops?.op.oneofKind !== "app" || this.#replica.projection.poisonReason(id) !== reason) return undefined;
-    return decodePayload(this.#options.type, witnessed.intention, ops.op.app.payload);
+    return decodePayload(this.#options.type, witnessed.intention, ops.op.app);
   }
 
   #opsSince(position: Uint8Array): Iterable<Op<unknown>> | undefined {

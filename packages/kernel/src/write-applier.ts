@@ -1,5 +1,6 @@
 /** Hands writes to the store type within one transaction, and records those that have no effect. Core. */
 import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing, type StoreType } from "@lattice/store";
 import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
@@ -37,15 +38,10 @@ export class WriteApplier {
   }
 
   /** Applies a write with its author's role at that place. Below the role of a writer, the write is cut. */
-  apply({ intention, wseq }: Witnessed, payload: Uint8Array, role: Role): void {
+  apply({ intention, wseq }: Witnessed, app: weaver.AppOp, role: Role): void {
     const { type } = this.#options;
     const isCut = !mayWrite(role);
-    const decoded = decodePayload(
-      type,
-      intention,
-      payload,
-      isCut ? undefined : (roleName(role) as AuthorRole),
-    );
+    const decoded = decodePayload(type, intention, app, isCut ? undefined : (roleName(role) as AuthorRole));
     if (decoded === undefined) return this.poison(intention.id, PoisonReason.undecodable);
     const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(wseq) } : decoded;
     const tx = this.#begin();
@@ -85,7 +81,7 @@ export class WriteApplier {
     if (this.#reason(intention.id) === PoisonReason.cut)
       this.#options.sums.of(CUT_SUM).remove(intention.hash);
     this.#poison.delete(intention.id);
-    this.apply(record, ops.app.payload, role);
+    this.apply(record, ops.app, role);
     return "changed";
   }
 
@@ -108,7 +104,7 @@ export class WriteApplier {
     const reason = this.#reason(id);
     const isCut = reason === PoisonReason.cut;
     if (reason !== undefined && !(isCut && type.applyCut !== undefined)) return undefined;
-    const op = decodePayload(type, record!.intention, ops.app.payload);
+    const op = decodePayload(type, record!.intention, ops.app);
     return op && { ...op, isCut };
   }
 

@@ -1,5 +1,5 @@
 import { HybridClock, LatticeError, toHex, utf8, type Hlc } from "@lattice/model";
-import { kvstore, type KvStoreClient } from "@lattice/kvstore";
+import { kvstore, kvstoreV1, type KvStoreClient } from "@lattice/kvstore";
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { LEVEL_BASE, Role, STORE_LEVEL } from "@lattice/systemstore";
@@ -306,4 +306,16 @@ describe("a state that was written by other code", () => {
     });
     expect(LatticeError.from(await reading.catch((error: unknown) => error)).retry).toBe(true);
   });
+});
+
+it("ignores a file in a write of schema 1, as the first release does", () => {
+  const write = { key: utf8("k"), value: utf8("v"), supersedes: [] };
+  const file = kvstoreV1.File.create({ hash: new Uint8Array(32) });
+  const forged = world.forge(owner, first, {
+    ops: app(kvstoreV1.KvOp.toBinary({ writes: [{ ...write, file }] })),
+  });
+  const replica = openReplica({ world });
+  replica.ingest([forged]);
+  expect(replica.projection.poisonReason(forged.intention.id)).toBeUndefined();
+  expect(replica.projection.app.table("keys").count()).toBe(1);
 });

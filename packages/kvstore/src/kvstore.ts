@@ -4,7 +4,7 @@ import { readRegisters, registerTables } from "./registers/register-tables.ts";
 import { defineStore } from "@lattice/store";
 import { batch, put, remove, resolve } from "./commands.ts";
 import { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
-import { KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { KvOp, KvOp1 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
 import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
@@ -21,6 +21,7 @@ export const kvstore = defineStore({
   schemaOf: (op) => (namesFile(op) ? FILES_SCHEMA : 1),
   service: KvStoreClient,
   payload: KvOp,
+  payloadOf: (schema) => (schema < FILES_SCHEMA ? KvOp1 : KvOp),
   tables: registerTables(KEYS),
   indexes: registerIndexes(KEYS),
   files: {

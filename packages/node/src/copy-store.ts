@@ -92,7 +92,9 @@ function payloadOf({ replica, system, type }: Store, intention: Intention): obje
   const op = decodeOps(intention)?.op;
   if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;
   const isVoid = system.voidReason(id) !== undefined || replica.projection.poisonReason(id) !== undefined;
-  return isVoid ? undefined : type.payload.fromBinary(op.app.payload);
+  const message = type.payloadOf?.(op.app.schema) ?? type.payload;
+  // A field that this schema ignores must not get a meaning in the copy.
+  return isVoid ? undefined : message.fromBinary(op.app.payload, { readUnknownField: false });
 }
 
 function assertCopyable(from: Store, options: CopyOptions): void {

@@ -59,6 +59,11 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
   readonly service: ServiceClass<Client>;
   /** The message of an operation. */
   readonly payload: IMessageType<Payload>;
+  /**
+   * Returns the message that decodes operations of a schema. Without it, an author could put a new field into an operation
+   * of an old schema, which only newer code would see. Default: `payload`.
+   */
+  readonly payloadOf?: (schema: number) => IMessageType<Payload>;
   /** Names of the store's tables. */
   readonly tables: readonly string[];
   /** Additional tables that only speed up queries. They can be added later. */
@@ -160,6 +165,7 @@ export interface StoreType<Client = unknown> {
   readonly layout?: number | undefined;
   readonly service: ServiceInfo;
   readonly payload: IMessageType<any>;
+  readonly payloadOf?: ((schema: number) => IMessageType<any>) | undefined;
   readonly tables: readonly string[];
   readonly indexes?: StoreIndexes | undefined;
   readonly files?: FileUse<any> | undefined;
@@ -231,6 +237,7 @@ export function defineStore<Client, Payload extends object, Event>(
     layout,
     service,
     payload,
+    payloadOf: definition.payloadOf,
     tables,
     indexes: definition.indexes,
     files: definition.files,

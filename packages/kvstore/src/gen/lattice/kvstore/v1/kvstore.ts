@@ -532,6 +532,34 @@ export interface KvWrite {
      */
     file?: File;
 }
+/**
+ * A KvOp as schema 1 reads it.
+ *
+ * @generated from protobuf message lattice.kvstore.v1.KvOp1
+ */
+export interface KvOp1 {
+    /**
+     * @generated from protobuf field: repeated lattice.kvstore.v1.KvOp1.Write writes = 1
+     */
+    writes: KvOp1_Write[];
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.KvOp1.Write
+ */
+export interface KvOp1_Write {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * @generated from protobuf field: optional bytes value = 2
+     */
+    value?: Uint8Array;
+    /**
+     * @generated from protobuf field: repeated bytes supersedes = 3
+     */
+    supersedes: Uint8Array[];
+}
 // @generated message type with reflection information, may provide speed optimized methods
 class File$Type extends MessageType<File> {
     constructor() {
@@ -2228,6 +2256,115 @@ class KvWrite$Type extends MessageType<KvWrite> {
  * @generated MessageType for protobuf message lattice.kvstore.v1.KvWrite
  */
 export const KvWrite = /* @__PURE__ */ new KvWrite$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KvOp1$Type extends MessageType<KvOp1> {
+    constructor() {
+        super("lattice.kvstore.v1.KvOp1", [
+            { no: 1, name: "writes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => KvOp1_Write }
+        ]);
+    }
+    create(value?: PartialMessage<KvOp1>): KvOp1 {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.writes = [];
+        if (value !== undefined)
+            reflectionMergePartial<KvOp1>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KvOp1): KvOp1 {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.kvstore.v1.KvOp1.Write writes */ 1:
+                    message.writes.push(KvOp1_Write.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KvOp1, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.kvstore.v1.KvOp1.Write writes = 1; */
+        for (let i = 0; i < message.writes.length; i++)
+            KvOp1_Write.internalBinaryWrite(message.writes[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.KvOp1
+ */
+export const KvOp1 = /* @__PURE__ */ new KvOp1$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KvOp1_Write$Type extends MessageType<KvOp1_Write> {
+    constructor() {
+        super("lattice.kvstore.v1.KvOp1.Write", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "supersedes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<KvOp1_Write>): KvOp1_Write {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.supersedes = [];
+        if (value !== undefined)
+            reflectionMergePartial<KvOp1_Write>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KvOp1_Write): KvOp1_Write {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* optional bytes value */ 2:
+                    message.value = reader.bytes();
+                    break;
+                case /* repeated bytes supersedes */ 3:
+                    message.supersedes.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KvOp1_Write, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* optional bytes value = 2; */
+        if (message.value !== undefined)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.value);
+        /* repeated bytes supersedes = 3; */
+        for (let i = 0; i < message.supersedes.length; i++)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.supersedes[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.KvOp1.Write
+ */
+export const KvOp1_Write = /* @__PURE__ */ new KvOp1_Write$Type();
 /**
  * @generated ServiceType for protobuf service lattice.kvstore.v1.KvStore
  */
