@@ -23,6 +23,7 @@ export const SECTIONS: readonly Section[] = [
       page("Concepts", "docs/concepts.md"),
       page("Members", "docs/members.md"),
       page("Pages as members", "docs/browser.md"),
+      page("Sets, lists and text", "docs/types.md"),
       page("Store types", "docs/store-types.md"),
     ],
   },
