@@ -206,6 +206,12 @@ function whatDiffers(world: World): string {
     if (first === undefined) continue;
     const rebuilding = copies.find(({ store }) => store.isRebuilding);
     if (rebuilding !== undefined) return `${rebuilding.machine.name} is still rebuilding store ${number}`;
+    // A child store follows a change of the members only when its root has that change on disk.
+    const saving = copies.find(({ machine }) => {
+      const inRoot = known.parent === undefined ? undefined : machine.storeOf(root.genesisHash);
+      return inRoot !== undefined && inRoot.durableWseq < inRoot.log.head.wseq;
+    });
+    if (saving !== undefined) return `${saving.machine.name} is still saving the root of store ${number}`;
     const shown = copies.find(({ store }) => !isWaiting(store));
     for (const { machine, store } of others) {
       const [a, b] = [first.store.log.head, store.log.head];
