@@ -1,7 +1,7 @@
 /**
  * One-way sessions with former members whose appeal shows that this node has missed a change of the members (weaver.md §7).
  *
- * The peer gets no intentions, addresses or receipts. If it is a member after all, an ordinary session follows.
+ * The peer gets nothing but the frontier. If it is a member after all, an ordinary session follows.
  */
 import type { Clock, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -34,7 +34,7 @@ export class Hearings {
     if (store.parent !== undefined || !store.system.isFormerMember(channel.peer)) return false;
     if (!verifyAppeal(store, hello.appeal)) return false;
     const clock = this.#clock;
-    const session = new SyncSession({ store, channel, clock, mayRead: () => false, addressBook: () => [] });
+    const session = new SyncSession({ store, channel, clock, onlyReceives: true, addressBook: () => [] });
     const cancel = clock.after(HEARING_MS, () => session.close());
     const run = session.run(frames, first).then(() => {
       cancel();

@@ -176,8 +176,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "last-batch-leaks",
     file: "packages/sync/src/session.ts",
-    find: "if (isContent && this.#options.mayRead?.() === false) continue;",
-    replace: "",
+    find: "if (this.#mustWithhold(frame)) {",
+    replace: "if (false) {",
     about: "a session sends what it has queued although the member is removed",
   },
   {

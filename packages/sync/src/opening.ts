@@ -45,6 +45,8 @@ export interface OpeningOptions {
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
   readonly features: Pick<sync.Hello, "receipts" | "reach" | "tree" | "software" | "appeal" | "presence">;
+  /** See `SessionOptions`. */
+  readonly onlyReceives: boolean;
   /** This node's time, for the hello. */
   readonly ownMs: () => number;
   /** Number of received intentions that were new to this node. */
@@ -118,7 +120,11 @@ export class Opening {
     const { tips } = this.#phase;
     appendTips(tips, part);
     if (!last) return;
-    const { store, peer, outbox } = this.#options;
+    const { store, peer, outbox, onlyReceives } = this.#options;
+    if (onlyReceives) {
+      await this.#catchUp();
+      return outbox.payDebt([], store.durableWseq);
+    }
     const { log, offered, self } = store.replica;
     const own = tips.filter(({ author }) => equalBytes(author, self));
     // This is an older copy of the log: another copy has already sent writes that this one still withholds. Writes

@@ -37,6 +37,7 @@ import { TreeLink } from "./tree/tree-link.ts";
 const VERSION = /^\d[\w.+-]{0,31}$/;
 /** Other frames rely on the batches before them, and wait until those are saved. These interrupt every long transfer. */
 const INDEPENDENT: ReadonlySet<Frame["oneofKind"]> = new Set(["batch", "receipts", "presence"]);
+const OPENING: ReadonlySet<Frame["oneofKind"]> = new Set(["hello", "frontier", "batch", "drained"]);
 
 export interface SessionOptions {
   readonly store: Store;
@@ -54,6 +55,8 @@ export interface SessionOptions {
   readonly onClock?: (aheadMs: number) => void;
   /** While this returns false, the peer gets no intentions. A later comparison finds what it has missed. */
   readonly mayRead?: (() => boolean) | undefined;
+  /** The peer gets only the frontier, its claims do not count, and the session ends when it has sent what follows. */
+  readonly onlyReceives?: boolean;
   /** For a peer that has refused this node as removed. See `makeAppeal`. */
   readonly appeal?: sync.Batch | undefined;
   /** The peer is a reader that wants to leave. */
@@ -143,18 +146,20 @@ export class SyncSession {
       ...parts,
       peer: options.channel.peer,
       features: {
-        presence: true,
+        ...(options.onlyReceives !== true && { presence: true }),
         ...(options.receipts && { receipts: true }),
         ...(options.onReach && { reach: true }),
         ...(options.tree && { tree: true }),
         ...(options.appeal && { appeal: options.appeal }),
         ...(options.version !== undefined && { software: options.version }),
       },
+      onlyReceives: options.onlyReceives === true,
       ownMs: () => this.#peerClock.ownMs,
       newCount: () => this.#intake.newCount,
       onHello: (hello) => this.#onHello(hello),
       onSilence: () => this.#finish({ kind: "closed", message: "the peer said nothing" }),
       onDone: () => {
+        if (options.onlyReceives === true) return this.close();
         if (this.#treeLink !== undefined) options.tree?.add(this.#treeLink);
         this.#comparison.start({ isRequested: this.#syncWaiters.length > 0 });
       },
@@ -304,8 +309,11 @@ export class SyncSession {
     try {
       for (let frame = await this.#outbox.next(); frame !== undefined; frame = await this.#outbox.next()) {
         if (frame.oneofKind === "presence") frame.presence = this.#presenceLink!.take();
-        const isContent = frame.oneofKind === "batch" || frame.oneofKind === "presence";
-        if (isContent && this.#options.mayRead?.() === false) continue;
+        if (this.#mustWithhold(frame)) {
+          // Sending would let other work run.
+          await this.store.turn();
+          continue;
+        }
         if (frame.oneofKind === "reconciled") this.#comparison.noteReconciled("own");
         if (frame.oneofKind === "fingerprint") this.#stamp(frame.fingerprint);
         if (frame.oneofKind === "receipts") frame.receipts = this.#receiptLink!.take();
@@ -316,6 +324,11 @@ export class SyncSession {
       const { code, message } = LatticeError.from(error);
       this.#finish(code === "closed" ? { kind: "closed" } : { kind: "closed", message });
     }
+  }
+
+  #mustWithhold({ oneofKind: kind }: Frame): boolean {
+    const { mayRead, onlyReceives } = this.#options;
+    return (kind === "batch" || kind === "presence") && (onlyReceives === true || mayRead?.() === false);
   }
 
   /** Sets the time just before the frame is sent, since it may have waited. */
@@ -339,6 +352,7 @@ export class SyncSession {
     if (this.#opening.isGreeting && frame.oneofKind !== "hello" && frame.oneofKind !== "refused") {
       throw new LatticeError("invalid-argument", `the peer sent ${frame.oneofKind} before its hello`);
     }
+    if (this.#options.onlyReceives === true && !OPENING.has(frame.oneofKind)) return;
     switch (frame.oneofKind) {
       case "hello":
         return this.#opening.receiveHello(frame.hello);
@@ -393,7 +407,7 @@ export class SyncSession {
     const send = (frame: Frame): void => this.#send(frame);
     if (features.tree === true)
       this.#treeLink = tree && new TreeLink({ store, peer: this.peer, outbox: this.#outbox, send });
-    if (features.presence === true)
+    if (features.presence === true && this.#options.onlyReceives !== true)
       this.#presenceLink = new PresenceLink({
         board: store.presence,
         peer: this.peer,
