@@ -21,6 +21,7 @@ export interface PresenceLinkOptions {
 export class PresenceLink {
   readonly #options: PresenceLinkOptions;
   readonly #unsent = new Map<string, Posted>();
+  #pruneAbove = PRESENCE_COUNT_MAX;
   readonly close: () => void;
 
   constructor(options: PresenceLinkOptions) {
@@ -53,5 +54,13 @@ export class PresenceLink {
     if (equalBytes(author, peer) || (posted.from !== undefined && equalBytes(posted.from, peer))) return;
     if (this.#unsent.size === 0) request();
     this.#unsent.set(bytesKey(author) + key, posted);
+    if (this.#unsent.size > this.#pruneAbove) this.#prune();
+  }
+
+  /** The board bounds what each member can post, so this keeps only what the board still has. */
+  #prune(): void {
+    const current = new Set(this.#options.board.all());
+    for (const [name, posted] of this.#unsent) if (!current.has(posted)) this.#unsent.delete(name);
+    this.#pruneAbove = 2 * this.#unsent.size + PRESENCE_COUNT_MAX;
   }
 }

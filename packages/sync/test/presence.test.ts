@@ -2,6 +2,7 @@ import type { Store } from "@lattice/kernel";
 import { toHex, utf8 } from "@lattice/model";
 import { PRESENCE_KEYS_MAX, PRESENCE_LIFE_MS, PRESENCE_VALUE_BYTES_MAX } from "@lattice/store";
 import { describe, expect, it } from "vitest";
+import { PresenceLink } from "../src/presence-link.ts";
 import { Club, connect, setOf } from "./stores.ts";
 import { atRest } from "./wire.ts";
 
@@ -85,6 +86,21 @@ describe("presence", () => {
     b.presence.set("tab", utf8("1"));
     alone.presence.receive(signedBy(b), b.author);
     expect([shown(c), alone.presence.all()]).toEqual([[], []]);
+  });
+
+  it("does not pile up for a peer that reads nothing", async () => {
+    const { a, b } = await three();
+    const link = new PresenceLink({
+      board: a.presence,
+      peer: b.author,
+      isLazy: () => false,
+      request: () => {},
+    });
+    for (let at = 0; at < 2_000; at++)
+      for (const value of [utf8(""), undefined]) a.presence.set(`${at}`, value);
+    let count = 0;
+    for (let { notes } = link.take(); notes.length > 0; { notes } = link.take()) count += notes.length;
+    expect(count).toBeLessThan(3 * PRESENCE_KEYS_MAX);
   });
 
   it("is bounded for each member", async () => {
