@@ -41,7 +41,7 @@ export async function set(context: Context, request: SetRequest): Promise<object
 export async function move(context: Context, request: MoveRequest): Promise<object> {
   const { read } = context;
   const id = idOf(read, request);
-  const position = positionBetween(read, neighboursAt(idsOf(read, request.name), request.to, id));
+  const position = positionBetween(context, neighboursAt(idsOf(read, request.name), request.to, id));
   await submit(context, { oneofKind: "move", move: { id, position } });
   return {};
 }
@@ -62,7 +62,7 @@ async function insertBetween(
   { name, values }: AppendRequest,
   neighbours: Neighbours,
 ): Promise<InsertReply> {
-  const position = positionBetween(context.read, neighbours);
+  const position = positionBetween(context, neighbours);
   const { id } = await submit(context, { oneofKind: "insert", insert: { name, position, values } });
   return { ids: values.map((_, at) => itemId(id, at)) };
 }
@@ -101,9 +101,9 @@ function neighboursAt(ids: Iterable<Uint8Array>, index: number, skipped?: Uint8A
   throw new LatticeError("invalid-argument", `the index can be at most ${count}, not ${index}`);
 }
 
-function positionBetween(read: StateReader, neighbours: Neighbours): Uint8Array {
+function positionBetween({ read, author }: Context, neighbours: Neighbours): Uint8Array {
   const [left, right] = neighbours.map((id) => id && listedItem(read, id));
   const isLeftNewer =
     right === undefined || (left !== undefined && compareBytes(left.placeBy, right.placeBy) >= 0);
-  return positionIn({ left: left?.place, right: right?.place, near: isLeftNewer ? "left" : "right" });
+  return positionIn({ left: left?.place, right: right?.place, near: isLeftNewer ? "left" : "right" }, author);
 }

@@ -12,7 +12,7 @@ import {
 import { getItem, idsOf, listedItem, namesOf, TABLES } from "./items.ts";
 import { PAGE_BYTES, PAGE_COUNT } from "./limits.ts";
 import { applyListOp, problemOfName, replaceIds, type Touched } from "./list-op.ts";
-import { placeOf, positionIn } from "./places.ts";
+import { positionIn } from "./places.ts";
 
 export const list = defineStore({
   type: "lattice:list",
@@ -53,12 +53,11 @@ function* recreate(read: StateReader): Iterable<ListOp> {
   for (const name of namesOf(read)) {
     let left: Uint8Array | undefined;
     for (const id of idsOf(read, name)) {
-      const position = positionIn({ left, right: undefined, near: "left" });
+      const position = positionIn({ left, right: undefined, near: "left" }, new Uint8Array(0));
       yield {
         change: { oneofKind: "insert", insert: { name, position, values: [listedItem(read, id).value] } },
       };
-      // The next position must follow this one with any suffix.
-      left = placeOf(position, new Uint8Array(32).fill(0xff), 0);
+      left = position;
     }
   }
 }

@@ -3,6 +3,9 @@
  *
  * A write carries a *position*. The *place* of an item is that position and a suffix that no other item has. Places are compared
  * as bytes, and read as fractions with 32-bit digits.
+ *
+ * A position ends with the start of its author's key, so the hash in the suffix only matters if an author forks. Hashes change
+ * when a node corrects the time of its writes, and the order must not.
  */
 import { concatBytes } from "@lattice/store";
 
@@ -11,10 +14,13 @@ const BASE = 2 ** 32;
 /** Leaves room between the items of a run, and room for a long run. */
 const STEP = 2 ** 12;
 const HASH_BYTES = 16;
+const AUTHOR_BYTES = 8;
+/** Between the items of one write. */
+const ITEM_STEP = 2 ** 22;
 
 /** `at` counts the items of one write. The last byte is not 0, so there is room between any two places. */
 export function placeOf(position: Uint8Array, hash: Uint8Array, at: number): Uint8Array {
-  return concatBytes(position, hash.subarray(0, HASH_BYTES), Uint8Array.of(at >> 8, at & 0xff, 0x80));
+  return concatBytes(position, bytesOf([at * ITEM_STEP]), hash.subarray(0, HASH_BYTES), Uint8Array.of(0x80));
 }
 
 export interface Gap {
@@ -26,7 +32,7 @@ export interface Gap {
 }
 
 /** Returns a position that lies in the gap with any suffix. */
-export function positionIn({ left, right, near }: Gap): Uint8Array {
+export function positionIn({ left, right, near }: Gap, author: Uint8Array): Uint8Array {
   const digits: number[] = [];
   for (let bound = right; ;) {
     const low = digitOf(left, digits.length);
@@ -34,7 +40,8 @@ export function positionIn({ left, right, near }: Gap): Uint8Array {
     if (high - low > 1) {
       const half = Math.floor((high - low) / 2);
       const step = high - low === BASE ? half : Math.min(STEP, half);
-      return bytesOf([...digits, near === "left" ? low + step : high - step]);
+      digits.push(near === "left" ? low + step : high - step);
+      return concatBytes(bytesOf(digits), author.subarray(0, AUTHOR_BYTES));
     }
     digits.push(low);
     if (high > low) bound = undefined;

@@ -156,6 +156,16 @@ it("says which indexes exist", async () => {
   await expect(ann.methods.move({ name, index: 0, to: 2 })).rejects.toThrow("at most 1, not 2");
 });
 
+it("keeps its order when the hashes of its writes change", async () => {
+  const [ann] = await pairWith("ab");
+  for (const text of "XYZ") await ann.methods.insert({ name, index: 1, values: [bytes(text)] });
+  for (let clock = 1n; clock < 20n; clock++) {
+    const redated = new MemoryReplica(list, { author: "ann", clock });
+    for (const { op } of ann.log) redated.submit(op.payload);
+    expect((await shown(redated)).join("")).toBe("aZYXb");
+  }
+});
+
 it("follows an insertion whose id has changed", async () => {
   const [ann, ben] = pair();
   await ann.methods.append({ name, values: ["a", "b"].map(bytes) });
