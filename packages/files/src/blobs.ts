@@ -96,7 +96,9 @@ export class Blobs {
   async #readIntact(name: string): Promise<Uint8Array | undefined> {
     const bytes = await this.#storage.read(name);
     if (bytes !== undefined && nameOf(bytes) === name) return bytes;
-    await this.#discard(name);
+    // What cannot be read now may be the only copy, and readable after a restart.
+    if (bytes === undefined) this.#sizes.delete(name);
+    else await this.#discard(name);
     this.#onLost();
     return undefined;
   }

@@ -52,15 +52,26 @@ export class Copies {
     return files;
   }
 
-  /** Gives members a moment to say which of these files they hold, and tells them which this node holds. */
-  async survey(files: readonly FileRef[], members = this.#options.peers.usable()): Promise<void> {
+  /** Like `onlyHere`, but trusts only members that answer now. One that held a file earlier may have deleted its copy. */
+  async unconfirmed(): Promise<FileRef[]> {
+    const { host, blobs } = this.#options;
+    const here: FileRef[] = [];
+    for (const { file } of host.references().values()) if (await blobs.isComplete(file)) here.push(file);
+    const confirmed = await this.survey(here);
+    return here.filter((file) => !confirmed.has(keyOf(file)));
+  }
+
+  /** Gives members a moment to say which of these files they hold, and tells them which this node holds. Returns the former, by `keyOf`. */
+  async survey(files: readonly FileRef[], members = this.#options.peers.usable()): Promise<Set<string>> {
     const { host, notes, closing } = this.#options;
-    if (files.length === 0) return;
-    const asking = Promise.all(members.map((peer) => this.#ask(peer, files, { keep: false })));
+    const confirmed = new Set<string>();
+    if (files.length === 0) return confirmed;
+    const asking = Promise.all(members.map((peer) => this.#ask(peer, files, { keep: false, confirmed })));
     await within({ clock: host.clock, ms: SURVEY_MS, signal: closing }, (over) =>
       unlessAborted(asking, over),
     ).catch(() => undefined);
     await notes.save().catch(() => undefined);
+    return confirmed;
   }
 
   /**
@@ -90,9 +101,10 @@ export class Copies {
     const { clock } = this.#options.host;
     const progress = new Map<string, Progress>();
     const askOne = async (peer: PubKey): Promise<void> => {
-      const { bytes, isAll } = await this.#ask(peer, files, { keep: true });
+      const { bytes, isAll, isSilent } = await this.#ask(peer, files, { keep: true });
       if (isAll) holders.set(toHex(peer), peer);
-      if (bytes > (progress.get(toHex(peer))?.bytes ?? -1))
+      if (isSilent) progress.set(toHex(peer), { bytes: -1, sinceMs: -Infinity });
+      else if (bytes > (progress.get(toHex(peer))?.bytes ?? -1))
         progress.set(toHex(peer), { bytes, sinceMs: steadyNow(clock) });
     };
     await unlessAborted(this.survey(files), signal);
@@ -130,22 +142,24 @@ export class Copies {
   async #ask(
     peer: PubKey,
     files: readonly FileRef[],
-    { keep }: { keep: boolean },
-  ): Promise<{ bytes: number; isAll: boolean }> {
+    { keep, confirmed }: { keep: boolean; confirmed?: Set<string> },
+  ): Promise<{ bytes: number; isAll: boolean; isSilent: boolean }> {
     const { blobs, notes, peers } = this.#options;
-    const sum = { bytes: 0, isAll: true };
+    const sum = { bytes: 0, isAll: true, isSilent: false };
     const askOne = async (file: FileRef): Promise<boolean> => {
       const holds = await blobs.isComplete(file);
       const held = await peers.link(peer)?.status({ file, holds, keep });
       if (typeof held === "number") sum.bytes += held;
       sum.isAll &&= held === Number(file.size);
+      if (held === Number(file.size)) confirmed?.add(keyOf(file));
       if (held !== undefined) notes.noteHolder(keyOf(file), toHex(peer), held === Number(file.size));
       return held !== undefined;
     };
     await blobs.flush();
     for (let at = 0; at < files.length; at += STATUS_WINDOW_COUNT) {
       const answered = await Promise.all(files.slice(at, at + STATUS_WINDOW_COUNT).map(askOne));
-      if (answered.includes(false)) break;
+      sum.isSilent = answered.includes(false);
+      if (sum.isSilent) break;
     }
     return sum;
   }

@@ -41,9 +41,11 @@ export class DirectoryStorage implements BlobStorage {
       // `readFile` would take several turns for a chunk.
       const bytes = Buffer.allocUnsafeSlow((await file.stat()).size);
       const { bytesRead } = await file.read(bytes, 0, bytes.length, 0);
-      return new Uint8Array(bytes.buffer, 0, bytesRead);
+      return bytesRead === bytes.length
+        ? new Uint8Array(bytes.buffer)
+        : new Uint8Array(await readFile(this.#path(name)));
     } catch (error) {
-      // A bad sector is damage like any other.
+      // Another member may have what a bad sector has taken.
       if (systemErrorName(error) === "EIO") return undefined;
       throw this.#described(error, "read");
     } finally {

@@ -19,6 +19,7 @@ export interface FilesHost {
     entryOf(
       store: Store,
     ): { readonly row: { isRecovering: boolean; isReturning?: boolean | undefined } } | undefined;
+    rootOf(store: Store): { readonly row: { leaving?: object | undefined } } | undefined;
   };
   readonly membership: {
     peersOf(store: Store): PubKey[];
@@ -75,6 +76,13 @@ export class Files {
     if (asks) await store.rebuilt();
     if (asks) await files.copies.survey(files.referenced());
     return (await files.copies.onlyHere()).length;
+  }
+
+  /** Whether others hold all files that are here. With `asks`, they must say so now; a node outside the store cannot ask. */
+  async areElsewhere(store: Store, { asks }: { asks: boolean }): Promise<boolean> {
+    if (store.type.files === undefined) return true;
+    await store.rebuilt();
+    return await (await this.of(store)).areElsewhere({ asks });
   }
 
   /** Lets a connected member fetch the files that are only here. Returns whether none is left. Never rejects. */
@@ -145,6 +153,7 @@ export class Files {
         const isWhole = row?.isRecovering === false && row.isReturning !== true;
         return isWhole && store.isOpen && !store.isRebuilding && store.replica.projection.paused === "";
       },
+      isLeaving: () => catalog.rootOf(store)?.row.leaving !== undefined,
       members: () => membership.peersOf(store),
       connected: () => connector.sessions(store).map(({ peer }) => peer),
       mayRead: (peer) => membership.mayRead(store, peer),
@@ -157,15 +166,15 @@ export class Files {
   }
 
   async #handOver(store: Store): Promise<boolean> {
-    if ((await this.onlyHereCount(store, { asks: true })) === 0) return true;
+    if (await this.areElsewhere(store, { asks: true })) return true;
     if (this.#host.connector.sessions(store).length === 0) return false;
     const { copies } = await this.of(store);
-    await copies.spread(await copies.onlyHere(), {
+    await copies.spread(await copies.unconfirmed(), {
       shortfall: (holders) => Math.max(0, 1 - holders.length),
       timeoutMs: HAND_OVER_MS,
       signal: new AbortController().signal,
     });
-    return (await this.onlyHereCount(store)) === 0;
+    return await this.areElsewhere(store, { asks: true });
   }
 
   async #serve(channel: Channel): Promise<void> {

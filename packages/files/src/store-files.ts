@@ -143,6 +143,14 @@ export class StoreFiles {
     return { fetch: this.#notes.fetch, files, storedBytes, unusedBytes, problem: this.#keeper.problem };
   }
 
+  /** See `Files.areElsewhere`. An incomplete state may lack references, so it proves nothing. */
+  async areElsewhere({ asks }: { asks: boolean }): Promise<boolean> {
+    if (this.#blobs.sizes.size === 0) return true;
+    if (!this.#host.isSettled()) return false;
+    const unsafe = await (asks ? this.copies.unconfirmed() : this.copies.onlyHere());
+    return unsafe.length === 0 && this.#host.isSettled();
+  }
+
   async setFetch(mode: FetchMode): Promise<void> {
     this.#notes.fetch = mode;
     await this.#notes.save();
@@ -189,7 +197,7 @@ export class StoreFiles {
 
   /** A file that the state does not refer to will be freed, so it does not count as held. */
   async #answerStatus(peer: PubKey, { file, holds, keep }: StatusRequest): Promise<number | undefined> {
-    if (!this.#host.references().has(keyOf(file))) return undefined;
+    if (this.#host.isLeaving() || !this.#host.references().has(keyOf(file))) return undefined;
     this.#notes.noteHolder(keyOf(file), toHex(peer), holds);
     this.noteWrite();
     const held = await this.#blobs.heldBytes(file);

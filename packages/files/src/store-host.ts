@@ -16,6 +16,8 @@ export interface StoreHost {
   references(): ReadonlyMap<string, Reference>;
   /** False while the state may lack references, so that nothing may be freed. */
   isSettled(): boolean;
+  /** A node that leaves must not count as a holder. */
+  isLeaving(): boolean;
   /** All other members. */
   members(): readonly PubKey[];
   connected(): readonly PubKey[];

@@ -47,6 +47,7 @@ export class Holder {
   readonly requests: FileRequest[] = [];
   files!: StoreFiles;
   isMember = true;
+  isLeaving = false;
   /** Replaces the honest answers. */
   answer: Served["answer"] = (peer, request) => this.files.answer(peer, request);
   readonly #team: Team;
@@ -100,6 +101,7 @@ export class Holder {
       clock: team.clock,
       references: () => team.references,
       isSettled: () => team.isSettled,
+      isLeaving: () => this.isLeaving,
       members,
       connected: members,
       mayRead: (peer) => members().some((key) => equalBytes(key, peer)),

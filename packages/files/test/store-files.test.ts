@@ -189,6 +189,30 @@ describe("copies", () => {
     expect(await team.during(spreading, STALL_MS / 30)).toEqual([cat.key]);
   });
 
+  it("are elsewhere only if a member that stays says so now, and the state is complete", async () => {
+    const { team, ann, ben, file } = await withFile(SMALL);
+    const areElsewhere = (asks: boolean) => team.during(ann.files.areElsewhere({ asks }), POLL_MS / 20);
+    await ben.read(file);
+    expect(await areElsewhere(true)).toBe(true);
+    team.isSettled = false;
+    expect(await areElsewhere(false)).toBe(false);
+    team.isSettled = true;
+    ben.isLeaving = true;
+    expect(await areElsewhere(true)).toBe(false);
+    ben.isLeaving = false;
+    expect(await areElsewhere(true)).toBe(true);
+    team.network.cut(ann.key, ben.key);
+    expect([await areElsewhere(false), await areElsewhere(true)]).toEqual([true, false]);
+  });
+
+  it("does not wait for a member that gives no answer", async () => {
+    const { team, ann, ben, file } = await withFile(SMALL);
+    const cat = await team.add("cat");
+    team.network.cut(ann.key, ben.key);
+    const spreading = ann.files.copies.spread([file], { ...oneMore, timeoutMs: STALL_MS });
+    expect(await team.during(spreading, POLL_MS / 20)).toEqual([cat.key]);
+  });
+
   it("counts nobody when the time is up", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     team.network.cut(ann.key, ben.key);
@@ -208,7 +232,7 @@ describe("freeing", () => {
     await ann.start();
     team.clock.advance(SETTLE_MS);
     await expect.poll(() => team.clock.timerCount).toBe(1);
-    expect(ann.blobNames()).toHaveLength(5);
+    await expect.poll(() => ann.blobNames()).toHaveLength(5);
     team.clock.advance(SWEEP_MS);
     await expect.poll(() => ann.blobNames().toSorted()).toEqual([FIRST!, toHex(part.hash)].toSorted());
     expect(team.clock.timerCount).toBe(0);

@@ -153,9 +153,10 @@ export class Lifecycle {
   }
 
   async #assertFilesElsewhere(entries: readonly Entry[]): Promise<void> {
-    const { catalog, files } = this.#options;
+    const { catalog, files, isOutside } = this.#options;
     for (const entry of entries) {
-      if (!(await files?.onlyHereCount(entry.store!, { asks: true }))) continue;
+      const asks = !isOutside(catalog.openRootOf(entry.store!));
+      if ((await files?.areElsewhere(entry.store!, { asks })) !== false) continue;
       throw new LatticeError(
         "failed-precondition",
         `some files in "${catalog.nameOf(entry)}" may exist only on this node: run "store wait 2", save them with "store export", or add --force`,

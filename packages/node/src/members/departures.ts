@@ -93,7 +93,11 @@ export class Departures {
     if (root === undefined || this.#leaving(root) === undefined) return;
     const { files, catalog } = this.#options;
     const stores = [root, ...catalog.below(root)];
-    const handed = files === undefined ? [] : await Promise.all(stores.map((each) => files.handOver(each)));
+    const hasLeft = this.#leaving(root)?.leftMs !== undefined;
+    const isSafe = (each: Store): Promise<boolean> | undefined =>
+      hasLeft ? files?.areElsewhere(each, { asks: false }).catch(() => false) : files?.handOver(each);
+    const handed =
+      files === undefined ? [] : await Promise.all(stores.map(async (each) => await isSafe(each)));
     const leaving = this.#leaving(root);
     const areFilesSafe = !handed.includes(false);
     if (leaving !== undefined) await this.#advance(root, leaving, { areFilesSafe }).catch(() => undefined);
