@@ -79,3 +79,5 @@ export const GATEWAY_START_TIMEOUT_MS = 60_000;
 /** The first and the longest pause before a gateway is started again. */
 export const GATEWAY_PAUSE_MS_MIN = 100;
 export const GATEWAY_PAUSE_MS_MAX = 10_000;
+/** Connections of one host to the WebSocket port that have not asked for the upgrade yet. */
+export const UNUPGRADED_PER_HOST_MAX = 32;

@@ -1,7 +1,10 @@
 /** Node has a WebSocket client, so the transport of a page runs here too. test/web has the other carriers. */
+import { once } from "node:events";
+import { connect } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { openBrowserTransport } from "../src/browser.ts";
 import { isForBrowsers, openLibp2pTransport, type Channel, type Transport } from "../src/index.ts";
+import { UNUPGRADED_PER_HOST_MAX } from "../src/limits.ts";
 import { seedOf } from "./seed-of.ts";
 
 const ECHO = "/test/echo/1";
@@ -57,4 +60,15 @@ describe("a page over WebSocket", () => {
     const opening = other.open(node.self, ECHO, { addresses: addresses.filter(isForBrowsers) });
     await expect(opening).rejects.toMatchObject({ code: "unavailable", attempts: [] });
   });
+});
+
+test("silent connections of one host cannot fill the port", async () => {
+  const { node, page, addresses } = await openPair();
+  const port = Number(/\/tcp\/(\d+)/.exec(addresses.find(isForBrowsers)!)![1]);
+  const silent = () => connect({ host: "127.0.0.1", port, localAddress: "127.0.0.2" }).on("error", () => {});
+  const sockets = Array.from({ length: UNUPGRADED_PER_HOST_MAX + 1 }, silent);
+  await Promise.any(sockets.map((socket) => once(socket.resume(), "close")));
+  expect(await echoedBytes(await page.open(node.self, ECHO, { addresses }), 1)).toBe(100_000);
+  expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(1);
+  for (const socket of sockets) socket.destroy();
 });

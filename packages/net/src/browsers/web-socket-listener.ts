@@ -2,8 +2,14 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
 import { createWebSocketStream, WebSocketServer } from "ws";
-import { CONNECTIONS_COUNT_MAX, HANDSHAKE_TIMEOUT_MS, SOCKET_QUEUE_BYTES_MAX } from "../limits.ts";
+import {
+  CONNECTIONS_COUNT_MAX,
+  HANDSHAKE_TIMEOUT_MS,
+  SOCKET_QUEUE_BYTES_MAX,
+  UNUPGRADED_PER_HOST_MAX,
+} from "../limits.ts";
 import type { AcceptPage } from "./accept-page.ts";
 import { bindAll } from "./bind-all.ts";
 import type { PageListener, PageListenerOptions } from "./page-listener.ts";
@@ -33,7 +39,20 @@ function serverFor(sockets: WebSocketServer, accept: AcceptPage): Server {
   );
   server.maxConnections = CONNECTIONS_COUNT_MAX;
   server.timeout = server.headersTimeout = server.requestTimeout = HANDSHAKE_TIMEOUT_MS;
+  // libp2p limits each host only after the upgrade.
+  const waiting = new Map<Duplex, string | undefined>();
+  server.on("connection", (socket) => {
+    const host = socket.remoteAddress;
+    if ([...waiting.values()].filter((each) => each === host).length >= UNUPGRADED_PER_HOST_MAX)
+      socket.destroy();
+    else
+      waiting.set(
+        socket.once("close", () => waiting.delete(socket)),
+        host,
+      );
+  });
   return server.on("upgrade", (request, socket, head) => {
+    waiting.delete(socket);
     const { remoteAddress: host = "", remotePort: port = 0 } = request.socket;
     sockets.handleUpgrade(request, socket, head, (webSocket) =>
       accept(createWebSocketStream(webSocket), { carrier: "websocket", host, port }),
