@@ -32,8 +32,6 @@ const SALT_BYTES = 8;
 const PLENTY_BYTES = 1 << 30;
 /** Extra space that a copy needs while it is written in many transactions. */
 const COPY_SLACK_BYTES = 1 << 20;
-/** This file system changes pages in place. */
-const EXT4 = 0xef53;
 const META_PAGES = 2;
 /** With less space than this, an unclear write error counts as a full disk. */
 const NEARLY_FULL_BYTES = 16 << 20;
@@ -348,8 +346,6 @@ function openRoot({ path, tables, sync, isShared = false, onOpened }: LmdbFileOp
  * processes, and there are none.
  */
 function unshareLock(path: string): void {
-  // Finding the map takes a millisecond for each file.
-  if (statfsSync(path).type === EXT4) return;
   const fd = openSync(`${path}-lock`, "r+");
   try {
     unshareMap(`${path}-lock`, fd);
