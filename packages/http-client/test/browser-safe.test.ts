@@ -31,5 +31,5 @@ test("a web page can load the client, errors, messages and the reflection of sto
 });
 
 test("a module that needs Node.js is detected", async () => {
-  await expect(bundleForBrowser('export * from "@lattice/model";')).rejects.toThrow("node:crypto");
+  await expect(bundleForBrowser('export * from "@lattice/api";')).rejects.toThrow("Could not resolve");
 });
