@@ -20,6 +20,8 @@ export interface MapChange {
   readonly key: string;
   /** Undefined after a delete. If the value is not text, reading this throws; use `getBytes`. */
   readonly value: string | undefined;
+  /** Set if the key has a file. Reading `value` then throws. */
+  readonly file?: File;
   /** Whether the key has several versions; see `conflicts`. */
   readonly conflicted: boolean;
 }
@@ -164,7 +166,12 @@ function rangeOf({ prefix = "", signal }: MapRange): { prefix: Uint8Array; optio
 }
 
 function changeOf({ kind, key, conflicted, ...content }: WatchEvent): MapChange {
-  const change = { key: keyOf(key), value: undefined, conflicted };
+  const change = {
+    key: keyOf(key),
+    value: undefined,
+    conflicted,
+    ...(content.file && { file: content.file }),
+  };
   return kind === Kind.DELETE ? change : withText(change as MapChange, "value", change.key, content);
 }
 
@@ -191,7 +198,10 @@ function textOf(key: string, value: Uint8Array): string {
 }
 
 function refuseFile(key: string): never {
-  throw new LatticeError("failed-precondition", `"${key}" is a file: read it with downloadFile`);
+  throw new LatticeError(
+    "failed-precondition",
+    `"${key}" is a file: read it with downloadFile, or in a page with getFile`,
+  );
 }
 
 function keyOf(key: Uint8Array): string {
