@@ -495,6 +495,9 @@ importers:
       '@lattice/api':
         specifier: workspace:*
         version: link:../api
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel

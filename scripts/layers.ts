@@ -56,7 +56,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "etcd-proto",
       "grpc-front",
     ],
-    browser: ["model", "storage", "store", "kvstore", "kernel", "net", "node", "api"],
+    browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
     http: ["model", "proto", "store", "api"],
     "http-client": ["model", "store", "api"],
   },

@@ -34,6 +34,8 @@ export const slimPage: Plugin = {
       }));
     for (const [file, names] of Object.entries(LEFT_OUT)) change(file, (text) => withoutExports(text, names));
     change("multiformats/dist/src/bases/base256emoji.js", () => "export {};");
+    // Otherwise esbuild cuts what files share with the rest into chunks of their own, which compress worse.
+    change("browser/src/files/index.ts", (text) => `${text}export { LatticeError } from "../index.ts";`);
     change("src/gen/.*.ts", (text) => text.replace(GENERATED_METHOD, ""));
   },
 };

@@ -1,4 +1,4 @@
-export { LatticeError } from "@lattice/model";
+export { LatticeError, type FileRef } from "@lattice/model";
 export type { MapChange, MapConflict, MapRange, MapValue } from "@lattice/kvstore";
 export { exportIdentity, importIdentity, publicKey, type IdentityOptions } from "./identity.ts";
 export { takeInvite } from "./invite-link.ts";

@@ -29,3 +29,12 @@ export const STATUS_IDLE_MS = 2_000;
 export const CHILD_WAIT_MS = 5_000;
 /** A wait for a confirmation dials missing members this often. */
 export const CONFIRM_ROUND_MS = 30_000;
+
+/** The chunks of a file that a tab asks for at once. */
+export const DOWNLOAD_WINDOW_COUNT = 4;
+/** How long a read waits for a node to fetch a chunk that it lacks too. */
+export const NODE_FETCH_MS = 10_000;
+/** The delay between a write and the look for files that are only here, so that writes share it. */
+export const HAND_OVER_DELAY_MS = 50;
+/** How long a page asks nodes to take its files. A node that has begun goes on by itself. */
+export const HAND_OVER_ROUND_MS = 60_000;

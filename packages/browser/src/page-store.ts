@@ -8,8 +8,11 @@ import {
   type MapRange,
   type MapValue,
 } from "@lattice/kvstore";
+import { INLINE_BYTES_MAX, utf8, type FileRef } from "@lattice/model";
 import type { CallOptions, Methods, StoreType } from "@lattice/store";
+import { bytesOf, checkBlob } from "./blob-bytes.ts";
 import { checkText, checkedType } from "./check-arguments.ts";
+import { loadFiles } from "./load-files.ts";
 import type { StoreInfo } from "./member/find-store.ts";
 import type { StoreStatus } from "./member/store-status.ts";
 import { storeClient } from "./store-client.ts";
@@ -52,9 +55,27 @@ export class PageStore<Client> implements AsyncDisposable {
     yield* this.#share.calls.stream("watchStatus", this.id, { signal: this.#share.until(signal) });
   }
 
-  /** Resolves when another member has all of this page's writes so far on disk. Waits while the page is offline. */
+  /** Resolves when another member has all of this page's writes and files so far on disk. Waits while the page is offline. */
   async confirmed({ signal }: SignalOptions = {}): Promise<void> {
     await this.#share.calls.request("confirmed", this.id, { signal: this.#share.until(signal) });
+  }
+
+  /** Resolves when the content is on this device's disk. Write the result to the store, or the page frees the content later. */
+  async uploadFile(content: Blob, { signal }: SignalOptions = {}): Promise<FileRef> {
+    checkBlob(content);
+    const route = { calls: this.#share.calls, store: this.id, signal: this.#share.until(signal) };
+    return await (await loadFiles()).upload(content, route);
+  }
+
+  /** Fetches what is not here, and keeps it. Throws `unavailable` if no member that is online has it. */
+  async downloadFile(file: FileRef, { signal }: SignalOptions = {}): Promise<Blob> {
+    const route = { calls: this.#share.calls, store: this.id, signal: this.#share.until(signal) };
+    return await (await loadFiles()).download(file, route);
+  }
+
+  /** Frees the content that the store no longer refers to, without the usual delay. Returns the number of bytes. */
+  async freeFiles({ signal }: SignalOptions = {}): Promise<number> {
+    return await this.#share.calls.request("freeFiles", this.id, { signal: this.#share.until(signal) });
   }
 
   /** The stores directly below this one. */
@@ -76,14 +97,14 @@ export class PageStore<Client> implements AsyncDisposable {
     return this.#below("createChild", name, options);
   }
 
-  /** Ends this page's membership as soon as another member has its writes. The copy stays; see `forget`. */
+  /** Ends this page's membership as soon as another member has its writes and files. The copy stays; see `forget`. */
   async leave({ signal }: SignalOptions = {}): Promise<void> {
     await this.#share.calls.request("leave", this.id, { signal: this.#share.until(signal) });
   }
 
   /**
    * Deletes the copy of this root store and of its children, in all tabs, and closes it. The page stays a member.
-   * Without `force`, throws `failed-precondition` if a write may exist only here.
+   * Without `force`, throws `failed-precondition` if a write or a file may exist only here.
    */
   async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {
     const { calls } = this.#share;
@@ -140,6 +161,23 @@ export class PageMap extends PageStore<KvStoreClient> {
 
   getBytes(key: string, options?: CallOptions): Promise<Uint8Array | undefined> {
     return this.#map.getBytes(key, options);
+  }
+
+  /** Content of up to 512 KiB becomes an ordinary value. Resolves when all of it is on this device's disk. */
+  async putFile(key: string, content: Blob, options?: CallOptions): Promise<void> {
+    checkBlob(content);
+    if (content.size <= INLINE_BYTES_MAX) return await this.put(key, await bytesOf(content), options);
+    // Refuses a bad key before the upload.
+    await this.has(key, options);
+    await this.client.put({ key: utf8(key), file: await this.uploadFile(content, options) }, options);
+  }
+
+  /** Returns a file or an ordinary value; undefined if there is no such key. See `downloadFile`. */
+  async getFile(key: string, options?: CallOptions): Promise<Blob | undefined> {
+    checkText("the key", key);
+    const { value, file } = await this.client.get({ key: utf8(key) }, options);
+    if (file !== undefined) return await this.downloadFile(file, options);
+    return value && new Blob([value as Uint8Array<ArrayBuffer>]);
   }
 
   has(key: string, options?: CallOptions): Promise<boolean> {

@@ -4,6 +4,7 @@ import type { Storage } from "@lattice/storage";
 import { describeStorage } from "@lattice/testkit";
 import { IDBKeyRange, indexedDB } from "fake-indexeddb";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { SavedBlobs } from "../src/files/saved-blobs.ts";
 import { SMALL_BLOCK_COUNT_MAX } from "../src/limits.ts";
 import { Lease } from "../src/storage/lease.ts";
 import { SavedTables } from "../src/storage/saved-tables.ts";
@@ -111,5 +112,22 @@ describe("a lease", () => {
       true,
     ]);
     expect(lease.seed).toEqual(first.lease.seed);
+  });
+});
+
+describe("the blobs of files", () => {
+  it("belong to one store, and only the latest lease changes them", async () => {
+    const database = newDatabase();
+    const old = new SavedBlobs((await take(database)).lease, "a");
+    await old.write("kept", utf8("abcd").subarray(1));
+    await old.writeNotes("notes");
+    const { lease, blocks } = await take(database);
+    await expect(old.write("late", utf8("x"))).rejects.toMatchObject({ code: "in-use" });
+    await expect(old.remove("kept")).rejects.toMatchObject({ code: "in-use" });
+    const blobs = new SavedBlobs(lease, "a");
+    expect(blocks).toEqual([]);
+    expect(await blobs.open()).toEqual(new Map([["kept", 3]]));
+    expect([await blobs.read("kept"), await blobs.readNotes()]).toEqual([utf8("bcd"), "notes"]);
+    expect(await new SavedBlobs(lease, "ab").open()).toEqual(new Map());
   });
 });

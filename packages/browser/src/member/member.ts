@@ -1,4 +1,5 @@
 /** The node that runs in the leading tab, and everything that tabs can ask of it. Service. */
+import type { Files } from "@lattice/files";
 import { counted, LatticeError, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { Node } from "@lattice/node";
@@ -7,6 +8,7 @@ import { CONFIRM_ROUND_MS } from "../limits.ts";
 import type { Block } from "../storage/block.ts";
 import type { Lease } from "../storage/lease.ts";
 import { PageDisk } from "../storage/page-disk.ts";
+import { fileHandlers } from "./file-calls.ts";
 import {
   assertType,
   findChild,
@@ -17,6 +19,7 @@ import {
   type StoreInfo,
 } from "./find-store.ts";
 import { joinOnce, type JoinRequest } from "./join-once.ts";
+import { LazyFiles } from "./lazy-files.ts";
 import { assertMember, callMethod, streamMethod, type MethodCall } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
 
@@ -47,6 +50,8 @@ interface ChildRequest {
 export async function startMember({ blocks, openTransport, ...options }: MemberOptions): Promise<Member> {
   const { lease, types, onReplaced } = options;
   const disk = new PageDisk(lease, blocks);
+  const hasBlobs = await disk.hasBlobs();
+  let files!: LazyFiles;
   const transport = await openTransport({ seed: lease.seed });
   const node = await Node.start({
     placeOf: (id) => disk.placeOf(id),
@@ -59,6 +64,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
     relayQuotaBytes: 0,
     // A tab ends without warning, and would then take confirmed writes for unconfirmed ones.
     receiptsSaveMs: 0,
+    openFiles: (host) => (files = new LazyFiles(host, lease, hasBlobs)) as unknown as Files,
   }).catch(async (error: unknown) => {
     await transport.close();
     throw error;
@@ -70,15 +76,21 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
       await disk.save();
     }
   };
-  return { node, handlers: handlersOf(node, { disk, lease, onReplaced }), close };
+  return { node, handlers: handlersOf(node, { disk, files, lease, onReplaced }), close };
 }
 
 function handlersOf(
   node: Node,
-  { disk, lease, onReplaced }: Pick<MemberOptions, "lease" | "onReplaced"> & { disk: PageDisk },
+  {
+    disk,
+    files,
+    lease,
+    onReplaced,
+  }: Pick<MemberOptions, "lease" | "onReplaced"> & { disk: PageDisk; files: LazyFiles },
 ) {
   let isReplaced = false;
   return {
+    ...fileHandlers(node, files),
     join(request: JoinRequest, signal: AbortSignal) {
       if (isReplaced) throw new LatticeError("unavailable", "the identity is being replaced: try again");
       return joinOnce(node, request, signal);
@@ -103,7 +115,15 @@ function handlersOf(
     subscribe: (call: MethodCall, signal: AbortSignal) => streamMethod(node, call, signal),
     status: async (store: string) => await statusOf(node, openedStore(node, store)),
     watchStatus: (store: string, signal: AbortSignal) => watchStatus(node, openedStore(node, store), signal),
-    confirmed: (store: string, signal: AbortSignal) => untilConfirmed(node, store, signal),
+    async confirmed(store: string, signal: AbortSignal): Promise<void> {
+      await untilConfirmed(node, store, signal);
+      await (
+        await files.ifUsed()
+      )?.untilHeld(openedStore(node, store), () => {
+        signal.throwIfAborted();
+        assertMember(node, openedStore(node, store));
+      });
+    },
     leave: async (store: string, signal: AbortSignal) =>
       await node.departures.leave(openedStore(node, store), { signal }),
     async forget({ store, force }: { store: string; force: boolean }): Promise<void> {
@@ -141,18 +161,24 @@ async function forget(node: Node, id: string, force: boolean): Promise<void> {
   const infos = node.entries().map((entry) => ({ entry, ...infoOf(node, entry) }));
   const ids = new Set([infoOf(node, root).id]);
   for (const { id: child, parent = "" } of infos) if (ids.has(parent)) ids.add(child);
+  const checked = force ? [] : infos.filter((info) => ids.has(info.id));
+  for (const info of checked) {
+    const { store } = info.entry;
+    if (store !== undefined && (await node.files!.onlyHereCount(store, { asks: true })) > 0)
+      throw onlyHere("files", info);
+  }
+  // Writes are checked last, so that none comes between the check and the removal.
   // A store that has never been open has no writes of this page. Any other that is closed may have some.
-  const unsafe = force
-    ? undefined
-    : infos.find(
-        ({ id: each, entry: { store, row } }) =>
-          ids.has(each) &&
-          (store === undefined ? row.genesis === undefined : node.holdings.isOnlyHere(store)),
-      );
-  if (unsafe !== undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      `some writes in "${unsafe.name || unsafe.id}" may exist only in this browser: await confirmed() first, or pass { force: true }`,
-    );
+  const unsafe = checked.find(({ entry: { store, row } }) =>
+    store === undefined ? row.genesis === undefined : node.holdings.isOnlyHere(store),
+  );
+  if (unsafe !== undefined) throw onlyHere("writes", unsafe);
   await node.forget(root);
+}
+
+function onlyHere(what: string, { name, id }: StoreInfo): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    `some ${what} in "${name || id}" may exist only in this browser: await confirmed() first, or pass { force: true }`,
+  );
 }

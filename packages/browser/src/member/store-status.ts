@@ -10,6 +10,8 @@ export interface StoreStatus {
   readonly isInSync: boolean;
   /** The number of this page's latest writes that no other member has confirmed. They may exist only here. */
   readonly unconfirmedCount: number;
+  /** The number of files whose content no other member is known to hold. */
+  readonly unconfirmedFileCount: number;
   readonly membership: "member" | "leaving" | "left" | "removed";
   /** Whether the browser has promised not to delete the data of this site when it needs space. */
   readonly isPersistent: boolean;
@@ -22,17 +24,24 @@ export const INSECURE =
 
 export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {
   const isPersistent = (await (navigator.storage as StorageManager | undefined)?.persisted()) ?? false;
+  let filesProblem = "";
+  const unconfirmedFileCount = await node.files!.onlyHereCount(store).catch((error: unknown) => {
+    filesProblem = (error as Error).message;
+    return 0;
+  });
   const peers = node.livePeers(store);
   return {
     isOnline: peers.length > 0,
     isInSync: peers.some((peer) => node.isInSync(store, peer)),
     unconfirmedCount: node.holdings.of(store).unconfirmedCount,
+    unconfirmedFileCount,
     membership: node.departures.stateOf(store)?.kind ?? "member",
     isPersistent,
     warnings: [
       ...node.storeWarnings(store),
       node.returns.whyPaused(store),
       store.diskProblem ?? "",
+      filesProblem,
       store.replica.projection.paused,
       store.replica.isCloned
         ? "another page or node has written with this identity: use it in one place only"
@@ -60,7 +69,7 @@ export async function* watchStatus(
       if (JSON.stringify(status) !== last) yield status;
       last = JSON.stringify(status);
       // Receipts and refusals come without an event.
-      const isBusy = status.isOnline && status.unconfirmedCount > 0;
+      const isBusy = status.isOnline && status.unconfirmedCount + status.unconfirmedFileCount > 0;
       const timer = setTimeout(wake, isBusy ? STATUS_BUSY_MS : STATUS_IDLE_MS);
       await change.promise;
       clearTimeout(timer);

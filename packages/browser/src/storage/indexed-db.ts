@@ -6,7 +6,7 @@ const VERSION = 1;
 export interface Stores {
   /** Records of type `Block`. */
   readonly blocks: IDBObjectStore;
-  /** The identity, and which tab may write. */
+  /** The identity, which tab may write, and the content of files (blob-keys.ts). */
   readonly meta: IDBObjectStore;
 }
 

@@ -59,7 +59,7 @@ export class Lease {
     database.onclose = database.onversionchange = () => this.#lose();
   }
 
-  /** Takes the lease from whoever has it, and reads the whole database. Creates an identity if there is none. */
+  /** Takes the lease from whoever has it, and reads all blocks. Creates an identity if there is none. */
   static async take(options: LeaseOptions): Promise<{ lease: Lease; blocks: Block[] }> {
     const database = await openDatabase(options.database);
     try {
@@ -90,6 +90,12 @@ export class Lease {
   /** The next lease gets this identity. */
   putSeed(seed: Uint8Array): Promise<void> {
     return this.write("strict", ({ meta }) => void meta.put(new Uint8Array(seed), "seed"));
+  }
+
+  /** Rejects with `in-use` if the lease is known to be lost. */
+  async read<T>(body: (stores: Stores) => Promise<T>): Promise<T> {
+    if (this.#isLost) throw lostError();
+    return await transact(this.#database, "read", body);
   }
 
   /** Rejects with `in-use` if the lease is lost, and with `disk-full`. Nothing is written then. */

@@ -1,15 +1,18 @@
-/** What a data directory is to a node: the inventory, and the log and state of each store. */
+/** What a data directory is to a node: the inventory, and the log, state and files of each store. */
 import { LOG_TABLES, type StorePlace } from "@lattice/kernel";
 import { formatStoreId, LatticeError, type StoreId } from "@lattice/model";
 import { INVENTORY_TABLES } from "@lattice/node";
 import type { Storage } from "@lattice/storage";
+import { blobRange } from "./blob-keys.ts";
 import type { Block } from "./block.ts";
+import { resultOf } from "./indexed-db.ts";
 import type { Lease } from "./lease.ts";
 import { SavedTables } from "./saved-tables.ts";
 
 export class PageDisk {
   readonly #lease: Lease;
   readonly #files = new Map<string, SavedTables>();
+  #removingBlobs: Promise<void> | undefined;
 
   constructor(lease: Lease, blocks: readonly Block[]) {
     this.#lease = lease;
@@ -19,6 +22,10 @@ export class PageDisk {
 
   openInventory(): Storage {
     return this.#file("inventory").openDurable(INVENTORY_TABLES);
+  }
+
+  async hasBlobs(): Promise<boolean> {
+    return (await this.#lease.read(({ meta }) => resultOf(meta.getKey(blobRange())))) !== undefined;
   }
 
   placeOf(id: StoreId): StorePlace {
@@ -39,6 +46,10 @@ export class PageDisk {
       remove: () => {
         state.remove();
         log.remove();
+        // Transactions end in order, so the last one stands for all.
+        this.#removingBlobs = this.#lease
+          .write("relaxed", ({ meta }) => void meta.delete(blobRange(text)))
+          .catch(() => undefined);
       },
     };
   }
@@ -46,6 +57,7 @@ export class PageDisk {
   /** Resolves when the states are saved and removed files are gone, as far as there is room. */
   async save(): Promise<void> {
     await Promise.all([...this.#files.values()].map((file) => file.save()));
+    await this.#removingBlobs;
   }
 
   #file(name: string): SavedTables {

@@ -1,0 +1,23 @@
+import { kindOf, LatticeError } from "@lattice/model";
+
+export function checkBlob(content: unknown): void {
+  // A blob of another frame is no instance of this frame's class.
+  if (
+    typeof (content as Partial<Blob> | undefined)?.arrayBuffer !== "function" ||
+    !("size" in (content as Blob))
+  )
+    throw new LatticeError(
+      "invalid-argument",
+      `the content must be a Blob or a File, not ${kindOf(content)}`,
+    );
+}
+
+export async function bytesOf(blob: Blob): Promise<Uint8Array> {
+  try {
+    return new Uint8Array(await blob.arrayBuffer());
+  } catch (cause) {
+    throw new LatticeError("failed-precondition", "the file has changed or is gone: choose it again", {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,55 @@
+/** Lets a node fetch the files that are only in this page, because the tab may close, and other pages cannot reach it. */
+import type { Files } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { toHex, type FileRef, type PubKey } from "@lattice/model";
+import { HAND_OVER_DELAY_MS, HAND_OVER_ROUND_MS } from "../limits.ts";
+
+export class HandOver {
+  readonly #files: Files;
+  readonly #store: Store;
+  readonly #isOnline: () => boolean;
+  #isDue = false;
+  #round: { readonly hashes: string; readonly ended: AbortController } | undefined;
+
+  constructor(files: Files, store: Store, isOnline: () => boolean) {
+    this.#files = files;
+    this.#store = store;
+    this.#isOnline = isOnline;
+    store.listen({ witnessed: () => this.wake() });
+    this.wake();
+  }
+
+  wake(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    setTimeout(() => {
+      this.#isDue = false;
+      // The next write or connection tries again.
+      if (this.#isOnline()) this.#run().catch(() => undefined);
+    }, HAND_OVER_DELAY_MS);
+  }
+
+  async #run(): Promise<void> {
+    const { copies } = await this.#files.of(this.#store);
+    const files = await copies.onlyHere();
+    const round = { hashes: files.map(hashOf).join(), ended: new AbortController() };
+    if (round.hashes === this.#round?.hashes) return;
+    // No node takes a file that has been replaced meanwhile.
+    this.#round?.ended.abort();
+    this.#round = round;
+    try {
+      const limit = { timeoutMs: HAND_OVER_ROUND_MS, signal: round.ended.signal };
+      if (files.length > 0) await copies.spread(files, { ...limit, shortfall: lacksOne });
+    } finally {
+      if (this.#round === round) this.#round = undefined;
+    }
+  }
+}
+
+export function lacksOne(holders: readonly PubKey[]): number {
+  return holders.length === 0 ? 1 : 0;
+}
+
+export function hashOf({ hash }: FileRef): string {
+  return toHex(hash);
+}

@@ -1,0 +1,56 @@
+/** Moves content between a tab and the leader. Each chunk is a call that may run twice, so a new leader continues. */
+import { fileTooLarge, uploadFile } from "@lattice/api/files";
+import { CHUNK_BYTES, FILE_BYTES_MAX, isFileRef, LatticeError, type FileRef } from "@lattice/model";
+import { bytesOf } from "../blob-bytes.ts";
+import { DOWNLOAD_WINDOW_COUNT } from "../limits.ts";
+import type { Calls } from "../tabs/calls.ts";
+
+interface Route {
+  readonly calls: Calls;
+  readonly store: string;
+  readonly signal: AbortSignal;
+}
+
+export async function upload(blob: Blob, { calls, store, signal }: Route): Promise<FileRef> {
+  if (blob.size > FILE_BYTES_MAX) throw fileTooLarge();
+  const client: Parameters<typeof uploadFile>[0]["store"] = {
+    putChunk: async ({ data }) => ({
+      hash: await calls.request("putChunk", { store, data: data! }, { signal }),
+    }),
+    putFile: ({ size, chunkHashes }) =>
+      calls.request("putFile", { store, size: size!, hashes: chunkHashes as Uint8Array[] }, { signal }),
+  };
+  return await uploadFile({ store: client }, { store, content: chunksOf(blob) });
+}
+
+export async function download(given: FileRef, { calls, store, signal }: Route): Promise<Blob> {
+  const file = checkedFile(given);
+  // Each chunk becomes a blob at once, which the browser may move to its disk.
+  const parts: Blob[] = [];
+  const count = Math.ceil(Number(file.size) / CHUNK_BYTES);
+  const failed = new AbortController();
+  const options = { signal: AbortSignal.any([signal, failed.signal]) };
+  let next = 0;
+  const readOn = async (): Promise<void> => {
+    for (let index = next++; index < count; index = next++) {
+      const bytes = await calls.request("readChunk", { store, file, start: index * CHUNK_BYTES }, options);
+      parts[index] = new Blob([bytes as Uint8Array<ArrayBuffer>]);
+    }
+  };
+  await Promise.all(Array.from({ length: DOWNLOAD_WINDOW_COUNT }, readOn)).finally(() => failed.abort());
+  return new Blob(parts);
+}
+
+async function* chunksOf(blob: Blob): AsyncIterable<Uint8Array> {
+  for (let at = 0; at < blob.size; at += CHUNK_BYTES) yield await bytesOf(blob.slice(at, at + CHUNK_BYTES));
+}
+
+function checkedFile(file: Partial<FileRef> | undefined): FileRef {
+  const { size, hash } = file ?? {};
+  if (typeof size === "bigint" && hash instanceof Uint8Array && isFileRef({ size, hash }))
+    return { size, hash: new Uint8Array(hash) };
+  throw new LatticeError(
+    "invalid-argument",
+    "the file must be a reference with a size and a hash, such as the result of uploadFile",
+  );
+}

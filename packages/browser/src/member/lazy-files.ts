@@ -1,0 +1,81 @@
+/** Stands in for the files of a node, so that a page without any does not load their code. */
+import type { Files, FilesHost } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { LatticeError } from "@lattice/model";
+import type { Channel } from "@lattice/net";
+import type { PageFiles } from "../files/index.ts";
+import { loadFiles } from "../load-files.ts";
+import type { Lease } from "../storage/lease.ts";
+
+/** Importing it from `@lattice/files` would load the protocol at once. */
+const FILES_PROTOCOL = "/lattice/files/1";
+
+/** A page neither copies nor imports stores. */
+export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
+  readonly #host: FilesHost;
+  readonly #lease: Lease;
+  readonly #stores = new Set<Store>();
+  /** Whether the database had content when this tab began to lead. */
+  readonly #hadContent: boolean;
+  #loaded: PageFiles | undefined;
+  #serve: ((channel: Channel) => void) | undefined;
+  #isClosed = false;
+
+  constructor(host: FilesHost, lease: Lease, hasContent: boolean) {
+    this.#host = host;
+    this.#lease = lease;
+    this.#hadContent = hasContent;
+    host.transport.handle(FILES_PROTOCOL, (channel) => {
+      this.load().then(
+        () => this.#serve!(channel),
+        () => channel.abort(),
+      );
+    });
+    // Whoever needs the files reports it.
+    this.ifUsed().catch(() => undefined);
+  }
+
+  async load(): Promise<PageFiles> {
+    const code = await loadFiles();
+    if (this.#isClosed) throw new LatticeError("closed", "the store is closed");
+    if (this.#loaded !== undefined) return this.#loaded;
+    this.#loaded = new code.PageFiles(this.#host, this.#lease, (serve) => (this.#serve = serve));
+    for (const store of this.#stores) this.#loaded.add(store);
+    return this.#loaded;
+  }
+
+  /** Undefined if this page has no content. */
+  async ifUsed(): Promise<PageFiles | undefined> {
+    return this.#loaded ?? (this.#hadContent ? await this.load() : undefined);
+  }
+
+  add(store: Store): void {
+    this.#stores.add(store);
+    this.#loaded?.add(store);
+  }
+
+  noteMember(store: Store): void {
+    this.#loaded?.noteMember(store);
+  }
+
+  async onlyHereCount(store: Store, how?: { asks?: boolean }): Promise<number> {
+    return (await (await this.ifUsed())?.onlyHereCount(store, how)) ?? 0;
+  }
+
+  handOver(store: Store): Promise<boolean> {
+    return this.ifUsed().then(
+      (files) => files?.handOver(store) ?? true,
+      () => false,
+    );
+  }
+
+  async drop(store: Store): Promise<void> {
+    this.#stores.delete(store);
+    await this.#loaded?.drop(store);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#loaded?.close();
+  }
+}
