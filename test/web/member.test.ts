@@ -117,6 +117,7 @@ describeInBrowser("pages that are members", () => {
     await expectSoon(() => run(second, "return Number((await events.client.count({})).count)")).toBe(2);
     await run(second, `await (await lattice.open()).put("tab", "second")`);
     await expectSoon(() => run(bob, "return seen.tab")).toBe("second");
+    await expectSoon(() => run(ann, `return notes.get("tab")`)).toBe("second");
     await second.close();
     await run(ann, `await notes.delete("tab")`);
     await expectSoon(() => run(bob, "return seen.tab")).toBeUndefined();

@@ -189,9 +189,14 @@ describeInBrowser("the transport of a page", () => {
       await start();
       for (const afterMs of [0, 10, 20, 40, 80, 160])
         await page.evaluate(([to, ms]) => member.giveUp(to, ms), [contact, afterMs] as const);
-      for (const count of [0, 1, 3, 8])
-        await page.evaluate(([to, frames]) => member.interrupt(to, frames), [contact, count] as const);
-      expect(await dial(contact)).toBe(carrier);
+      // After abandoned handshakes, Chromium delays the next ones, so that a dial can time out.
+      const interrupt = (count: number) =>
+        page.evaluate(([to, frames]) => member.interrupt(to, frames).then(() => true), [
+          contact,
+          count,
+        ] as const);
+      for (const count of [0, 1, 3, 8]) await expectSoon(() => interrupt(count)).toBe(true);
+      await expectSoon(() => dial(contact)).toBe(carrier);
     },
   );
 

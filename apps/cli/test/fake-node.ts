@@ -165,7 +165,7 @@ export class FakeNode {
       putChunk: unimplemented,
       putFile: unimplemented,
       readFile: unimplemented,
-      listFiles: unimplemented,
+      listFiles: async () => ({}),
       setFileFetching: unimplemented,
       freeFiles: unimplemented,
       import: unimplemented,

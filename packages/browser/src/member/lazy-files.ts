@@ -62,6 +62,10 @@ export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
     return (await (await this.ifUsed())?.onlyHereCount(store, how)) ?? 0;
   }
 
+  async areElsewhere(store: Store, how: { asks: boolean }): Promise<boolean> {
+    return (await (await this.ifUsed())?.areElsewhere(store, how)) ?? true;
+  }
+
   handOver(store: Store): Promise<boolean> {
     return this.ifUsed().then(
       (files) => files?.handOver(store) ?? true,
