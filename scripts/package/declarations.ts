@@ -5,6 +5,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 
+/** A comment of protobuf-ts that only repeats the declaration. They are half of the generated types. */
+const BARE_NOTE = /^ *\/\*\*\n *\* @generated [^\n]*\n *\*\/\n/gm;
 const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")/g;
 const NAMES = /(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/g;
 /** Such as all messages of a .proto file. These are copied only if they are used, because they are large. */
@@ -68,7 +70,7 @@ export function copyDeclarations({ packages, entries, into }: CopyOptions): Read
         return `${before}${path.startsWith(".") ? path : `./${path}`}${after}`;
       });
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, forOlderTypeScript(own));
+    writeFileSync(target, forOlderTypeScript(own.replaceAll(BARE_NOTE, "")));
   }
   return new Map(entries.map((entry) => [entry, placeOf(entry)]));
 }
