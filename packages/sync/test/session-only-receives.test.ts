@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Club, connect, craft, setOf } from "./stores.ts";
+import { Club, codeOf, connect, craft, setOf } from "./stores.ts";
 
 it("a session that only receives takes the peer's writes, tells only its frontier, and ends", async () => {
   const club = await Club.of(4);
@@ -9,10 +9,10 @@ it("a session that only receives takes the peer's writes, tells only its frontie
   a.presence.set("tab", new Uint8Array(1));
   const before = setOf(b);
   const { wire, sides, end } = connect(a, b, club.clock, [{ onlyReceives: true }, {}]);
-  const asking = expect(sides[1].session.peerDigest()).rejects.toThrow("gone");
+  const asking = codeOf(sides[1].session.peerDigest());
   await sides[0].ended;
   await end();
-  await asking;
+  expect(await asking).toBe("unavailable");
   expect(wire.kinds.flatMap(([kind, from]) => (from === 0 ? kind : []))).toEqual([
     "hello",
     "addresses",
