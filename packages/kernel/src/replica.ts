@@ -106,6 +106,8 @@ export class Replica {
   whyWritesPause: (() => string) | undefined;
   /** While this is not empty, the methods of the store type throw it. Replication continues. */
   whyArchived = "";
+  /** Whether this node is leaving. It may still write system ops, such as its step down. */
+  isLeaving: (() => boolean) | undefined;
 
   /** Requires a log with at least a genesis. */
   constructor(options: ReplicaOptions) {

@@ -265,6 +265,13 @@ export class Store<Client = unknown> implements AsyncDisposable {
   }
 
   async #submitPayload(payload: object, onWritten?: (written: Submitted) => void): Promise<Submitted> {
+    if (this.#replica.isLeaving?.() === true) {
+      this.#replica.assertMayWrite();
+      throw new LatticeError(
+        "permission-denied",
+        "this node is leaving the store, so it takes no new writes",
+      );
+    }
     const { type } = this.#options;
     const schema = type.schemaOf?.(payload) ?? type.schema;
     let raising: Promise<void> | undefined;

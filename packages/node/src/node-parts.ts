@@ -131,6 +131,7 @@ export class NodeParts {
       onTakenBack: (store) => this.#enforceSystem(store),
       onOpened: (store) => {
         this.returns.guard(store);
+        this.departures.guard(store);
         this.lifecycle.guard(store);
         this.files?.add(store);
       },

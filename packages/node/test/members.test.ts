@@ -213,6 +213,7 @@ describe("leaving", () => {
       if (role === Role.WRITER) await putAll(cat, "last");
       await cat.departures.leave(cat.open("notes"));
       expect(cat.departures.stateOf(cat.open("notes"))?.kind).toBe("leaving");
+      await expect(put(cat.open("child"), "k", "late")).rejects.toMatchObject({ code: "permission-denied" });
       await cat.close();
       const [again, back] = [await mesh.node("cat"), await mesh.node("ben")];
       await eventually(() => again.departures.stateOf(again.open("notes"))?.kind === "left");

@@ -87,6 +87,11 @@ export class Departures {
     });
   }
 
+  /** A reader's notice may be on its way. If the node became a writer meanwhile, nobody would take its writes any more. */
+  guard(store: Store): void {
+    store.replica.isLeaving = () => this.#options.catalog.rootOf(store)?.row.leaving !== undefined;
+  }
+
   /** Takes the next step if one is due. Never rejects; a later call tries again. */
   async advance(store: Store): Promise<void> {
     const root = this.#options.catalog.rootOf(store)?.store;
