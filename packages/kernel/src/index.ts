@@ -19,6 +19,8 @@ export type { Floating } from "./floating.ts";
 export { WitnessLog, type Fork } from "./log.ts";
 export { type Witnessed } from "./records.ts";
 export type { OfferedLog } from "./offered-log.ts";
+export type { DirectoryPlaceOptions } from "./directory-place.ts";
+export type { OpenStoreOptions } from "./open-store-in-directory.ts";
 export { openStoreAt, type OpenStoreAtOptions } from "./open-store.ts";
 export { toBatches, type Batch } from "./outgoing.ts";
 export type { DraftState, StorePlace } from "./place.ts";
