@@ -1,12 +1,12 @@
 /** Knows which other members hold a file, from their own word, and asks them to keep files. */
-import { steadyNow, toHex, type FileRef, type PubKey } from "@lattice/model";
+import { steadyNow, toHex, withTimeout, type FileRef, type PubKey } from "@lattice/model";
 import type { Blobs } from "./blobs.ts";
 import { keyOf } from "./chunk-list.ts";
 import { POLL_MS, STALL_MS, STATUS_WINDOW_COUNT, SURVEY_MS } from "./limits.ts";
 import type { Notes } from "./notes.ts";
 import type { Peers } from "./peers.ts";
 import type { StoreHost } from "./store-host.ts";
-import { unlessAborted, within } from "./timers.ts";
+import { unlessAborted } from "./timers.ts";
 
 interface CopiesOptions {
   readonly host: StoreHost;
@@ -67,7 +67,7 @@ export class Copies {
     const confirmed = new Set<string>();
     if (files.length === 0) return confirmed;
     const asking = Promise.all(members.map((peer) => this.#ask(peer, files, { keep: false, confirmed })));
-    await within({ clock: host.clock, ms: SURVEY_MS, signal: closing }, (over) =>
+    await withTimeout({ clock: host.clock, timeoutMs: SURVEY_MS, signal: closing }, (over) =>
       unlessAborted(asking, over),
     ).catch(() => undefined);
     await notes.save().catch(() => undefined);
@@ -84,8 +84,8 @@ export class Copies {
   ): Promise<PubKey[]> {
     const { host, notes, closing } = this.#options;
     const holders = new Map<string, PubKey>();
-    const limit = { clock: host.clock, ms: timeoutMs, signal: AbortSignal.any([signal, closing]) };
-    await within(limit, async (over) => {
+    const limit = { clock: host.clock, timeoutMs, signal: AbortSignal.any([signal, closing]) };
+    await withTimeout(limit, async (over) => {
       await this.#poll(files, { holders, shortfall, signal: over }).catch((error: unknown) => {
         if (!over.aborted || signal.aborted) throw error;
       });

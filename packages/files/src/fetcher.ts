@@ -1,11 +1,11 @@
 /** Reads files from this node's disk, and gets what is missing from members. What has arrived stays, so a new attempt resumes. */
-import { CHUNK_BYTES, LatticeError, type FileRef, type PubKey } from "@lattice/model";
+import { CHUNK_BYTES, LatticeError, withTimeout, type FileRef, type PubKey } from "@lattice/model";
 import type { Blobs } from "./blobs.ts";
 import { decodeList, invalidFile, listOf, type BlobRef } from "./chunk-list.ts";
 import { CONNECT_MS, WINDOW_COUNT } from "./limits.ts";
 import type { Peers } from "./peers.ts";
 import type { StoreHost } from "./store-host.ts";
-import { unlessAborted, within } from "./timers.ts";
+import { unlessAborted } from "./timers.ts";
 
 export interface FetchOptions {
   readonly signal: AbortSignal;
@@ -134,8 +134,9 @@ export class Fetcher {
 
   #connect(): Promise<unknown> {
     const { host, closing } = this.#options;
-    this.#connecting ??= within({ clock: host.clock, ms: CONNECT_MS, signal: closing }, (signal) =>
-      host.connect(signal),
+    this.#connecting ??= withTimeout(
+      { clock: host.clock, timeoutMs: CONNECT_MS, signal: closing },
+      (signal) => host.connect(signal),
     ).finally(() => (this.#connecting = undefined));
     return this.#connecting;
   }

@@ -30,21 +30,6 @@ export class Timer {
   }
 }
 
-/** Runs `work` with a signal that also aborts after the time, and when the work is done. */
-export async function within<T>(
-  { clock, ms, signal }: { clock: Clock; ms: number; signal: AbortSignal },
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const over = new AbortController();
-  const cancel = clock.after(ms, () => over.abort());
-  try {
-    return await work(AbortSignal.any([signal, over.signal]));
-  } finally {
-    cancel();
-    over.abort();
-  }
-}
-
 /** Rejects as soon as the signal aborts. The work goes on. */
 export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -25,3 +25,4 @@ export { isOutOfRoom, systemErrorName } from "./system-error.ts";
 export { decodeText, decodeTextParts, isText } from "./text-input.ts";
 export type * from "./verdict.ts";
 export { versioned } from "./versioned.ts";
+export { nextAbort, withTimeout } from "./with-timeout.ts";

@@ -1,11 +1,19 @@
 /** Finds a member that knows this node, among those that a link names. It leaves no store behind if there is none. */
-import { equalBytes, LatticeError, toHex, type Clock, type Hash, type PubKey } from "@lattice/model";
+import {
+  equalBytes,
+  LatticeError,
+  toHex,
+  nextAbort,
+  withTimeout,
+  type Clock,
+  type Hash,
+  type PubKey,
+} from "@lattice/model";
 import { attemptsText, UnreachableError } from "@lattice/net";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
 import { DIAL_WAIT_MS, SIMULTANEOUS_MS } from "./limits.ts";
 import type { Dialler, Named } from "./reach/dialler.ts";
-import { nextAbort, withTimeout } from "./reach/with-timeout.ts";
 
 export interface FollowOptions {
   readonly self: PubKey;

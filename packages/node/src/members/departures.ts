@@ -10,6 +10,7 @@ import {
   durationText,
   equalBytes,
   LatticeError,
+  withTimeout,
   type Clock,
   type PubKey,
   type Random,
@@ -26,7 +27,6 @@ import type { Lifecycle } from "../lifecycle.ts";
 import { LEAVE_WAIT_MS, LEFT_KEEP_MS } from "../limits.ts";
 import type { Membership } from "../membership.ts";
 import { syncWithPeer } from "../peer-sync.ts";
-import { withTimeout } from "../reach/with-timeout.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { StoreCatalog } from "../store-catalog.ts";
 import type { Stores } from "../stores.ts";

@@ -1,12 +1,14 @@
 /** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
 import {
   bytesKey,
-  type Clock,
   equalBytes,
-  type Hash,
   LatticeError,
-  type PubKey,
   steadyNow,
+  nextAbort,
+  withTimeout,
+  type Clock,
+  type Hash,
+  type PubKey,
 } from "@lattice/model";
 import {
   type Channel,
@@ -24,7 +26,6 @@ import type { Directory } from "./directory.ts";
 import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
 import { RELAY_PROTOCOL } from "./relay.ts";
 import { ask } from "./requests.ts";
-import { nextAbort, withTimeout } from "./with-timeout.ts";
 
 export interface DiallerOptions {
   readonly transport: Transport;

@@ -1,5 +1,13 @@
 /** Looks for a direct path to each peer that syncs through a relay, and moves the sessions there. */
-import { bytesKey, compareBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  LatticeError,
+  withTimeout,
+  type Clock,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import { backOffMs } from "../back-off.ts";
@@ -8,7 +16,6 @@ import { DIAL_WAIT_MS } from "../limits.ts";
 import type { Dialler } from "./dialler.ts";
 import type { HolePuncher } from "./hole-puncher.ts";
 import { DIRECT_RETRY_MS_MAX, DIRECT_RETRY_MS_MIN, HEAD_START_MS } from "./limits.ts";
-import { withTimeout } from "./with-timeout.ts";
 
 export interface DirectPathsOptions {
   readonly self: PubKey;

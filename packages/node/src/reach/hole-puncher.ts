@@ -2,7 +2,7 @@
  * Connects two members behind routers directly. One sends its outside address over the relay; the other opens a hole for it
  * and answers with the address of the hole. This fails if a router uses another outside port for each destination.
  */
-import { bytesKey, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { bytesKey, LatticeError, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import {
   parseEndpoint,
   scopeOf,
@@ -18,7 +18,6 @@ import type { Dialler } from "./dialler.ts";
 import type { Directory } from "./directory.ts";
 import { HOLES_PER_HOUR_MAX, OBSERVERS_COUNT_MAX, PUNCH_DIAL_MS, PUNCH_HOP_COUNTS } from "./limits.ts";
 import { accept, ask, hangUp, readFirst, refuse } from "./requests.ts";
-import { withTimeout } from "./with-timeout.ts";
 
 export const PUNCH_PROTOCOL = "/lattice/punch/1";
 

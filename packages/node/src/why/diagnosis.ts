@@ -1,5 +1,5 @@
 /** Finds the step at which sync with a member fails. All interfaces show these texts. Service. */
-import type { Clock, PubKey } from "@lattice/model";
+import { nextAbort, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { parseEndpoint, type Transport } from "@lattice/net";
 import type { SyncSession } from "@lattice/sync";
@@ -9,7 +9,6 @@ import type { Departures } from "../members/departures.ts";
 import type { Membership } from "../membership.ts";
 import type { PeerStates } from "../peer-states.ts";
 import type { Reach } from "../reach/reach.ts";
-import { nextAbort, withTimeout } from "../reach/with-timeout.ts";
 import type { RootClocks } from "../root-clocks.ts";
 import type { Warnings } from "../warnings.ts";
 import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
