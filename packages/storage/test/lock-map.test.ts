@@ -1,14 +1,19 @@
-import { readFileSync, realpathSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { u64be } from "@lattice/model";
 import { openLmdbStorage } from "../src/index.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
+
+function directoryBesideExt4() {
+  const directory = mkdtempSync("/dev/shm/lattice-");
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
 
 it.runIf(process.platform === "linux").each(["journal", "lazy", "checkpoint"] as const)(
   "LMDB does not write to its lock file, since a full disk would then crash the process: %s",
   async (durability) => {
-    const path = join(realpathSync(temporaryDirectory()), "a.db");
+    const path = join(realpathSync(directoryBesideExt4()), "a.db");
     await using storage = openLmdbStorage({ path, tables: ["t"], durability });
     storage.transaction((table) => table("t").put(u64be(1), u64be(1)));
     await storage.flush();

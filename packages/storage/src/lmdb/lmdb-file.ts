@@ -57,6 +57,8 @@ interface TreeStats {
   readonly overflowPages: number;
 }
 
+const EXT4 = 0xef53;
+
 /** These fields are missing in the binding's types. */
 interface LmdbStats extends TreeStats {
   readonly pageSize: number;
@@ -343,9 +345,10 @@ function openRoot({ path, tables, sync, isShared = false, onOpened }: LmdbFileOp
 /**
  * Maps LMDB's lock file privately. LMDB writes to it through memory, even to read. On a full disk with
  * copy-on-write, such as btrfs, that crashes the process. The file is only needed to coordinate with other
- * processes, and there are none.
+ * processes, and there are none. Finding the map takes a while, so this skips ext4, which writes in place.
  */
 function unshareLock(path: string): void {
+  if (statfsSync(path).type === EXT4) return;
   const fd = openSync(`${path}-lock`, "r+");
   try {
     unshareMap(`${path}-lock`, fd);
