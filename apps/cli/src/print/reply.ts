@@ -16,7 +16,7 @@ import type { Message, MessageType } from "../fields/message.ts";
 import { isTokenField, kebabCase, labelOf } from "../fields/names.ts";
 import { alignRows } from "./table.ts";
 import { plainPaint, type Paint } from "./paint.ts";
-import { formatElement, formatForInput, formatValue, type BytesForm } from "./value.ts";
+import { formatElement, formatForInput, formatValue, type BytesForm, type ValueOptions } from "./value.ts";
 
 export interface Rendering {
   readonly lines: readonly string[];
@@ -73,7 +73,8 @@ export function renderCommandReply(type: MessageType, message: object, options: 
 /** Formats a message of a stream as one line. */
 export function renderEvent(type: MessageType, message: object, options: RenderOptions): string {
   const [columns, marks] = columnsOf(type, options);
-  const cells = columns.map((column) => cellOf(column, message, options)).filter((cell) => cell !== "");
+  const inline = { ...options, inline: true };
+  const cells = columns.map((column) => cellOf(column, message, inline)).filter((cell) => cell !== "");
   return [...cells, ...marksOf(marks, message)].join("  ");
 }
 
@@ -162,7 +163,8 @@ interface Column {
 function renderTable(type: MessageType, rows: readonly object[], options: RenderOptions): string[] {
   const { paint = plainPaint } = options;
   const [columns, marks] = columnsOf(type, options);
-  const cells = rows.map((row) => columns.map((column) => cellOf(column, row, options)));
+  const inline = { ...options, inline: true };
+  const cells = rows.map((row) => columns.map((column) => cellOf(column, row, inline)));
   const filled = columns.map((_, index) => cells.some((row) => row[index] !== ""));
   const body = cells.map((row, index) => [
     ...row.filter((_, column) => filled[column]).map((cell) => (cell === "" ? "-" : cell)),
@@ -197,13 +199,13 @@ function lookUp({ path, field }: Column, message: object): unknown {
   return at === undefined ? undefined : valueOf(at as Message, field);
 }
 
-function cellOf(column: Column, message: object, options: RenderOptions): string {
+function cellOf(column: Column, message: object, options: ValueOptions): string {
   const file = column.file && (lookUp({ ...column, field: column.file }, message) as FileRef | undefined);
   if (file !== undefined) return fileText(file);
   const value = lookUp(column, message);
   const { field } = column;
   if (isBool(field) && !isRepeated(field)) return value === undefined ? "" : String(value);
-  const text = formatValue(field, value, { ...options, inline: true });
+  const text = formatValue(field, value, options);
   if (text === "" && value !== undefined && hasPresence(field)) return '""';
   return isDefaultEnum(field, value) ? "" : text;
 }

@@ -6,15 +6,16 @@ const PAD_MAX = 48;
 const GAP = "  ";
 
 export function alignRows(rows: readonly (readonly string[])[]): string[] {
+  const cellWidths = rows.map((row) => row.map(widthOf));
   const widths: number[] = [];
-  for (const row of rows) {
-    row.forEach((cell, column) => {
-      widths[column] = Math.max(widths[column] ?? 0, Math.min(PAD_MAX, widthOf(cell)));
+  for (const row of cellWidths) {
+    row.forEach((width, column) => {
+      widths[column] = Math.max(widths[column] ?? 0, Math.min(PAD_MAX, width));
     });
   }
-  return rows.map((row) =>
+  return rows.map((row, at) =>
     row
-      .map((cell, column) => cell + " ".repeat(Math.max(0, widths[column]! - widthOf(cell))))
+      .map((cell, column) => cell + " ".repeat(Math.max(0, widths[column]! - cellWidths[at]![column]!)))
       .join(GAP)
       .trimEnd(),
   );
@@ -25,8 +26,7 @@ const WIDE =
 
 /** Returns the width of a text in columns of the terminal. */
 export function widthOf(painted: string): number {
-  const text = unpainted(painted);
-  if (/^[\u0020-\u007e]*$/.test(text)) return text.length;
-  const visible = text.replace(/\p{Mark}|\u200d/gu, "");
+  if (/^[\u0020-\u007e]*$/.test(painted)) return painted.length;
+  const visible = unpainted(painted).replace(/\p{Mark}|\u200d/gu, "");
   return [...visible].length + (visible.match(WIDE)?.length ?? 0);
 }

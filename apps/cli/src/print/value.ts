@@ -62,22 +62,19 @@ export function formatElement(field: FieldInfo, value: unknown, options: ValueOp
     case "enum":
       return enumName(element, value as number);
     case "scalar":
-      return formatScalar(element, value, { ...options, field });
+      return formatScalar(field, value, options);
   }
 }
 
-function formatScalar(
-  element: ElementInfo & { kind: "scalar" },
-  value: unknown,
-  options: ValueOptions & { field: FieldInfo },
-): string {
-  if (element.T === ScalarType.BYTES) return formatBytes(value as Uint8Array, options);
-  if (element.T === ScalarType.STRING) {
+function formatScalar(field: FieldInfo, value: unknown, options: ValueOptions): string {
+  const { T: type } = elementOf(field) as ElementInfo & { kind: "scalar" };
+  if (type === ScalarType.BYTES) return formatBytes(field, value as Uint8Array, options);
+  if (type === ScalarType.STRING) {
     const text = value as string;
     if (options.inline) return shortened(escapeText(text), options);
     return text.split("\n").map(escapeText).join("\n");
   }
-  const time = timeFormOf(options.field);
+  const time = timeFormOf(field);
   return time === undefined ? String(value) : formatTime(BigInt(value as bigint), time);
 }
 
@@ -88,8 +85,8 @@ function formatTime(value: bigint, form: "ms" | "hlc"): string {
   return Number.isNaN(date.getTime()) ? String(value) : date.toISOString();
 }
 
-function formatBytes(bytes: Uint8Array, options: ValueOptions & { field: FieldInfo }): string {
-  if (isIdField(options.field)) return options.verbose ? toHex(bytes) : shortHex(bytes);
+function formatBytes(field: FieldInfo, bytes: Uint8Array, options: ValueOptions): string {
+  if (isIdField(field)) return options.verbose ? toHex(bytes) : shortHex(bytes);
   return bytesText(bytes, options);
 }
 
