@@ -1,6 +1,8 @@
 /** Measures revocations in a long history, and a large team with many stores beside a small one. */
+import { existsSync } from "node:fs";
+import { watch } from "node:fs/promises";
 import { join } from "node:path";
-import type { LatticeClient } from "@lattice/api";
+import { connect, type LatticeClient } from "@lattice/api";
 import { admit, type Store } from "@lattice/kernel";
 import { hlcToMs, signerFromSeed, systemRandom, toHex } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
@@ -62,10 +64,12 @@ async function compareTeams(directory: string): Promise<void> {
     { name: "small", memberCount: 10, storeCount: 1 },
     { name: "large", memberCount: 1_000, storeCount: 100 },
   ];
-  for (const team of teams) await createTeam(join(directory, team.name), team);
+  const lastStores: string[] = [];
+  for (const team of teams) lastStores.push(await createTeam(join(directory, team.name), team));
   const rounds: Times[][] = [[], []];
   for (let round = 0; round < ROUNDS; round++)
-    for (const [at, { name }] of teams.entries()) rounds[at]!.push(await measureTeam(join(directory, name)));
+    for (const [at, { name }] of teams.entries())
+      rounds[at]!.push(await measureTeam(join(directory, name), lastStores[at]!));
   for (const what of Object.keys(rounds[0]![0]!)) {
     const [small, large] = rounds.map((times) => median(times.map((each) => each[what]!))) as [
       number,
@@ -76,12 +80,12 @@ async function compareTeams(directory: string): Promise<void> {
   }
 }
 
-/** Two members have a node. Each store has up to three children. */
+/** Two members have a node. Each store has up to three children. Returns the id of one of the deepest. */
 async function createTeam(
   directory: string,
   size: { memberCount: number; storeCount: number },
-): Promise<void> {
-  await withStore(join(directory, "host"), async (root, { node }) => {
+): Promise<string> {
+  const last = await withStore(join(directory, "host"), async (root, { node }) => {
     const keys = Array.from(
       { length: size.memberCount - 2 },
       () => signerFromSeed(systemRandom.bytes(32)).publicKey,
@@ -92,21 +96,26 @@ async function createTeam(
       const parent = stores[Math.floor((stores.length - 1) / 3)];
       stores.push((await node.createStore({ name: `store ${stores.length}`, type: "", parent })).store!);
     }
+    return toHex(stores.at(-1)!.id);
   });
   await using host = await WatchedDaemon.start(join(directory, "host"), { hasWatcher: false });
   await using guest = await WatchedDaemon.start(join(directory, "guest"), { hasWatcher: false });
   const { token } = await host.client.store.invite({ store: STORE });
   for await (const _step of guest.client.node.join({ token }));
   while ((await guest.client.store.list({})).stores.length < size.storeCount);
+  return last;
 }
 
-async function measureTeam(directory: string): Promise<Times> {
+async function measureTeam(directory: string, lastStore: string): Promise<Times> {
   const openAndRead = await timed(() =>
     runLattice(join(directory, "host"), "--embedded", "--store", STORE, "get", "key"),
   );
   const startMs = performance.now();
-  await using host = await WatchedDaemon.start(join(directory, "host"), { hasWatcher: false });
-  await host.client.store.status({ store: STORE });
+  const [started, firstRead] = await Promise.all([
+    WatchedDaemon.start(join(directory, "host"), { hasWatcher: false }),
+    timed(() => readAtOnce(join(directory, "host"), lastStore)),
+  ]);
+  await using host = started;
   const open = performance.now() - startMs;
   await using guest = await WatchedDaemon.start(join(directory, "guest"), { hasWatcher: false });
   await guest.client.node.connectPeer({ address: (await host.client.node.getStatus({})).addresses[0]! });
@@ -115,12 +124,22 @@ async function measureTeam(directory: string): Promise<Times> {
   const command = (...words: string[]): Promise<number> => timed(() => host.run("--store", STORE, ...words));
   return {
     "open and get, no daemon": openAndRead,
+    "start a daemon, read the last store": firstRead,
     "start a daemon, all stores open": open,
     "store list": await command("store", "list"),
     "peer list": await command("peer", "list"),
     "put --wait 2": await command("put", "key", `${startMs}`, "--wait", "2"),
     "store sync": await command("store", "sync"),
   };
+}
+
+/** Asks as soon as the daemon has its socket. */
+async function readAtOnce(directory: string, store: string): Promise<void> {
+  const socket = join(directory, "lattice.sock");
+  for await (const _change of watch(directory)) if (existsSync(socket)) break;
+  const client = await connect(socket);
+  await client.store.status({ store });
+  await client.close();
 }
 
 async function syncWithHost(client: LatticeClient, store: string): Promise<void> {

@@ -107,6 +107,10 @@ export class Connector {
     return store === undefined ? sessions : sessions.filter((session) => session.store === store);
   }
 
+  sessionsWith(peer: PubKey): readonly SyncSession[] {
+    return this.#links.sessionsWith(peer);
+  }
+
   /** A peer whose last answer was a refusal with this code. */
   refusal(store: Store, code: string): { peer: PubKey; message: string } | undefined {
     for (const { store: about, peer, session, failure } of this.#links.all()) {

@@ -3,6 +3,7 @@
  * peers' last addresses and receipts.
  */
 import {
+  bytesKey,
   fromHex,
   LatticeError,
   prefixEnd,
@@ -64,6 +65,8 @@ export interface Software {
 
 export class Inventory {
   readonly #storage: Storage;
+  /** A list of members asks several times for each. */
+  readonly #software = new Map<string, Software | undefined>();
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -119,8 +122,12 @@ export class Inventory {
 
   /** The versions that a peer supported when it was last connected; undefined if it never was. */
   software(peer: PubKey): Software | undefined {
-    const stored = this.setting(softwareKey(peer));
-    return stored === undefined ? undefined : decodeSoftware(stored);
+    const key = bytesKey(peer);
+    if (!this.#software.has(key)) {
+      const stored = this.setting(softwareKey(peer));
+      this.#software.set(key, stored === undefined ? undefined : decodeSoftware(stored));
+    }
+    return this.#software.get(key);
   }
 
   /** Returns before the write is durable, because peers tell this in every session. */
@@ -129,6 +136,7 @@ export class Inventory {
     if (known?.level === level && known.schemas[type] === schema && known.version === version) return;
     const software: Software = { level, schemas: { ...known?.schemas, [type]: schema }, version };
     this.#put("settings", utf8(softwareKey(peer)), utf8(JSON.stringify(software)));
+    this.#software.delete(bytesKey(peer));
     this.#storage.flush().catch(() => undefined);
   }
 

@@ -4,7 +4,7 @@
  * A child store dials a member by itself only while the root has a session with it. So a member that is offline costs one
  * link, however many stores there are.
  */
-import type { PubKey } from "@lattice/model";
+import { bytesKey, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { SyncSession } from "@lattice/sync";
 import { letGo, linkKey, newLink, type Link } from "./link.ts";
@@ -24,6 +24,7 @@ export class Links {
   readonly #links = new Map<string, Link>();
   /** The links that have a session. In a large team, most have none. */
   readonly #connected = new Set<Link>();
+  #sessionsByPeer: Map<string, SyncSession[]> | undefined;
 
   constructor(options: LinksOptions) {
     this.#options = options;
@@ -78,7 +79,13 @@ export class Links {
     return Array.from(this.#connected, ({ session }) => session!);
   }
 
+  sessionsWith(peer: PubKey): readonly SyncSession[] {
+    this.#sessionsByPeer ??= Map.groupBy(this.sessions(), (session) => bytesKey(session.peer));
+    return this.#sessionsByPeer.get(bytesKey(peer)) ?? [];
+  }
+
   setSession(link: Link, session: SyncSession | undefined): void {
+    this.#sessionsByPeer = undefined;
     link.session = session;
     if (session === undefined) this.#connected.delete(link);
     else this.#connected.add(link);
@@ -109,7 +116,7 @@ export class Links {
     const removed = this.all().filter(isUnwanted);
     for (const link of removed) {
       this.#links.delete(linkKey(link.store, link.peer));
-      this.#connected.delete(link);
+      if (this.#connected.delete(link)) this.#sessionsByPeer = undefined;
       letGo(link);
     }
     return removed;

@@ -5,7 +5,6 @@
  */
 import {
   type Clock,
-  equalBytes,
   LatticeError,
   type PubKey,
   type Random,
@@ -238,7 +237,7 @@ export class NodeParts {
 
   /** When this node last heard from a peer; 0 if never. */
   seenMs(peer: PubKey): number {
-    const live = this.connector.sessions().filter((session) => equalBytes(session.peer, peer));
+    const live = this.connector.sessionsWith(peer);
     return Math.max(this.lastSeen.ms(peer), ...live.map(({ lastHeardMs }) => lastHeardMs));
   }
 

@@ -50,6 +50,10 @@ export class PeerStates {
     }
   }
 
+  get hasDifferences(): boolean {
+    return this.#differences.size > 0;
+  }
+
   /** Describes the problem with a peer's state; empty if none is known. */
   differenceOf(store: Store, peer: PubKey): string {
     const found = this.#differences.get(bytesKey(store.id) + bytesKey(peer));

@@ -21,6 +21,9 @@ export interface PeerVerdict {
   readonly verdict: "same" | "other-set" | "different" | "partial" | "unreachable";
 }
 
+/** Without a reason, each abort would create an error with a stack. */
+const OVER = Symbol("over");
+
 interface Ports {
   readonly clock: Clock;
   readonly connector: Connector;
@@ -85,7 +88,7 @@ async function whenConnected(
     return connector.session(store, peer) ?? (await attempt);
   } finally {
     cancel();
-    ended.abort();
+    ended.abort(OVER);
   }
 }
 

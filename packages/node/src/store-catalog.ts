@@ -28,15 +28,22 @@ export class StoreCatalog {
   readonly #entries = new Map<string, Entry>();
   /** Each write to a child store looks up its root. */
   readonly #rootIds = new WeakMap<StoreRow, StoreId>();
+  /** The entries by the genesis hash of their parent; roots are below the empty key. */
+  readonly #byParent = new Map<string, Map<string, Entry>>();
   #ordered: readonly Entry[] | undefined;
 
   put(entry: Entry): void {
-    this.#entries.set(bytesKey(entry.row.id), entry);
+    const [key, parent] = [bytesKey(entry.row.id), parentKeyOf(entry.row)];
+    this.#entries.set(key, entry);
+    this.#byParent.set(parent, (this.#byParent.get(parent) ?? new Map<string, Entry>()).set(key, entry));
     this.#ordered = undefined;
   }
 
   remove(id: StoreId): void {
+    const entry = this.get(id);
+    if (entry === undefined) return;
     this.#entries.delete(bytesKey(id));
+    this.#byParent.get(parentKeyOf(entry.row))!.delete(bytesKey(id));
     this.#ordered = undefined;
   }
 
@@ -59,23 +66,16 @@ export class StoreCatalog {
 
   /** All entries, parents before their children. */
   entries(): Entry[] {
-    this.#ordered ??= this.#order();
+    this.#ordered ??= this.#descendants("");
     return [...this.#ordered];
   }
 
-  #order(): Entry[] {
-    const byParent = Map.groupBy(this.#entries.values(), ({ row }) =>
-      row.parentHash ? bytesKey(row.parentHash) : "",
-    );
-    const ordered: Entry[] = [];
-    const visit = (parent: string): void => {
-      for (const entry of byParent.get(parent) ?? []) {
-        ordered.push(entry);
-        visit(bytesKey(entry.row.genesisHash));
-      }
-    };
-    visit("");
-    return ordered;
+  #descendants(parent: string, found: Entry[] = []): Entry[] {
+    for (const entry of this.#byParent.get(parent)?.values() ?? []) {
+      found.push(entry);
+      this.#descendants(bytesKey(entry.row.genesisHash), found);
+    }
+    return found;
   }
 
   /** All open stores. */
@@ -118,16 +118,7 @@ export class StoreCatalog {
 
   /** A store and all below it, parents before their children. */
   subtree(top: Entry): Entry[] {
-    const inside = new Set([bytesKey(top.row.genesisHash)]);
-    const isBelow = ({ row }: Entry): boolean =>
-      row.parentHash !== undefined && inside.has(bytesKey(row.parentHash));
-    const found = [top];
-    for (const entry of this.entries()) {
-      if (!isBelow(entry)) continue;
-      inside.add(bytesKey(entry.row.genesisHash));
-      found.push(entry);
-    }
-    return found;
+    return this.#descendants(bytesKey(top.row.genesisHash), [top]);
   }
 
   /** The open stores below a store, at any depth. */
@@ -183,4 +174,8 @@ export class StoreCatalog {
     const text = meant === "" ? `there is no store "${name}": ${hint}` : `no store named "${name}"${meant}`;
     return new LatticeError("not-found", text);
   }
+}
+
+function parentKeyOf({ parentHash }: StoreRow): string {
+  return parentHash === undefined ? "" : bytesKey(parentHash);
 }

@@ -127,6 +127,7 @@ export class Warnings {
 
   /** Lists members that have the same writes but another state. */
   #differencesOf(store: Store): string[] {
+    if (!this.#peerStates.hasDifferences) return [];
     return this.#membership.peersOf(store).flatMap((peer) => {
       const difference = this.#peerStates.differenceOf(store, peer);
       return difference === "" ? [] : [`${this.#membership.labelOf(store, peer)}: ${difference}`];

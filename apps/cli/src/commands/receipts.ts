@@ -56,5 +56,9 @@ export function withWait(command: Command): Command {
 
 /** Lets the next request see the receipts for a write of a moment ago. That request reports any error. */
 export async function refreshReceipts({ client, signal }: Context, store: string): Promise<void> {
-  await (await client()).store.receipts({ store, refresh: true }, { signal }).catch(() => undefined);
+  await (
+    await client()
+  ).store
+    .receipts({ store, refresh: true, brief: true }, { signal })
+    .catch(() => undefined);
 }

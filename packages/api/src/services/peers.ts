@@ -31,17 +31,18 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
     node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
   );
   const forks = Map.groupBy(store.log.forks(), ({ author }) => bytesKey(author));
-  const { items, next } = pageOf(node.membersOf(store).members(), ({ key }) => key, wish);
+  const members = node.membersOf(store);
+  const { items, next } = pageOf(members.members(), ({ key }) => key, wish);
   const peers = items.map(({ key, name, role }) => {
-    const self = bytesKey(key) === bytesKey(node.self);
+    const self = equalBytes(key, node.self);
     return {
       peer: key,
       name,
       role: roleName(role),
-      ...grantOf(node.membersOf(store), key),
+      ...grantOf(members, key),
       software: node.softwareOf(key),
       self,
-      outranked: outranks(node.membersOf(store), { admin: node.self, member: key }),
+      outranked: outranks(members, { admin: node.self, member: key }),
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
       seenMs: BigInt(node.seenMs(key)),
@@ -51,8 +52,8 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
       ...(self ? { route: "", relayed: "" } : connectionOf(node, store, key)),
     };
   });
-  const former = wish.cursor.length > 0 ? [] : node.membersOf(store).formerMembers();
-  return { peers, next, former: former.map((member) => toFormer(node.membersOf(store), member)) };
+  const former = wish.cursor.length > 0 ? [] : members.formerMembers();
+  return { peers, next, former: former.map((member) => toFormer(members, member)) };
 }
 
 function outranks(members: SystemState, { admin, member }: { admin: PubKey; member: PubKey }): boolean {

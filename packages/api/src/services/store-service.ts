@@ -154,10 +154,11 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     explain: async ({ store, subject }) => explain(node, node.open(store), subject),
     why: (request, { signal }) => why(node, request, signal),
     listPeers: async ({ store, ...wish }) => listPeers(node, node.open(store), wish),
-    receipts: async ({ store, awayMs, refresh }) => {
+    receipts: async ({ store, awayMs, refresh, brief }) => {
       if (refresh) await node.holdings.refresh(node.open(store));
       await node.whenSwitched(store);
       const fileCount = await onlyHereFileCount(node, node.open(store), { asks: refresh });
+      if (brief) return daemon.ReceiptsReply.create();
       return receiptsReply(node, node.open(store), { awayMs: Number(awayMs), fileCount });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),

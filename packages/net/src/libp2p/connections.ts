@@ -5,6 +5,7 @@
  * a race, or a probe, which the peer is about to close.
  */
 import type { Connection, PeerId } from "@libp2p/interface";
+import { equalBytes, type PubKey } from "@lattice/model";
 import { formatEndpoint, isLoopback, parseEndpoint, scopeOfHost, type Scope } from "../address.ts";
 import { parseBrowserEndpoint } from "../browser-address.ts";
 import { UNUSED_MS } from "../limits.ts";
@@ -71,6 +72,13 @@ export class Connections {
       )
       .filter((connection) => !isDirect || relayOf(connection) === undefined)
       .sort((a, b) => numberOf(b) - numberOf(a));
+  }
+
+  /** Cheaper than `to`, because it needs no peer id. */
+  hasAny(peer: PubKey): boolean {
+    return this.#libp2p
+      .getConnections()
+      .some(({ remotePeer: { publicKey } }) => publicKey !== undefined && equalBytes(publicKey.raw, peer));
   }
 
   closeIfUnusedLater(connection: Connection, afterMs: number = UNUSED_MS): void {

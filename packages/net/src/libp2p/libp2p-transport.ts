@@ -25,6 +25,7 @@ import { abortConnection, Connections } from "./connections.ts";
 import type { Dialling } from "./dialling.ts";
 import type { Host } from "./host.ts";
 import type { Libp2pTraversal } from "./libp2p-traversal.ts";
+import { UnreachableError } from "../unreachable-error.ts";
 import { peerIdOf, pubKeyOf } from "./peer-key.ts";
 import { PeerDialler } from "./peer-dialler.ts";
 import { StreamChannel } from "./stream-channel.ts";
@@ -167,6 +168,7 @@ export class Libp2pTransport implements Transport {
   /** Uses an existing connection that has room, otherwise a new one. An existing one can turn out to be dead. */
   async #open(wanted: WantedStream, ways: OpenOptions): Promise<Channel> {
     const canDial = (ways.addresses?.length ?? 0) + (ways.tunnels?.length ?? 0) > 0;
+    if (!canDial && !this.#connections.hasAny(wanted.peer)) throw new UnreachableError([]);
     const open = this.#connections.to(peerIdOf(wanted.peer), ways);
     const existing = open.find((connection) => this.#places.hasFree(connection, wanted.protocol));
     if (existing !== undefined) {

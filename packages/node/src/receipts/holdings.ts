@@ -64,7 +64,14 @@ export class Holdings {
   of(store: Store, { awayMs = AWAY_MS }: { awayMs?: number | undefined } = {}): StoreHoldings {
     const { log, author, durableWseq } = store;
     const awayBeforeMs = Math.max(0, this.#options.clock.now() - awayMs);
-    const members = this.#others(store).map((member) => this.#holding(store, member, awayBeforeMs));
+    const awayBefore = u64be(hlcFromMs(awayBeforeMs)) as IntentionId;
+    const roster = this.#options.membership.of(store);
+    const writes = ownWrites(store);
+    const members = this.#others(store).map((member): MemberHolding => {
+      const holding = this.#holding(store, member, writes);
+      const isSilent = !holding.isOnline && holding.activeMs < awayBeforeMs;
+      return { ...holding, isAway: isSilent && roster.roleAt(member.key, awayBefore) !== Role.UNSPECIFIED };
+    });
     const receipts = members.flatMap(({ key }) => this.#receipt(store, key) ?? []);
     const active = members
       .filter(({ isAway }) => !isAway)
@@ -147,22 +154,16 @@ export class Holdings {
     return holders;
   }
 
-  #holding(store: Store, member: Member, awayBeforeMs: number): MemberHolding {
-    const { connector, membership } = this.#options;
+  #holding(store: Store, member: Member, writes: readonly Tip[]): Omit<MemberHolding, "isAway"> {
     const { key } = member;
     const receipt = this.#receipt(store, key);
-    const isOnline = connector.session(store, key) !== undefined;
-    const activeMs = this.#activeMs(store, key);
-    const awayBefore = u64be(hlcFromMs(awayBeforeMs)) as IntentionId;
-    const isNew = membership.of(store).roleAt(key, awayBefore) === Role.UNSPECIFIED;
     return {
       ...member,
       lackedCount: receipt && lackedCount(store.log, receipt),
-      hasOwnWrites: this.#confirms(store, key, ownWrites(store)),
+      hasOwnWrites: this.#confirms(store, key, writes),
       isOutdated: this.#isOutdated(store, key),
-      isOnline,
-      activeMs,
-      isAway: !isOnline && !isNew && activeMs < awayBeforeMs,
+      isOnline: this.#options.connector.session(store, key) !== undefined,
+      activeMs: this.#activeMs(store, key),
     };
   }
 

@@ -2347,6 +2347,12 @@ export interface ReceiptsRequest {
      * @generated from protobuf field: bool refresh = 3
      */
     refresh: boolean;
+    /**
+     * Leaves the reply empty, for a caller that only wants the refresh.
+     *
+     * @generated from protobuf field: bool brief = 4
+     */
+    brief: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ReceiptsReply
@@ -4197,7 +4203,8 @@ class ReceiptsRequest$Type extends MessageType<ReceiptsRequest> {
         super("lattice.daemon.v1.ReceiptsRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "away_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 3, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "brief", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
