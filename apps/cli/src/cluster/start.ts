@@ -11,6 +11,7 @@ import { aborted } from "../signals.ts";
 import { packageVersion } from "../version.ts";
 import { readPem } from "./client.ts";
 import { listOf } from "./endpoint-words.ts";
+import { leaseReadsOf } from "./lease-reads.ts";
 import { wholeNumber } from "./words.ts";
 
 const CLIENT_DEFAULT = "127.0.0.1:2379";
@@ -94,6 +95,7 @@ function memberOptions(context: Context, args: CommandArguments, told: Set<strin
     quotaBytes: numberOf(args, "quota-backend-bytes"),
     electionTimeoutMs: numberOf(args, "election-timeout"),
     heartbeatMs: numberOf(args, "heartbeat-interval"),
+    leaseReads: leaseReadsOf(args),
     frontKind: frontKind(args),
     release: packageVersion(),
     log: logTo(context, told),

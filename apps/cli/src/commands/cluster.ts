@@ -50,6 +50,12 @@ const START_FLAGS: readonly Flag[] = [
   { name: "quota-backend-bytes", value: "N", help: "size limit of the state (2 GiB)" },
   { name: "election-timeout", value: "MS", help: "leader silence before a new election (1000)" },
   { name: "heartbeat-interval", value: "MS", help: "time between heartbeats of the leader (100)" },
+  { name: "lease-reads", help: "let the leader answer reads without asking others; relies on clocks" },
+  {
+    name: "clock-drift",
+    value: "PERCENT",
+    help: "how much faster one clock may run, with --lease-reads (10)",
+  },
   { name: "front", value: "KIND", help: "HTTP/2 implementation: own or native (Node's)" },
   { name: "cert-file", value: "FILE", help: "server certificate for clients" },
   { name: "key-file", value: "FILE", help: "private key of that certificate" },

@@ -60,6 +60,11 @@ export interface ClusterMemberOptions {
   readonly electionTimeoutMs?: number | undefined;
   readonly heartbeatMs?: number | undefined;
   /**
+   * Lets the leader answer reads without asking the others. `driftMax` is the fraction by which one member's clock may
+   * run faster than another's. Default: off.
+   */
+  readonly leaseReads?: { readonly driftMax: number } | undefined;
+  /**
    * Base-2 logarithm of the cost of hashing a password, like etcd's `--bcrypt-cost`. Applies to passwords
    * that are set from now on.
    */

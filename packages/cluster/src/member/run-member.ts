@@ -93,7 +93,7 @@ async function startNode(
     const node = await RaftNode.start<Outcome>({
       ...{ id, machine, snapshotCount, tailCount, clock, bootstrap },
       requestTimeoutMs: requestTimeoutMsOf(options),
-      raft: { electionTimeoutMs, heartbeatMs },
+      raft: { electionTimeoutMs, heartbeatMs, lease: options.leaseReads },
       openLog: () => openRaftLog({ directory: join(dataDirectory, "log") }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
