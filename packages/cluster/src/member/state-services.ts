@@ -3,11 +3,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb, EtcdError, EtcdErrors } from "@lattice/etcd-proto";
 import { crc32 } from "@lattice/model";
 import { NOBODY } from "@lattice/raft";
+import { ETCD_VERSION } from "../services/etcd-version.ts";
 import type { Snapshot } from "../services/maintenance-service.ts";
 import type { MemberParts } from "./member-parts.ts";
-
-/** The version of etcd whose API this is. Clients use it to detect features. */
-const ETCD_VERSION = "3.4.23";
 
 const ALARM_NAMES: Readonly<Record<number, string>> = etcdserverpb.AlarmType;
 

@@ -37,7 +37,7 @@ test("the status describes the member", async () => {
   await put(seat, "k", "1");
   const status = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
   expect(status).toMatchObject({
-    version: "3.4.23",
+    version: "3.6.5",
     leader: BigInt(seat.member.id),
     errors: [],
     isLearner: false,
