@@ -81,11 +81,20 @@ export interface TlsOptions {
   readonly cert: string | Uint8Array;
   /** The authorities for client certificates. If set, clients without a valid certificate are refused. */
   readonly clientCa?: string | Uint8Array;
+  readonly policy?: TlsPolicy;
+}
+
+/** Restricts the handshake. The fields are those of `node:tls`. */
+export interface TlsPolicy {
+  readonly ciphers?: string;
+  readonly minVersion?: "TLSv1.2" | "TLSv1.3";
+  readonly maxVersion?: "TLSv1.2" | "TLSv1.3";
 }
 
 export interface GrpcFrontOptions {
   /** Methods by path. Other paths get UNIMPLEMENTED. */
   readonly methods: ReadonlyMap<string, Method>;
+  /** With a slash in it, this is the path of a Unix socket. */
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;

@@ -3,14 +3,15 @@ import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 
 export class Peer {
-  /** "127.0.0.1:4321", "[::1]:4321" */
+  /** "127.0.0.1:4321", "[::1]:4321", or "unix" */
   readonly remote: string;
   /** The common name of its certificate, if that was verified. */
   readonly commonName: string | undefined;
 
   constructor(socket: Socket) {
-    const { remoteAddress = "", remotePort = 0 } = socket;
-    this.remote = `${remoteAddress.includes(":") ? `[${remoteAddress}]` : remoteAddress}:${remotePort}`;
+    const { remoteAddress, remotePort = 0 } = socket;
+    const host = remoteAddress?.includes(":") === true ? `[${remoteAddress}]` : remoteAddress;
+    this.remote = host === undefined ? "unix" : `${host}:${remotePort}`;
     this.commonName = socket instanceof TLSSocket ? commonNameOf(socket) : undefined;
   }
 }

@@ -2,13 +2,14 @@
 import type { TlsOptions as NodeTlsOptions } from "node:tls";
 import type { TlsOptions } from "./call.ts";
 
-export function nodeTlsOptions({ key, cert, clientCa }: TlsOptions): NodeTlsOptions {
+export function nodeTlsOptions({ key, cert, clientCa, policy }: TlsOptions): NodeTlsOptions {
   const asks = clientCa !== undefined;
   return {
     key: pem(key),
     cert: pem(cert),
     // The minimum that RFC 9113 §9.2 requires.
     minVersion: "TLSv1.2",
+    ...policy,
     ALPNProtocols: ["h2"],
     requestCert: asks,
     rejectUnauthorized: asks,

@@ -5,7 +5,7 @@ import { connect as connectTls, type ConnectionOptions as TlsOptions } from "nod
 import type { PeerAddress } from "./peer-network.ts";
 
 /** In PEM format. */
-export interface PeerCredentials {
+export interface PeerCredentials extends Pick<TlsOptions, "ciphers" | "minVersion" | "maxVersion"> {
   readonly key: string | Buffer;
   readonly cert: string | Buffer;
   /**
@@ -13,6 +13,8 @@ export interface PeerCredentials {
    * connect, and are verified against it.
    */
   readonly ca?: string | Buffer | undefined;
+  /** Overrides for the connections that this member opens: another certificate, or no check of the other side. */
+  readonly dialing?: Pick<TlsOptions, "key" | "cert" | "rejectUnauthorized"> | undefined;
 }
 
 export async function readCredentials(files: {
@@ -35,7 +37,7 @@ export function dial(
 ): { readonly socket: Socket; readonly isConnectedBy: "connect" | "secureConnect" } {
   const { host, port } = address;
   if (!address.tls) return { socket: connect({ host, port }), isConnectedBy: "connect" };
-  const options: TlsOptions = { host, port, ...credentials };
+  const options: TlsOptions = { host, port, ...credentials, ...credentials?.dialing };
   if (isIP(host) === 0) options.servername = host;
   return { socket: connectTls(options), isConnectedBy: "secureConnect" };
 }
