@@ -2,7 +2,11 @@ export { startClusterMember } from "./member/start-cluster-member.ts";
 export { timingOf, type Timing } from "./member/timing.ts";
 export type { ClusterMember, ClusterMemberStatus, Ended } from "./member/running-member.ts";
 export { restoreSnapshot, type RestoredMember, type RestoreOptions } from "./restore/restore-snapshot.ts";
+export { JWT_METHODS, type JwtMethod, type JwtOptions } from "./auth/jwt-tokens.ts";
+export { REQUEST_BYTES_CEILING } from "./limits.ts";
+export type { AutoCompaction } from "./member/compaction-schedule.ts";
 export type {
+  ClientAddress,
   ClientEndpoint,
   ClusterMemberOptions,
   InitialCluster,
@@ -10,3 +14,4 @@ export type {
   LogLevel,
   PeerEndpoint,
 } from "./member/options.ts";
+export { ETCD_VERSION } from "./services/etcd-version.ts";

@@ -2,6 +2,8 @@
 
 /** etcd's `--max-request-bytes`, for the proposed request. */
 export const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
+/** The highest value for it: the log takes requests of 32 MiB, which include the user and the session. */
+export const REQUEST_BYTES_CEILING = 31 << 20;
 /** gRPC messages may be larger than requests by this much, as in etcd, so that clients get etcd's error. */
 export const MESSAGE_OVERHEAD_BYTES = 512 << 10;
 /** A larger range response waits for a free slot on its connection. */

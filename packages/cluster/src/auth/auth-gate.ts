@@ -8,6 +8,7 @@ import { EtcdError, GrpcCode } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import type { RequestUser } from "../machine/request.ts";
 import type { AuthState } from "./auth-state.ts";
+import type { JwtTokens } from "./jwt-tokens.ts";
 import { refuseKnown } from "./key-checks.ts";
 import { TOKEN_WAIT_MS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
@@ -17,6 +18,8 @@ type Found = RequestUser | undefined;
 
 export interface AuthGateOptions {
   readonly auth: AuthState;
+  /** If set, only these tokens are accepted. */
+  readonly jwt?: JwtTokens | undefined;
   /** The last log index that this member has applied. */
   readonly appliedIndex: () => number;
   /** Resolves when this member has applied `index`. Rejects when the signal is aborted. */
@@ -37,6 +40,7 @@ export class AuthGate {
   callerOf(call: Caller): Found | Promise<Found> {
     const token = call.metadata.get("token") ?? call.metadata.get("authorization");
     if (token === undefined) return this.#named(call.commonName);
+    if (this.#options.jwt !== undefined) return this.#subjectOf(token, this.#options.jwt);
     return this.#holderOf(token) ?? this.#whenKnown(token, call.signal);
   }
 
@@ -46,6 +50,7 @@ export class AuthGate {
    */
   async nameOf(call: Caller): Promise<string | undefined> {
     const user = await this.callerOf(call);
+    if (this.#isOutdated(user)) throw EtcdError.of("authOldRevision");
     return user?.name ?? (call.commonName === "" ? undefined : call.commonName);
   }
 
@@ -93,6 +98,7 @@ export class AuthGate {
       } catch (error) {
         if (!isOldRevision(error) || call.signal.aborted) throw error;
         user = await this.callerOf(call);
+        if (this.#isOutdated(user)) throw error;
       }
     }
   }
@@ -101,6 +107,22 @@ export class AuthGate {
     const { auth } = this.#options;
     if (commonName === undefined || commonName === "" || !auth.isEnabled) return undefined;
     return { name: commonName, authRevision: auth.revision };
+  }
+
+  /** As in etcd, an invalid token does no harm while authentication is disabled. */
+  #subjectOf(token: string, jwt: JwtTokens): Found {
+    const { auth } = this.#options;
+    const user = jwt.verify(token);
+    if (user === undefined && auth.isEnabled) throw EtcdError.of("invalidAuthToken");
+    // The issuer may be ahead of this member, and permissions are checked at this member's revision.
+    return user && { name: user.name, authRevision: Math.min(user.authRevision, auth.revision) };
+  }
+
+  /** A JSON Web Token cannot be revoked. Instead, every change of users or roles makes its owner log in again. */
+  #isOutdated(user: Found): boolean {
+    const { auth, jwt } = this.#options;
+    if (jwt === undefined || user === undefined || !auth.isEnabled) return false;
+    return user.authRevision < auth.revision;
   }
 
   #holderOf(token: string): Found {

@@ -14,6 +14,7 @@ import type { MemberPort, ServiceMethods } from "../services/member-port.ts";
 import { unaryMethod } from "../services/unary-method.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { AuthAnswer, AuthState } from "./auth-state.ts";
+import type { JwtTokens } from "./jwt-tokens.ts";
 import { TOKEN_LETTERS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
 import type { Passwords } from "./passwords.ts";
@@ -23,6 +24,7 @@ export interface AuthServiceOptions {
   readonly gate: AuthGate;
   readonly member: MemberPort;
   readonly passwords: Passwords;
+  readonly jwt?: JwtTokens | undefined;
 }
 
 export function authService(options: AuthServiceOptions): ServiceMethods {
@@ -36,8 +38,10 @@ class AuthService {
   readonly #gate: AuthGate;
   readonly #member: MemberPort;
   readonly #passwords: Passwords;
+  readonly #jwt: JwtTokens | undefined;
 
-  constructor({ auth, gate, member, passwords }: AuthServiceOptions) {
+  constructor({ auth, gate, member, passwords, jwt }: AuthServiceOptions) {
+    this.#jwt = jwt;
     this.#auth = auth;
     this.#gate = gate;
     this.#member = member;
@@ -171,6 +175,10 @@ class AuthService {
     await this.#member.readBarrier(call);
     for (;;) {
       const user = await this.#checkPassword(name, password);
+      if (this.#jwt !== undefined) {
+        if (user.authRevision !== this.#auth.revision) continue;
+        return { ...this.#headed(), token: this.#jwt.sign(user) };
+      }
       try {
         const body = utf8(randomLetters(TOKEN_LETTERS));
         const done = await this.#member.propose({ kind: RequestKind.AUTHENTICATE, body, user, call });

@@ -11,6 +11,8 @@ interface TokenHolder {
 }
 
 export class AuthTokens {
+  /** How long a token lasts after its last use. */
+  ttlMs: number = TOKEN_TTL_MS;
   readonly #now: () => number;
   /** Ordered by last use, oldest first. */
   readonly #holders = new Map<string, TokenHolder>();
@@ -26,7 +28,7 @@ export class AuthTokens {
       if (holder.expiresAtMs > now && this.#holders.size < TOKENS_MAX) break;
       this.#holders.delete(oldest);
     }
-    this.#holders.set(token, { user, expiresAtMs: now + TOKEN_TTL_MS });
+    this.#holders.set(token, { user, expiresAtMs: now + this.ttlMs });
   }
 
   /** Returns the token's user, if it is valid, and extends its lifetime. */
@@ -36,7 +38,7 @@ export class AuthTokens {
     this.#holders.delete(token);
     const now = this.#now();
     if (holder.expiresAtMs <= now) return undefined;
-    holder.expiresAtMs = now + TOKEN_TTL_MS;
+    holder.expiresAtMs = now + this.ttlMs;
     this.#holders.set(token, holder);
     return holder.user;
   }

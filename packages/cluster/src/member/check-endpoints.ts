@@ -1,11 +1,15 @@
 /**
- * Checks certificates and the client port before a member starts, so that such mistakes do not stop it
+ * Checks certificates, keys and client ports before a member starts, so that such mistakes do not stop it
  * halfway.
  */
 import { createSecureContext } from "node:tls";
 import { assertCanListen } from "@lattice/grpc-front";
 import { LatticeError } from "@lattice/model";
-import type { ClusterMemberOptions } from "./options.ts";
+import { checkJwtOptions } from "../auth/jwt-tokens.ts";
+import type { ClientAddress, ClusterMemberOptions } from "./options.ts";
+import { peerAddressesOf } from "./peer-url.ts";
+
+type Address = Pick<ClientAddress, "host" | "port">;
 
 interface Credentials {
   readonly key: string | Uint8Array;
@@ -14,19 +18,32 @@ interface Credentials {
 }
 
 /**
- * Rejects with `in-use` if the client port is taken, and with `invalid-argument` if a certificate is invalid
+ * Rejects with `in-use` if a client port is taken, and with `invalid-argument` if a certificate is invalid
  * or clients and members share a port.
  */
-export async function checkEndpoints({ client, peer }: ClusterMemberOptions): Promise<void> {
-  checkCredentials("clients", client.tls && { ...client.tls, ca: client.tls.clientCa });
+export async function checkEndpoints(options: ClusterMemberOptions): Promise<void> {
+  const { client, moreClients = [], metrics = [], peer, jwt } = options;
+  const fronts = [client, ...moreClients, ...metrics];
+  for (const { tls } of fronts) checkCredentials("clients", tls && { ...tls, ca: tls.clientCa });
   checkCredentials("members", peer.tls);
-  await assertCanListen(client);
-  if (client.port !== peer.port || client.port === 0) return;
-  try {
-    await assertCanListen(client, peer);
-  } catch (error) {
-    const text = `clients and members cannot both use port ${client.port}: choose another port for one of them`;
-    throw new LatticeError("invalid-argument", text, { cause: error });
+  const { key, cert } = peer.tls?.dialing ?? {};
+  if (typeof key === "string" && typeof cert === "string") checkCredentials("members", { key, cert });
+  if (jwt !== undefined) checkJwtOptions(jwt);
+  for (const [at, front] of fronts.entries()) {
+    await assertCanListen(front);
+    await checkApart(front, fronts.slice(0, at), "two client addresses");
+    await checkApart(front, peerAddressesOf(peer), "clients and members");
+  }
+}
+
+async function checkApart(one: Address, others: readonly Address[], who: string): Promise<void> {
+  for (const other of others.filter(({ port }) => port === one.port && port !== 0)) {
+    try {
+      await assertCanListen(one, other);
+    } catch (error) {
+      const text = `${who} cannot both use port ${one.port}: choose another port for one of them`;
+      throw new LatticeError("invalid-argument", text, { cause: error });
+    }
   }
 }
 

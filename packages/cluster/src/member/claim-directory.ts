@@ -2,6 +2,7 @@
  * Claims a data directory and determines which member of which cluster it belongs to. A new directory gets
  * its identity from the initial members of a new cluster, or from the cluster that it joins.
  */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { logIndex, membershipOf, membersOf, NO_INDEX, type MemberId } from "@lattice/raft";
@@ -15,7 +16,7 @@ import { askForCluster, type DescribedCluster } from "./cluster-description.ts";
 import { clusterIdOf, firstMemberId, idText } from "./identity.ts";
 import { readMemberFile, writeMemberFile, type MemberFile } from "./member-file.ts";
 import type { ClusterMemberOptions, InitialCluster } from "./options.ts";
-import { readPeerUrl } from "./peer-url.ts";
+import { peerUrl, readPeerUrl, shareAddress } from "./peer-url.ts";
 
 export interface Seat extends MemberFile {
   readonly bootstrap: Bootstrap | undefined;
@@ -24,6 +25,7 @@ export interface Seat extends MemberFile {
 const TOKEN_DEFAULT = "lattice-cluster";
 const LOCK_NAME = "LOCK";
 const CONTENTS = ["cluster.json", "log", "state", "snapshot"];
+const ETCD_CONTENTS = ["member/snap", "member/wal"];
 
 /** Throws `in-use`, `disk-full`, or `failed-precondition` if the directory cannot be used. */
 export function lockDirectory(directory: string): ClaimedDirectory {
@@ -42,12 +44,22 @@ export async function takeSeat(options: ClusterMemberOptions): Promise<Seat> {
   const { dataDirectory, initial, join: addresses } = options;
   const file = readMemberFile(dataDirectory);
   if (file !== undefined) return seatOf(options, file);
+  refuseEtcdData(dataDirectory);
   if (initial !== undefined && addresses !== undefined) {
     throw unfit("use --initial for a new cluster or --join for an existing one, not both");
   }
   if (initial !== undefined) return firstSeat(options, initial);
   if (addresses !== undefined) return joiningSeat(options, addresses);
   throw unfit(`${dataDirectory} is new: add --initial to create a cluster, or --join to join one`);
+}
+
+/** An empty member beside etcd's files would look as if all data were lost. */
+function refuseEtcdData(directory: string): void {
+  if (!ETCD_CONTENTS.some((name) => existsSync(join(directory, name)))) return;
+  throw unfit(
+    `${directory} holds etcd's data, which Lattice does not use in place: move it to a new directory with ` +
+      `"lattice cluster snapshot restore", or copy a running etcd with "lattice cluster import"`,
+  );
 }
 
 function seatOf(options: ClusterMemberOptions, file: MemberFile): Seat {
@@ -60,6 +72,7 @@ function seatOf(options: ClusterMemberOptions, file: MemberFile): Seat {
   if (initial === undefined) return { ...file, bootstrap: undefined };
   const first = firstMembers(initial, isTls(options));
   if (first.clusterId !== file.clusterId && file.isFirst) {
+    if (initial.mayDiffer === true) return { ...file, bootstrap: undefined };
     throw unfit(
       `${dataDirectory} belongs to cluster ${idText(file.clusterId)}, but --initial describes cluster ` +
         `${idText(first.clusterId)}: to change the members of a running cluster, use "cluster member"`,
@@ -73,9 +86,13 @@ async function firstSeat(options: ClusterMemberOptions, initial: InitialCluster)
   const { clusterId, rows, bootstrap } = firstMembers(initial, isTls(options));
   const own = rows.find((row) => row.name === name);
   if (own === undefined) throw unfit(`"${name}" is not one of the initial members: ${names(rows)}`);
-  const ownUrl = advertisedUrl(options);
-  if (!own.peerUrls.includes(ownUrl)) {
-    throw unfit(`"${name}" has the address ${own.peerUrls[0]} in --initial, but ${ownUrl} in --peer`);
+  const ownUrls = advertisedUrls(options);
+  if (!(await shareAddress(own.peerUrls, ownUrls))) {
+    const [all, one] =
+      initial.mayDiffer === true
+        ? ["--initial-cluster", "--initial-advertise-peer-urls"]
+        : ["--initial", "--peer"];
+    throw unfit(`"${name}" has the address ${own.peerUrls[0]} in ${all}, but ${ownUrls.join()} in ${one}`);
   }
   await refuseAmnesia({ options, clusterId, rows, own });
   const file = { clusterId, memberId: own.id, name, isFirst: true, known: { asOf: NO_INDEX, rows } };
@@ -102,25 +119,34 @@ async function refuseAmnesia(parts: {
   if (hasStarted) {
     throw unfit(
       `"${own.name}" is already a member of cluster ${idText(clusterId)}, but ${options.dataDirectory} is empty: ` +
-        `remove member ${idText(own.id)}, add it again, and start it with --join`,
+        `remove member ${idText(own.id)}, add it again, and start it with --join or --initial-cluster-state existing`,
     );
   }
 }
 
 async function joiningSeat(options: ClusterMemberOptions, addresses: readonly string[]): Promise<Seat> {
   const { name, dataDirectory, peer } = options;
+  if (addresses.length === 0) {
+    throw unfit(
+      `${dataDirectory} is new, and no other member is given: list the members of the cluster to join`,
+    );
+  }
   const urls = addresses.map((address) => readPeerUrl(address, peer.tls !== undefined));
   const described = await askForCluster(urls, asking(options));
-  const own = ownRow(described, options);
+  const own = await ownRow(described, options);
   const { cluster: clusterId, asOf, rows } = described;
   const file = { clusterId, memberId: own.id, name, isFirst: false, known: { asOf, rows } };
   writeMemberFile(dataDirectory, file);
   return { ...file, bootstrap: undefined };
 }
 
-function ownRow({ cluster, membership, rows }: DescribedCluster, options: ClusterMemberOptions): MemberRow {
-  const url = advertisedUrl(options);
-  const own = rows.find((row) => row.peerUrls.includes(url));
+async function ownRow(
+  { cluster, membership, rows }: DescribedCluster,
+  options: ClusterMemberOptions,
+): Promise<MemberRow> {
+  const urls = advertisedUrls(options);
+  const url = urls.join();
+  const own = await rowAt(urls, rows);
   if (own === undefined || !membersOf(membership).includes(own.id)) {
     throw unfit(`cluster ${idText(cluster)} has no member at ${url}: add it first with "cluster member add"`);
   }
@@ -133,9 +159,19 @@ function ownRow({ cluster, membership, rows }: DescribedCluster, options: Cluste
   return own;
 }
 
-/** The URL at which other members reach this one. */
-function advertisedUrl({ peer }: ClusterMemberOptions): string {
-  return readPeerUrl(peer.advertise ?? `${peer.host}:${peer.port}`, peer.tls !== undefined);
+/** Asks DNS only if no member has one of the URLs as it is written. */
+async function rowAt(urls: readonly string[], rows: readonly MemberRow[]): Promise<MemberRow | undefined> {
+  const exact = rows.find(({ peerUrls }) => peerUrls.some((url) => urls.includes(url)));
+  if (exact !== undefined) return exact;
+  const matches = await Promise.all(rows.map(({ peerUrls }) => shareAddress(peerUrls, urls)));
+  return rows[matches.indexOf(true)];
+}
+
+/** The URLs at which other members reach this one. */
+function advertisedUrls({ peer }: ClusterMemberOptions): readonly string[] {
+  const tls = peer.tls !== undefined;
+  const texts = peer.advertise?.split(",") ?? [peerUrl({ host: peer.host, port: peer.port, tls })];
+  return texts.map((text) => readPeerUrl(text, tls));
 }
 
 /** Returns the initial members and the start of their log. The result is the same on each of them. */

@@ -37,6 +37,7 @@ export interface MemberChangerOptions {
   readonly leaderCalls: LeaderCalls;
   readonly clock: MonotonicClock;
   readonly timeoutMs: number;
+  readonly learnersMax?: number | undefined;
 }
 
 const METHOD = "cluster.change-members";
@@ -129,7 +130,8 @@ export class MemberChanger implements MemberChanges {
     const { rows, membership } = this.#view();
     if (isTaken(peerUrls, rows)) throw EtcdError.of("peerUrlExist");
     const listeners = rows.filter((row) => isListener(membership, row));
-    if (isLearner && listeners.length >= LEARNERS_MAX) throw EtcdError.of("tooManyLearners");
+    const { learnersMax = LEARNERS_MAX } = this.#options;
+    if (isLearner && listeners.length >= learnersMax) throw EtcdError.of("tooManyLearners");
     const id = addedMemberId(this.#options.clusterId, peerUrls, randomBytes(8).toString("hex"));
     await this.#proposeRow({ id, isLearner, name: "", peerUrls, clientUrls: [] });
     // The member becomes a voter by itself when it runs and has caught up. Until then, the majority does not

@@ -36,7 +36,7 @@ const SERVICES = [
 
 export function memberMethods(
   parts: MemberParts,
-  { passwordCost }: Pick<ClusterMemberOptions, "passwordCost"> = {},
+  { passwordCost, requestBytesMax, txnOpsMax, watchProgressMs }: Partial<ClusterMemberOptions> = {},
 ): ReadonlyMap<string, Method> {
   const methods = new Map<string, Method>();
   const add = (service: Iterable<readonly [string, Method]>): void => {
@@ -49,11 +49,14 @@ export function memberMethods(
   const reader = new AuthorizedReader(machine, gate);
   const swept = (): Promise<void> => sweeper.finished();
   const wasDone = (session: RequestSession): boolean => machine.sessions.has(session);
-  add(kvService({ member, gate, reader, header, term, checkRoom, wasDone, swept }));
+  add(
+    kvService({ member, gate, reader, header, term, checkRoom, wasDone, swept, requestBytesMax, txnOpsMax }),
+  );
   add(
     watchService({
       member,
       hub,
+      progressMs: watchProgressMs,
       header,
       term,
       leader,
@@ -88,7 +91,15 @@ export function memberMethods(
       moveLeader: (to) => leadership.transfer(to),
     }),
   );
-  add(authService({ auth: machine.auth, gate, member, passwords: new Passwords({ cost: passwordCost }) }));
+  add(
+    authService({
+      auth: machine.auth,
+      gate,
+      member,
+      jwt: parts.jwt,
+      passwords: new Passwords({ cost: passwordCost }),
+    }),
+  );
   add(lockService(methods));
   add(electionService(methods));
   add(healthService(parts.health, new Set(SERVICES.map(({ typeName }) => typeName))));

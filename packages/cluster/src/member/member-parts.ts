@@ -3,6 +3,7 @@ import { Health } from "@lattice/api/supervision";
 import type { MemberId } from "@lattice/raft";
 import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import { AuthGate } from "../auth/auth-gate.ts";
+import type { JwtTokens } from "../auth/jwt-tokens.ts";
 import { NO_LEADER_TIMEOUTS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
@@ -41,6 +42,8 @@ export interface MemberPartsOptions {
   readonly requestTimeoutMs: number;
   readonly dataDirectory: string;
   readonly quotaBytes: number;
+  readonly learnersMax?: number | undefined;
+  readonly jwt?: JwtTokens | undefined;
   /** The release of the program that runs this member. */
   readonly release: string;
   readonly log: Log;
@@ -79,6 +82,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
   const appliedWaiters = new AppliedWaiters();
   const gate = new AuthGate({
     auth: machine.auth,
+    jwt: options.jwt,
     appliedIndex: () => machine.applied.index,
     waitApplied: (index, cancelled) => appliedWaiters.wait(index, cancelled),
   });
@@ -86,7 +90,14 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
   return {
     ...options,
     ...{ leadership, members, port, space, appliedWaiters, gate, headerWriter },
-    changer: new MemberChanger({ ...shared, self, clusterId, members, timeoutMs: requestTimeoutMs }),
+    changer: new MemberChanger({
+      ...shared,
+      self,
+      clusterId,
+      members,
+      timeoutMs: requestTimeoutMs,
+      learnersMax: options.learnersMax,
+    }),
     leases: new MemberLeases({ ...shared, electionTimeoutMs, requestTimeoutMs }),
     stores: openStoreHost({ ...shared, clusterId, members, space, gate }),
     sweeper: new CompactionSweeper({ ...shared, signal }),

@@ -1,13 +1,19 @@
 /** The options of a member. */
 import type { TlsOptions } from "@lattice/grpc-front";
-import type { PeerCredentials } from "@lattice/raft-net";
+import type { PeerAddress, PeerCredentials } from "@lattice/raft-net";
 import type { StoreType } from "@lattice/store";
+import type { JwtOptions } from "../auth/jwt-tokens.ts";
+import type { AutoCompaction } from "./compaction-schedule.ts";
 
-export interface ClientEndpoint {
+export interface ClientAddress {
+  /** With a slash in it, this is the path of a Unix socket. */
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;
   readonly tls?: TlsOptions | undefined;
+}
+
+export interface ClientEndpoint extends ClientAddress {
   /** The URLs (`http://HOST:PORT`) at which clients reach the member, if they differ from host and port. */
   readonly advertise?: readonly string[] | undefined;
 }
@@ -16,7 +22,12 @@ export interface PeerEndpoint {
   readonly host: string;
   readonly port: number;
   readonly tls?: PeerCredentials | undefined;
-  /** The address (`HOST:PORT` or a URL) at which other members reach it, if it differs from host and port. */
+  /** The addresses to listen on instead of host and port. Each has its own choice of TLS. */
+  readonly listen?: readonly PeerAddress[] | undefined;
+  /**
+   * The address (`HOST:PORT` or a URL) at which other members reach it, if it differs from host and port. Several
+   * are separated by commas.
+   */
   readonly advertise?: string | undefined;
 }
 
@@ -26,6 +37,8 @@ export interface InitialCluster {
   readonly members: Readonly<Record<string, string>>;
   /** Distinguishes clusters that use the same addresses at different times. */
   readonly token?: string | undefined;
+  /** Lets an existing directory start although it belongs to a cluster with other initial members, as in etcd. */
+  readonly mayDiffer?: boolean | undefined;
 }
 
 export type LogLevel = "info" | "warn" | "error";
@@ -36,6 +49,10 @@ export interface ClusterMemberOptions {
   /** Created if it does not exist. */
   readonly dataDirectory: string;
   readonly client: ClientEndpoint;
+  /** Further addresses for clients. */
+  readonly moreClients?: readonly ClientAddress[] | undefined;
+  /** Addresses that serve only health and metrics. */
+  readonly metrics?: readonly ClientAddress[] | undefined;
   readonly peer: PeerEndpoint;
   /**
    * A new directory needs either `initial` or `join`. For an existing one, `initial` is compared with its
@@ -49,6 +66,20 @@ export interface ClusterMemberOptions {
   /** The number of older entries to keep for members that are slightly behind. */
   readonly tailCount?: number | undefined;
   readonly quotaBytes?: number | undefined;
+  /** The size of a write. Default: 1.5 MiB. At most `REQUEST_BYTES_CEILING`. */
+  readonly requestBytesMax?: number | undefined;
+  /** The operations in a transaction. Default: 128. */
+  readonly txnOpsMax?: number | undefined;
+  /** The learners that this member admits while it leads. Default: 1. */
+  readonly learnersMax?: number | undefined;
+  /** The interval of progress reports for watches without events. Default: 10 minutes. */
+  readonly watchProgressMs?: number | undefined;
+  /** Default: the history stays until a client compacts it. */
+  readonly autoCompaction?: AutoCompaction | undefined;
+  /** How long a simple token lasts after its last use. Default: 5 minutes. */
+  readonly tokenTtlMs?: number | undefined;
+  /** Uses JSON Web Tokens instead of simple ones. All members need the same method and key. */
+  readonly jwt?: JwtOptions | undefined;
   /** Store types that the cluster can hold beside its keys. All members must use the same code for them. */
   readonly storeTypes?: readonly StoreType[] | undefined;
   /** Stores to create if they do not exist: store types by name. */

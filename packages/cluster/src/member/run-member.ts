@@ -1,6 +1,5 @@
 /** Runs a member on an opened state: its Raft node with log and network, its parts, and the gRPC server for clients. */
 import { join } from "node:path";
-import { openFront, openNativeFront, type GrpcFront } from "@lattice/grpc-front";
 import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type PeerEvents, type TcpPeers } from "@lattice/raft-net";
 import {
@@ -11,23 +10,21 @@ import {
   type RaftNodeEvents,
 } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
-import {
-  MESSAGE_OVERHEAD_BYTES,
-  QUOTA_BYTES_DEFAULT,
-  REQUEST_BYTES_MAX,
-  REQUEST_TIMEOUT_MS,
-} from "../limits.ts";
+import { JwtTokens } from "../auth/jwt-tokens.ts";
+import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind } from "../machine/request.ts";
 import { encodeKnownTypes } from "../store/known-types.ts";
+import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
 import { LocalMember } from "./local-member.ts";
-import { memberMethods } from "./member-methods.ts";
 import type { MemberParts } from "./member-parts.ts";
+import { openFronts } from "./open-fronts.ts";
 import { prepareMachine } from "./open-machine.ts";
 import type { ClientEndpoint, ClusterMemberOptions, Log } from "./options.ts";
+import { peerAddressesOf } from "./peer-url.ts";
 import { publishMember } from "./publish-member.ts";
 import { RunningMember, type ClusterMember, type Ended } from "./running-member.ts";
 import type { Timing } from "./timing.ts";
@@ -53,6 +50,7 @@ const clock = systemMonotonicClock;
 export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, seat, lock, machine } = run;
   await prepareMachine(machine, seat);
+  if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
   const over = Promise.withResolvers<Ended>();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
@@ -65,11 +63,13 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   lock.keep();
   const member: LocalMember = createMember(run, node, peers);
   try {
-    const front = await openClientFront(member.parts, options);
-    startTasks(member.parts, options, front.port);
+    const front = await openFronts(member.parts, options);
+    startTasks(member.parts, options);
+    const clientUrls = options.client.advertise ?? [urlOf(options.client, front.port)];
     return new RunningMember({
       member,
       front,
+      published: publishMember({ ...member.parts, clientUrls }),
       peerPort: peers.addresses[0]!.port,
       lock,
       over: over.promise,
@@ -140,14 +140,16 @@ function createMember(
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
     ...{ dataDirectory, quotaBytes, release, log },
     requestTimeoutMs: requestTimeoutMsOf(options),
+    learnersMax: options.learnersMax,
+    jwt: options.jwt && new JwtTokens(options.jwt),
     connected: () => peers.connected,
   });
 }
 
 /** Starts tasks that succeed once the cluster has a leader. */
-function startTasks(parts: MemberParts, { client, stores = {} }: ClusterMemberOptions, port: number): void {
+function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: ClusterMemberOptions): void {
   void createStores({ ...parts, wanted: stores });
-  void publishMember({ ...parts, clientUrls: client.advertise ?? [urlOf(client, port)] });
+  if (autoCompaction !== undefined) void compactAutomatically(autoCompaction, parts);
 }
 
 function listenToPeers(
@@ -155,22 +157,7 @@ function listenToPeers(
   { clusterId: cluster, memberId: id }: Seat,
   events: PeerEvents,
 ): Promise<TcpPeers> {
-  const { host, port, tls } = peer;
-  const listen = [{ host, port, tls: tls !== undefined }];
-  return listenTcpPeers({ cluster, id, listen, credentials: tls, events });
-}
-
-function openClientFront(parts: MemberParts, options: ClusterMemberOptions): Promise<GrpcFront> {
-  const { client, frontKind = "own" } = options;
-  const open = frontKind === "own" ? openFront : openNativeFront;
-  const { host, port, tls } = client;
-  return open({
-    methods: memberMethods(parts, options),
-    host,
-    port,
-    ...(tls === undefined ? {} : { tls }),
-    requestBytesMax: REQUEST_BYTES_MAX + MESSAGE_OVERHEAD_BYTES,
-  });
+  return listenTcpPeers({ cluster, id, listen: peerAddressesOf(peer), credentials: peer.tls, events });
 }
 
 function requestTimeoutMsOf({ electionTimeoutMs }: Timing): number {
@@ -178,6 +165,7 @@ function requestTimeoutMsOf({ electionTimeoutMs }: Timing): number {
 }
 
 function urlOf({ host, tls }: ClientEndpoint, port: number): string {
+  if (host.includes("/")) return `${tls === undefined ? "unix" : "unixs"}://${host}`;
   return `${tls === undefined ? "http" : "https"}://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 

@@ -25,6 +25,8 @@ export interface ClusterMember extends AsyncDisposable {
   readonly name: string;
   readonly ports: { readonly client: number; readonly peer: number };
   status(): ClusterMemberStatus;
+  /** Resolves when the cluster knows this member's addresses and it has a leader; with false if it stops first. */
+  ready(): Promise<boolean>;
   /** Resolves when the member has ended, for any reason, and has released its directory and ports. Never rejects. */
   readonly ended: Promise<Ended>;
   /** Can be called twice. With `transfer`, a leader hands leadership over first. */
@@ -37,6 +39,8 @@ const GRACE_MS = 1_000;
 export interface RunningMemberOptions {
   readonly member: LocalMember;
   readonly front: GrpcFront;
+  /** Resolves when the cluster knows the name and the client addresses of the member. */
+  readonly published: Promise<void>;
   readonly peerPort: number;
   readonly lock: ClaimedDirectory;
   /** Resolves if the member must end by itself. */
@@ -75,6 +79,13 @@ export class RunningMember implements ClusterMember {
 
   status(): ClusterMemberStatus {
     return this.#options.member.status();
+  }
+
+  async ready(): Promise<boolean> {
+    const { leadership, signal } = this.#options.member.parts;
+    await this.#options.published;
+    while (!leadership.hasLeader && !signal.aborted) await leadership.nextChange();
+    return !signal.aborted;
   }
 
   stop({ transfer = false }: { readonly transfer?: boolean } = {}): Promise<void> {

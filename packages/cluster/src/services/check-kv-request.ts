@@ -29,8 +29,8 @@ export function checkDeleteRange({ key }: etcdserverpb.DeleteRangeRequest): void
   if (key.length === 0) refuse("emptyKey");
 }
 
-export function checkTxn(request: TxnRequest): void {
-  checkShape(request, TXN_OPS_MAX);
+export function checkTxn(request: TxnRequest, opsMax: number = TXN_OPS_MAX): void {
+  checkShape(request, opsMax);
   checkPutOnce(request.success);
   checkPutOnce(request.failure);
 }

@@ -58,6 +58,8 @@ export interface KvServiceOptions {
   readonly wasDone: (session: RequestSession) => boolean;
   /** Resolves when compacted history has been removed from storage. */
   readonly swept: (call: CallContext) => Promise<void>;
+  readonly requestBytesMax?: number | undefined;
+  readonly txnOpsMax?: number | undefined;
 }
 
 interface Proposal {
@@ -125,7 +127,7 @@ class KvService {
     const request = decodeMessage(TxnRequest, bytes);
     const serializable = isSerializable(request);
     member.admit(call, { isServedByLearner: serializable });
-    checkTxn(request);
+    checkTxn(request, this.#options.txnOpsMax);
     if (!isReadOnly(request)) {
       const session = sessionOf(call.metadata);
       if (session === undefined || !wasDone(session)) checkRoom(bytes.length);
@@ -151,8 +153,8 @@ class KvService {
   }
 
   #propose(call: CallContext, { kind, body, session }: Proposal): Promise<Done> {
-    const { member, gate } = this.#options;
-    if (body.length > REQUEST_BYTES_MAX) throw EtcdError.of("requestTooLarge");
+    const { member, gate, requestBytesMax = REQUEST_BYTES_MAX } = this.#options;
+    if (body.length > requestBytesMax) throw EtcdError.of("requestTooLarge");
     const done = gate.asCaller(call, (user) => member.propose({ kind, body, user, session, call }));
     return done as Promise<Done>;
   }

@@ -19,6 +19,7 @@ export interface WatchServiceOptions {
   readonly header: HeaderWriter;
   readonly term: () => number;
   readonly leader: LeaderWatch;
+  readonly progressMs?: number | undefined;
   /**
    * Identifies the caller and returns its permission for these keys. Throws an `EtcdError` if the caller's
    * token is invalid.
@@ -47,7 +48,7 @@ async function serve(options: WatchServiceOptions, call: StreamCall): Promise<vo
     member.admit(call);
     const fault = Promise.withResolvers<never>();
     const stream = new WatchStream({ hub, sink: call, header, term, failed: fault.reject });
-    const progress = setInterval(() => stream.reportIdle(), WATCH_PROGRESS_MS);
+    const progress = setInterval(() => stream.reportIdle(), options.progressMs ?? WATCH_PROGRESS_MS);
     progress.unref();
     const leavePermissions = options.onPermissionsChanged(() => stream.recheck());
     try {

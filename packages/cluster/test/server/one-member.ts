@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import type { TlsOptions } from "@lattice/grpc-front";
-import { startClusterMember, type ClusterMember } from "../../src/index.ts";
+import { startClusterMember, type ClusterMember, type ClusterMemberOptions } from "../../src/index.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
 
 export interface OneMember extends AsyncDisposable {
@@ -15,9 +15,10 @@ export interface OneMember extends AsyncDisposable {
 export interface OneMemberOptions {
   readonly tls?: TlsOptions;
   readonly channel?: ChannelCredentials;
+  readonly options?: Partial<ClusterMemberOptions>;
 }
 
-export async function startOneMember({ tls, channel }: OneMemberOptions = {}): Promise<OneMember> {
+export async function startOneMember({ tls, channel, options }: OneMemberOptions = {}): Promise<OneMember> {
   const directory = mkdtempSync(join(tmpdir(), "lattice-member-"));
   const member = await startClusterMember({
     name: "m",
@@ -29,6 +30,7 @@ export async function startOneMember({ tls, channel }: OneMemberOptions = {}): P
     passwordCost: 4,
     electionTimeoutMs: 100,
     heartbeatMs: 20,
+    ...options,
   });
   const client = new GrpcClient(`127.0.0.1:${member.ports.client}`, channel);
   await client.untilServing();

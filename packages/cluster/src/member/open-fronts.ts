@@ -1,0 +1,31 @@
+/** Opens a server on each client address of a member. */
+import { openFront, openNativeFront, type GrpcFront, type GrpcFrontOptions } from "@lattice/grpc-front";
+import { MESSAGE_OVERHEAD_BYTES, REQUEST_BYTES_MAX } from "../limits.ts";
+import { memberMethods } from "./member-methods.ts";
+import type { MemberParts } from "./member-parts.ts";
+import type { ClientAddress, ClusterMemberOptions } from "./options.ts";
+
+/** Returns them as one front, which has the port of the first. */
+export async function openFronts(parts: MemberParts, options: ClusterMemberOptions): Promise<GrpcFront> {
+  const { client, moreClients = [], frontKind = "own", requestBytesMax = REQUEST_BYTES_MAX } = options;
+  const open = frontKind === "own" ? openFront : openNativeFront;
+  const served = {
+    methods: memberMethods(parts, options),
+    requestBytesMax: requestBytesMax + MESSAGE_OVERHEAD_BYTES,
+  };
+  const fronts: GrpcFront[] = [];
+  const close: GrpcFront["close"] = async (how) => {
+    await Promise.all(fronts.map((front) => front.close(how)));
+  };
+  try {
+    for (const address of [client, ...moreClients]) fronts.push(await open({ ...served, ...at(address) }));
+  } catch (error) {
+    await close({ graceMs: 0 });
+    throw error;
+  }
+  return { port: fronts[0]!.port, close, [Symbol.asyncDispose]: () => close() };
+}
+
+function at({ host, port, tls }: ClientAddress): Pick<GrpcFrontOptions, "host" | "port" | "tls"> {
+  return { host, port, ...(tls !== undefined && { tls }) };
+}
