@@ -218,6 +218,9 @@ importers:
       '@lattice/model':
         specifier: workspace:*
         version: link:../../packages/model
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../../packages/net
       '@lattice/proto':
         specifier: workspace:*
         version: link:../../packages/proto
@@ -233,9 +236,15 @@ importers:
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
+      koffi:
+        specifier: 3.3.4
+        version: 3.3.4
       uqr:
         specifier: 0.1.3
         version: 0.1.3
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
       yargs:
         specifier: 18.2.0
         version: 18.2.0

@@ -16,7 +16,7 @@ import { parseSync, Visitor } from "oxc-parser";
 /** From top to bottom. Each package lists the workspace packages that its `src` may import. */
 export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
-    "apps/cli": ["model", "proto", "check", "api", "runtime", "cluster", "etcd-proto"],
+    "apps/cli": ["model", "proto", "check", "api", "net", "runtime", "cluster", "etcd-proto"],
     "apps/web": ["model", "proto", "api", "http-client"],
     "examples/counter-store": ["store"],
     "examples/editor-page": ["browser", "runtime", "yjs"],

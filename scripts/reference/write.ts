@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { apiReference } from "./api-reference.ts";
 import { cliReference } from "./cli-reference.ts";
+import { etcdFlagsReference } from "./etcd-flags-reference.ts";
 import { manPage } from "./man-page.ts";
 import { REFERENCE_FILES } from "./files.ts";
 import { root } from "../run.ts";
@@ -18,5 +19,6 @@ function write(file: string, text: string): void {
 }
 
 write(REFERENCE_FILES.cli, cliReference());
+write(REFERENCE_FILES.etcdFlags, etcdFlagsReference());
 write(REFERENCE_FILES.man, manPage());
 write(REFERENCE_FILES.api, apiReference());

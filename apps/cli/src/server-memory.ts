@@ -19,8 +19,7 @@ export function settleServerMemory(argv: readonly string[]): void {
   const isServer = argv[0] === "cluster" && argv[1] === "start";
   if (!isServer || process.platform !== "linux" || typeof process.execve !== "function") return;
   if (Object.keys(SETTINGS).some((name) => process.env[name] !== undefined)) return;
-  const [entry] = process.argv.slice(1);
-  const words = [process.execPath, ...process.execArgv, entry!, ...argv];
+  const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   try {
     process.execve(process.execPath, words, { ...process.env, ...SETTINGS, ...ownCompileCache() });
   } catch {

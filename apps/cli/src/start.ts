@@ -1,12 +1,14 @@
 /** Runs `main` with the streams, signals and exit code of this process. */
 import { constants } from "node:os";
 import process from "node:process";
+import { argumentsOf } from "./etcd-link.ts";
 import { keepHeapSmall } from "./keep-heap-small.ts";
 import { settleServerMemory } from "./server-memory.ts";
 import type { SignalName } from "./world.ts";
 
 export async function start(): Promise<void> {
-  settleServerMemory(process.argv.slice(2));
+  const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
+  settleServerMemory(argv);
   const [{ main }, { systemNodeAccess }] = await Promise.all([
     import("./main.ts"),
     import("./node-access.ts"),
@@ -24,7 +26,7 @@ export async function start(): Promise<void> {
   });
   process.stderr.on("error", () => {});
   const code = await main({
-    argv: process.argv.slice(2),
+    argv,
     env: process.env,
     input: process.stdin,
     output: process.stdout,

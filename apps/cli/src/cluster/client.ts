@@ -60,21 +60,25 @@ export function endpointsOf({ session }: Context, args: CommandArguments): reado
   return endpoints.length === 0 ? [ENDPOINT_DEFAULT] : endpoints;
 }
 
-export function readPem(args: CommandArguments, flag: string): string | undefined {
+function readPem(args: CommandArguments, flag: string): string | undefined {
   const path = args.value(flag);
-  if (path === undefined) return undefined;
-  const text = decodeText(readNamed(path, flag));
-  if (text?.includes("-----BEGIN ") === true) return text;
-  throw new UsageError(`--${flag}: the file "${path}" is not a PEM file, which starts with -----BEGIN`);
+  return path === undefined ? undefined : readPemFile(path, `--${flag}`);
 }
 
-function readNamed(path: string, flag: string): Uint8Array {
+/** `origin` is the flag or variable that names the file. */
+export function readPemFile(path: string, origin: string): string {
+  const text = decodeText(readNamed(path, origin));
+  if (text?.includes("-----BEGIN ") === true) return text;
+  throw new UsageError(`${origin}: the file "${path}" is not a PEM file, which starts with -----BEGIN`);
+}
+
+export function readNamed(path: string, origin: string): Uint8Array {
   try {
     return readFileSync(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw new UsageError(
-      `--${flag}: the file "${path}" ${code === "ENOENT" ? "does not exist" : "cannot be read"}`,
+      `${origin}: the file "${path}" ${code === "ENOENT" ? "does not exist" : "cannot be read"}`,
     );
   }
 }

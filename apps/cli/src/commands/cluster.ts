@@ -24,7 +24,7 @@ const RANGE_FLAGS: readonly Flag[] = [
   { name: "from-key", help: "KEY and all keys after it" },
 ];
 
-const START_FLAGS: readonly Flag[] = [
+export const START_FLAGS: readonly Flag[] = [
   { name: "name", value: "NAME", help: "name of this member, as in --initial" },
   { name: "data", value: "DIR", help: "data directory" },
   { name: "client", value: "HOST:PORT", help: "address for clients (127.0.0.1:2379)" },
@@ -65,6 +65,8 @@ const START_FLAGS: readonly Flag[] = [
   { name: "peer-key-file", value: "FILE", help: "private key of that certificate" },
   { name: "peer-trusted-ca-file", value: "FILE", help: "CA of member certificates" },
   { name: "peer-client-cert-auth", help: "require member certificates; always on if members use TLS" },
+  { name: "etcd-flags", help: "list etcd's flags and ETCD_… variables, which work as well" },
+  { name: "like-etcd", help: "use etcd's defaults, even without any of its flags and variables" },
 ];
 
 export const clusterCommands: readonly Command[] = [
@@ -74,6 +76,7 @@ export const clusterCommands: readonly Command[] = [
     group: "cluster",
     summary: "Run a member of a cluster until SIGINT or SIGTERM",
     flags: START_FLAGS,
+    parsesItself: true,
     endsItself: true,
     run: async (context, args) => (await import("../cluster/start.ts")).startMember(context, args),
   },

@@ -29,6 +29,8 @@ export interface Command {
   readonly summary: string;
   readonly positionals?: readonly Positional[];
   readonly flags?: readonly Flag[];
+  /** The command parses its flags itself, and gets all its words as the list `words`. */
+  readonly parsesItself?: boolean;
   /** The output of `--json`: the name of a message in daemon.proto or etcd's protos, or a description. */
   readonly json?: JsonAnswer;
   /** The command ends on its own after a signal and may take its time. */

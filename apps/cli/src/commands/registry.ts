@@ -92,9 +92,13 @@ export function parseCommand(
   command: Command,
   words: readonly string[],
 ): { args: CommandArguments; given: FlagValues } {
-  const flags = [...lineFlagsOf(command), ...(command.flags ?? [])];
+  const flags = [...lineFlagsOf(command), ...(command.parsesItself === true ? [] : (command.flags ?? []))];
   const given = takeFlags(words.slice(command.path.length), flags);
   if (given.switches.has("help")) return { args: emptyArguments(), given };
+  if (command.parsesItself === true) {
+    const positionals = new Map([["words", [...given.words, ...(given.literal ?? [])]]]);
+    return { args: new CommandArguments({ ...given, positionals }), given };
+  }
   const rest = (command.positionals ?? []).some(
     (positional) => positional.rest === true && positional.plain !== true,
   );

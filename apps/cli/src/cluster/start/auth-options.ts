@@ -1,0 +1,51 @@
+/** How a member issues tokens and hashes passwords. */
+import { JWT_METHODS, type ClusterMemberOptions, type JwtOptions } from "@lattice/cluster";
+import { readNamed } from "../client.ts";
+import { Settings } from "./settings.ts";
+
+const TOKEN_OPTIONS = ["sign-method", "priv-key", "pub-key", "ttl"];
+/** Our default cost of 15 takes as long as bcrypt's 10. */
+const COST_ABOVE_BCRYPT = 5;
+const COST_MAX = 20;
+
+export function authOptions(
+  settings: Settings,
+): Pick<ClusterMemberOptions, "jwt" | "tokenTtlMs" | "passwordCost"> {
+  const ttlSeconds = settings.integer("auth-token-ttl", { min: 0 }) ?? 0;
+  const cost = settings.integer("bcrypt-cost", { min: 4, max: 31 });
+  return {
+    jwt: jwtOptions(settings),
+    tokenTtlMs: ttlSeconds === 0 ? undefined : ttlSeconds * 1000,
+    passwordCost: cost === undefined ? undefined : Math.min(cost + COST_ABOVE_BCRYPT, COST_MAX),
+  };
+}
+
+function jwtOptions(settings: Settings): JwtOptions | undefined {
+  const [kind = "simple", ...pairs] = settings.list("auth-token");
+  if (kind === "simple") return undefined;
+  if (kind !== "jwt") throw settings.invalid("auth-token", "is not simple or jwt", kind);
+  const options = tokenOptions(settings, pairs);
+  const method = options.choice("sign-method", JWT_METHODS);
+  if (method === undefined) throw settings.invalid("auth-token", "needs a method, such as sign-method=RS256");
+  const ttlMs = options.durationMs("ttl");
+  const read = (name: string): Uint8Array | undefined => {
+    const path = options.value(name);
+    return path === undefined ? undefined : readNamed(path, options.origin(name));
+  };
+  return {
+    method,
+    ttlMs: ttlMs === 0 ? undefined : ttlMs,
+    privateKey: read("priv-key"),
+    publicKey: read("pub-key"),
+  };
+}
+
+function tokenOptions(settings: Settings, pairs: readonly string[]): Settings {
+  const given = pairs.map((pair) => {
+    const [, name = "", text = ""] = /^([^=]+)=(.*)$/.exec(pair) ?? [];
+    if (TOKEN_OPTIONS.includes(name))
+      return { name, text, origin: `${name} in ${settings.origin("auth-token")}` };
+    throw settings.invalid("auth-token", `is not an option; use ${TOKEN_OPTIONS.join("=…, ")}=…`, pair);
+  });
+  return new Settings(given, { isLikeEtcd: true, warnings: [] });
+}

@@ -1,0 +1,243 @@
+/** The flags of etcd 3.4, 3.5 and 3.6, and what a member does with each. Help and reference come from this table. */
+
+/** Why a flag is refused, and the values that ask for nothing. An empty value never asks for anything. */
+interface Refusal {
+  readonly fate: "refused";
+  readonly text: string;
+  readonly harmless?: readonly string[];
+}
+
+type Fate = { readonly fate: "honoured" | "ignored"; readonly text: string } | Refusal;
+
+export type EtcdFlag = Fate & {
+  readonly name: string;
+  /** Name of the value in help; undefined for a switch. */
+  readonly value: string | undefined;
+};
+
+/** Each flag is written as `name` for a switch, or `name VALUE`. */
+function flags(fate: Fate, ...usages: readonly string[]): EtcdFlag[] {
+  return usages.map((usage) => {
+    const [name, value] = usage.split(" ");
+    return { ...fate, name: name!, value };
+  });
+}
+
+function honoured(usage: string, text: string): EtcdFlag[] {
+  return flags({ fate: "honoured", text }, usage);
+}
+
+function ignored(text: string, ...usages: readonly string[]): EtcdFlag[] {
+  return flags({ fate: "ignored", text }, ...usages);
+}
+
+function refused(why: Omit<Refusal, "fate">, ...usages: readonly string[]): EtcdFlag[] {
+  return flags({ fate: "refused", ...why }, ...usages);
+}
+
+export const ETCD_FLAGS: readonly EtcdFlag[] = [
+  honoured("name NAME", "name of this member (default)"),
+  honoured("data-dir DIR", "data directory (NAME.etcd)"),
+  honoured("config-file FILE", "read these settings from a YAML file instead of flags and variables"),
+  honoured("version", "print the version of etcd whose API this is"),
+  honoured(
+    "listen-client-urls URL,…",
+    "http, https, unix or unixs addresses for clients (http://localhost:2379)",
+  ),
+  honoured(
+    "listen-client-http-urls URL,…",
+    "more addresses for clients; all of them serve both gRPC and HTTP",
+  ),
+  honoured("listen-metrics-urls URL,…", "addresses that serve only health and metrics"),
+  honoured("listen-peer-urls URL,…", "http or https addresses for other members (http://localhost:2380)"),
+  honoured("advertise-client-urls URL,…", "addresses that clients use (those it listens on)"),
+  honoured("initial-advertise-peer-urls URL,…", "addresses that members use (its own in --initial-cluster)"),
+  honoured("initial-cluster NAME=URL,…", "members of the cluster, for a new directory (only this member)"),
+  honoured("initial-cluster-state STATE", "new, or existing to join after member add (new)"),
+  honoured("initial-cluster-token TEXT", "distinguishes new clusters with the same addresses (etcd-cluster)"),
+  honoured("heartbeat-interval MS", "time between heartbeats of the leader (100)"),
+  honoured("election-timeout MS", "leader silence before a new election (1000)"),
+  honoured("snapshot-count N", "entries between snapshots (1000)"),
+  honoured("snapshot-catchup-entries N", "entries that stay for followers that are behind (5000)"),
+  honoured("quota-backend-bytes N", "size limit of the state; 0 is the default, below 0 is no limit (2 GiB)"),
+  honoured(
+    "max-request-bytes N",
+    "size limit of a write, up to 31 MiB; one value stays below 2 MiB (1.5 MiB)",
+  ),
+  honoured("max-txn-ops N", "operations in a transaction (128)"),
+  honoured("max-learners N", "learners in the cluster (1)"),
+  honoured("watch-progress-notify-interval DURATION", "time between progress reports of idle watches (10m)"),
+  honoured("auto-compaction-mode MODE", "periodic or revision (periodic)"),
+  honoured("auto-compaction-retention AMOUNT", "history to keep: hours, a duration or revisions (0: all)"),
+  honoured("auth-token KIND", "simple, or jwt,sign-method=…,priv-key=…,pub-key=…,ttl=… (simple)"),
+  honoured("auth-token-ttl SECONDS", "lifetime of a simple token after its last use (300)"),
+  honoured("bcrypt-cost N", "effort of hashing a new password; each step doubles it (10)"),
+  honoured("cert-file FILE", "server certificate for clients"),
+  honoured("key-file FILE", "private key of that certificate"),
+  honoured("trusted-ca-file FILE", "CA of client certificates"),
+  honoured("client-cert-auth", "require client certificates"),
+  honoured("auto-tls", "create a self-signed certificate for clients at each start"),
+  honoured("peer-cert-file FILE", "certificate for connections between members"),
+  honoured("peer-key-file FILE", "private key of that certificate"),
+  honoured("peer-client-cert-file FILE", "another certificate for connections that this member opens"),
+  honoured("peer-client-key-file FILE", "private key of that certificate"),
+  honoured("peer-trusted-ca-file FILE", "CA of member certificates"),
+  honoured("peer-client-cert-auth", "require member certificates; always on with --peer-trusted-ca-file"),
+  honoured("peer-auto-tls", "encrypt between members with self-signed certificates, which nobody verifies"),
+  honoured("cipher-suites NAME,…", "cipher suites for TLS 1.2, by their IANA names"),
+  honoured("tls-min-version VERSION", "TLS1.2 or TLS1.3 (TLS1.2)"),
+  honoured("tls-max-version VERSION", "TLS1.2 or TLS1.3 (TLS1.3)"),
+  honoured("log-level LEVEL", "debug, info, warn, error, panic or fatal (info)"),
+  honoured("log-format FORMAT", "json or console (console)"),
+  honoured("log-outputs TARGET,…", "stderr, stdout or files; default and systemd/journal mean stderr"),
+  ignored("the log is always in the data directory", "wal-dir DIR"),
+  ignored(
+    "these tune etcd's storage",
+    ...[
+      "max-snapshots N",
+      "max-wals N",
+      "backend-bbolt-freelist-type TYPE",
+      "backend-batch-interval DURATION",
+    ],
+    ...[
+      "backend-batch-limit N",
+      "compaction-batch-limit N",
+      "compaction-sleep-interval DURATION",
+      "memory-mlock",
+    ],
+    ...["bootstrap-defrag-threshold-megabytes N", "experimental-txn-mode-write-with-shared-buffer"],
+    "experimental-stop-grpc-service-on-defrag",
+  ),
+  ignored("writes are always flushed to disk", "unsafe-no-fsync"),
+  ignored(
+    "these tune etcd's connections",
+    ...["max-concurrent-streams N", "grpc-keepalive-min-time DURATION", "grpc-keepalive-interval DURATION"],
+    ...["grpc-keepalive-timeout DURATION", "socket-reuse-port", "socket-reuse-address"],
+    ...["raft-read-timeout DURATION", "raft-write-timeout DURATION", "experimental-set-member-localaddr"],
+  ),
+  ignored(
+    "these tune etcd's elections and upgrades",
+    ...["initial-election-tick-advance", "downgrade-check-time DURATION", "v2-deprecation PHASE"],
+  ),
+  ignored(
+    "these are always on",
+    ...["pre-vote", "strict-reconfig-check", "enable-grpc-gateway"],
+    ...["experimental-enable-lease-checkpoint", "experimental-enable-lease-checkpoint-persist"],
+  ),
+  ignored(
+    'members do not compare their data by themselves; "lattice cluster status --hash" does',
+    ...["experimental-initial-corrupt-check", "corrupt-check-time DURATION"],
+    ...["experimental-compact-hash-check-enabled", "compact-hash-check-time DURATION"],
+  ),
+  ignored("the gates of etcd 3.6 stand for flags of this list", "feature-gates NAME=BOOL,…"),
+  ignored(
+    "the JSON gateway needs no certificate of its own",
+    "client-cert-file FILE",
+    "client-key-file FILE",
+  ),
+  ignored("self-signed certificates do not expire", "self-signed-cert-validity YEARS"),
+  ignored(
+    "a member's certificate is never compared with the address that it connects from",
+    "peer-skip-client-san-verification",
+  ),
+  ignored(
+    "these tune etcd's logs, profiles and traces",
+    ...[
+      "logger NAME",
+      "debug",
+      "log-package-levels LEVELS",
+      "enable-log-rotation",
+      "log-rotation-config-json JSON",
+    ],
+    ...["warning-apply-duration DURATION", "warning-unary-request-duration DURATION", "enable-pprof"],
+    ...["metrics DETAIL", "enable-distributed-tracing", "distributed-tracing-address ADDRESS"],
+    ...["distributed-tracing-service-name NAME", "distributed-tracing-instance-id ID"],
+    "distributed-tracing-sampling-rate N",
+  ),
+  ignored(
+    "these tune discovery and the v2 proxy, which are refused",
+    ...["discovery-fallback MODE", "discovery-proxy URL", "discovery-srv-name NAME"],
+    ...["discovery-dial-timeout DURATION", "discovery-request-timeout DURATION"],
+    ...["discovery-keepalive-time DURATION", "discovery-keepalive-timeout DURATION"],
+    ...["discovery-insecure-transport", "discovery-insecure-skip-tls-verify", "discovery-cert FILE"],
+    ...["discovery-key FILE", "discovery-cacert FILE", "discovery-user NAME", "discovery-password TEXT"],
+    ...["proxy-failure-wait MS", "proxy-refresh-interval MS", "proxy-dial-timeout MS"],
+    ...["proxy-write-timeout MS", "proxy-read-timeout MS"],
+  ),
+  refused(
+    { text: "list the members in --initial-cluster instead" },
+    ...["discovery URL", "discovery-srv DOMAIN", "discovery-endpoints URL,…", "discovery-token TEXT"],
+  ),
+  refused(
+    { text: 'create a new cluster from a snapshot with "lattice cluster snapshot restore" instead' },
+    "force-new-cluster",
+  ),
+  refused(
+    { text: "there is no v2 API; remove the setting once all clients use v3", harmless: ["off"] },
+    ...["enable-v2", "experimental-enable-v2v3 PREFIX", "proxy MODE"],
+  ),
+  refused(
+    { text: "revoked certificates would be accepted; replace the CA instead" },
+    ...["client-crl-file FILE", "peer-crl-file FILE"],
+  ),
+  refused(
+    { text: "all certificates of the CA would be accepted; use a CA that signs only the allowed ones" },
+    ...[
+      "client-cert-allowed-hostname NAME,…",
+      "peer-cert-allowed-cn NAME,…",
+      "peer-cert-allowed-hostname NAME,…",
+    ],
+  ),
+  refused(
+    {
+      text: "HTTP requests are not filtered by origin or host; use TLS with client certificates",
+      harmless: ["*"],
+    },
+    ...["cors ORIGIN,…", "host-whitelist HOST,…"],
+  ),
+].flat();
+
+/** Flags that also exist with `experimental-` before their name, in older versions. */
+export const ONCE_EXPERIMENTAL: ReadonlySet<string> = new Set([
+  ...[
+    "watch-progress-notify-interval",
+    "snapshot-catchup-entries",
+    "max-learners",
+    "backend-bbolt-freelist-type",
+  ],
+  ...[
+    "compaction-batch-limit",
+    "compaction-sleep-interval",
+    "memory-mlock",
+    "bootstrap-defrag-threshold-megabytes",
+  ],
+  ...[
+    "downgrade-check-time",
+    "corrupt-check-time",
+    "compact-hash-check-time",
+    "peer-skip-client-san-verification",
+  ],
+  ...["warning-apply-duration", "warning-unary-request-duration", "enable-distributed-tracing"],
+  ...["distributed-tracing-address", "distributed-tracing-service-name", "distributed-tracing-instance-id"],
+  "distributed-tracing-sampling-rate",
+]);
+
+/** Other gates are refused, because they may ask for something that matters. */
+export const FEATURE_GATES: readonly string[] = [
+  ...[
+    "AllAlpha",
+    "AllBeta",
+    "CompactHashCheck",
+    "InitialCorruptCheck",
+    "LeaseCheckpoint",
+    "LeaseCheckpointPersist",
+  ],
+  ...["SetMemberLocalAddr", "StopGRPCServiceOnDefrag", "TxnModeWriteWithSharedBuffer"],
+];
+
+/** Finds a flag by any of its names. */
+export function findEtcdFlag(name: string): EtcdFlag | undefined {
+  const plain = name === "log-output" ? "log-outputs" : name.replace(/^experimental-/, "");
+  const wanted = name === "log-output" || ONCE_EXPERIMENTAL.has(plain) ? plain : name;
+  return ETCD_FLAGS.find((flag) => flag.name === wanted);
+}

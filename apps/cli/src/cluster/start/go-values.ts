@@ -1,0 +1,20 @@
+/** Parses values as Go writes them. Each function returns undefined for an invalid text. */
+
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ...{ ns: 1e-6, us: 1e-3, µs: 1e-3, μs: 1e-3 },
+  ...{ ms: 1, s: 1_000, m: 60_000, h: 3_600_000 },
+};
+const DURATION_PART = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g;
+
+export function parseGoBoolean(text: string): boolean | undefined {
+  if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
+  return ["0", "f", "F", "false", "FALSE", "False"].includes(text) ? false : undefined;
+}
+
+/** Such as `300ms`, `1.5h` or `2h45m`. */
+export function parseGoDurationMs(text: string): number | undefined {
+  if (text === "0") return 0;
+  if (text === "" || text.replace(DURATION_PART, "") !== "") return undefined;
+  const parts = [...text.matchAll(DURATION_PART)];
+  return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * UNIT_MS[unit!]!, 0);
+}

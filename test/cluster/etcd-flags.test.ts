@@ -1,0 +1,265 @@
+/** Member processes that are started as etcd would be, through a link of that name. */
+import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect, type ConnectionOptions } from "node:tls";
+import { parseEnv } from "node:util";
+import { describe, expect, onTestFinished, test } from "vitest";
+import {
+  calls,
+  EtcdClient,
+  etcdserverpb,
+  freePorts,
+  GrpcChannel,
+} from "../../packages/testkit/src/clusters/index.ts";
+
+const ENTRY = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
+const PKI = join(import.meta.dirname, "../../packages/raft-net/test/certificates");
+const has = (program: string): boolean => spawnSync(program, ["--help"]).error === undefined;
+
+type Variables = NodeJS.Dict<string>;
+
+class Process {
+  text = "";
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #closed: Promise<unknown[]>;
+
+  constructor(child: ChildProcessWithoutNullStreams) {
+    this.#child = child;
+    this.#closed = once(child, "close");
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (chunk: Buffer) => (this.text += String(chunk)));
+  }
+
+  async prints(pattern: RegExp): Promise<this> {
+    await expect
+      .poll(() => pattern.test(this.text) || this.#child.exitCode !== null, { timeout: 120_000 })
+      .toBe(true);
+    expect(this.text).toMatch(pattern);
+    return this;
+  }
+
+  /** Resolves with the exit code. */
+  async end(signal: NodeJS.Signals): Promise<unknown> {
+    this.#child.kill(signal);
+    return (await this.#closed)[0];
+  }
+}
+
+/** A working directory with the link in it. */
+class Host {
+  readonly directory = mkdtempSync(join(tmpdir(), "lattice-"));
+  readonly link = join(this.directory, "etcd");
+  readonly #processes: Process[] = [];
+
+  constructor() {
+    symlinkSync(ENTRY, this.link);
+    onTestFinished(async () => {
+      await Promise.all(this.#processes.map((each) => each.end("SIGKILL")));
+      rmSync(this.directory, { recursive: true });
+    });
+  }
+
+  start(program: string, argv: readonly string[], env: Variables = {}): Process {
+    const started = new Process(
+      spawn(program, argv, { cwd: this.directory, env: { PATH: process.env["PATH"], ...env } }),
+    );
+    this.#processes.push(started);
+    return started;
+  }
+
+  member(argv: readonly string[], env: Variables = {}): Promise<Process> {
+    return this.start(process.execPath, [this.link, ...argv], env).prints(/is the leader|follows/);
+  }
+
+  run(program: string, ...argv: string[]): string {
+    const { stdout, stderr } = spawnSync(program, argv, { cwd: this.directory, encoding: "utf8" });
+    return stdout + stderr;
+  }
+
+  cluster(...argv: string[]): string {
+    return this.run(process.execPath, ENTRY, "cluster", ...argv);
+  }
+}
+
+async function urls(scheme: string, count: number): Promise<string[]> {
+  return (await freePorts(count)).map((port) => `${scheme}://127.0.0.1:${port}`);
+}
+
+async function logIn(url: string): Promise<string> {
+  using channel = new GrpcChannel(new URL(url).host);
+  const request = etcdserverpb.AuthenticateRequest.toBinary({ name: "root", password: "secret" });
+  const answer = await channel.unary("/etcdserverpb.Auth/Authenticate", request);
+  return etcdserverpb.AuthenticateResponse.fromBinary(answer).token;
+}
+
+/** Resolves with the cipher suite, or with "refused". */
+function handshake(url: string, options: ConnectionOptions): Promise<string> {
+  return new Promise((resolve) => {
+    const where = { host: "127.0.0.1", port: Number(new URL(url).port), ALPNProtocols: ["h2"] };
+    const socket = connect({ ...where, rejectUnauthorized: false, ...options }, () => {
+      resolve(socket.getCipher().standardName);
+      socket.destroy();
+    });
+    socket.on("error", () => resolve("refused"));
+  });
+}
+
+describe.skipIf(!existsSync(ENTRY))("a link named etcd", () => {
+  test("explains itself, and leaves etcd's data alone", async () => {
+    const host = new Host();
+    const etcd = (...argv: string[]) => host.run(process.execPath, host.link, ...argv);
+    expect(etcd("--version")).toMatch(/^etcd Version: 3\.\d+\.\d+\nLattice Version: /);
+    expect(etcd("-h")).toContain("--initial-cluster-state STATE");
+    mkdirSync(join(host.directory, "default.etcd/member/wal"), { recursive: true });
+    const [client, peer] = await urls("http", 2);
+    expect(etcd(`--listen-client-urls=${client}`, `--listen-peer-urls=${peer}`)).toMatch(
+      /^error: default.etcd holds etcd's data.*lattice cluster snapshot restore.*lattice cluster import"\n$/,
+    );
+    expect(readdirSync(join(host.directory, "default.etcd"))).toEqual(["member"]);
+  });
+
+  test("starts from an environment file, and takes its Unix socket back after a crash", async () => {
+    const host = new Host();
+    const [client, peer] = await freePorts(2);
+    const env = parseEnv(`
+ETCD_NAME=one
+ETCD_LISTEN_CLIENT_URLS="http://localhost:${client},unix://${host.directory}/socket"
+ETCD_LISTEN_PEER_URLS="http://localhost:${peer}"
+ETCD_INITIAL_ADVERTISE_PEER_URLS="http://localhost:${peer}"
+ETCD_INITIAL_CLUSTER="one=http://127.0.0.1:${peer}"
+ETCD_MAX_WALS="5"
+`);
+    const first = await host.member([], env);
+    expect(first.text).toContain("have no effect in Lattice: ETCD_MAX_WALS\n");
+    expect(host.cluster("put", "k", "v", "--endpoints", `localhost:${client}`)).toBe("");
+    await first.end("SIGKILL");
+    // Administrators keep this variable up to date when members change.
+    const second = await host.member([], {
+      ...env,
+      ETCD_INITIAL_CLUSTER: `${env["ETCD_INITIAL_CLUSTER"]},two=http://two:1`,
+    });
+    expect(host.cluster("get", "k", "--endpoints", "unix://socket")).toBe("v\n");
+    expect(await second.end("SIGTERM")).toBe(0);
+    expect(readdirSync(host.directory).toSorted()).toEqual(["etcd", "one.etcd"]);
+  });
+
+  test.skipIf(!has("python3") || process.platform !== "linux")("tells systemd when it is ready", async () => {
+    const host = new Host();
+    const [client, peer] = await urls("http", 2);
+    const listener = `import socket
+s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); s.bind("notify")
+print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
+    const systemd = await host.start("python3", ["-c", listener]).prints(/bound/);
+    const env = { NOTIFY_SOCKET: join(host.directory, "notify") };
+    await host.member(["--listen-client-urls", client!, "--listen-peer-urls", peer!], env);
+    await systemd.prints(/READY=1/);
+    expect(host.cluster("member", "list", "--endpoints", client!)).toContain(client);
+  });
+
+  test("runs kubeadm's command line", async () => {
+    const host = new Host();
+    const [[a, b, peerA, peerB], metrics] = [await urls("https", 4), await urls("http", 2)];
+    const kubeadm = (name: string, [client, peer, health]: (string | undefined)[]) =>
+      `--advertise-client-urls=${client} --cert-file=${PKI}/member.crt --client-cert-auth=true --data-dir=${name}
+      --experimental-initial-corrupt-check=true --feature-gates=InitialCorruptCheck=true
+      --experimental-watch-progress-notify-interval=5s --initial-advertise-peer-urls=${peer}
+      --initial-cluster=a=${peerA},b=${peerB} --key-file=${PKI}/member.key --listen-client-urls=${client},unixs://${name}:0
+      --listen-metrics-urls=${health} --listen-peer-urls=${peer} --name=${name} --peer-cert-file=${PKI}/member.crt
+      --peer-client-cert-auth=true --peer-key-file=${PKI}/member.key --peer-trusted-ca-file=${PKI}/cluster.crt
+      --snapshot-count=10000 --trusted-ca-file=${PKI}/cluster.crt`.split(/\s+/);
+    const suite = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+    await Promise.all([
+      host.member([
+        ...kubeadm("a", [a, peerA, metrics[0]]),
+        `--cipher-suites=${suite}`,
+        "--tls-max-version=TLS1.2",
+      ]),
+      host.member(kubeadm("b", [b, peerB, metrics[1]])),
+    ]);
+    const as = (who: string) => [
+      "--cacert",
+      `${PKI}/cluster.crt`,
+      "--cert",
+      `${PKI}/${who}.crt`,
+      "--key",
+      `${PKI}/${who}.key`,
+    ];
+    expect(host.cluster("put", "k", "v", "--endpoints", a!, ...as("member"))).toBe("");
+    expect(host.cluster("get", "k", "--endpoints", "unixs://b:0", ...as("member"))).toBe("v\n");
+    expect(host.cluster("get", "k", "--endpoints", b!, "--timeout", "1s", ...as("stranger"))).toMatch(
+      /^error: /,
+    );
+    const own = { cert: readFileSync(`${PKI}/member.crt`), key: readFileSync(`${PKI}/member.key`) };
+    for (const url of [a!, peerA!]) {
+      expect(await handshake(url, own)).toBe(suite);
+      expect(await handshake(url, { ...own, minVersion: "TLSv1.3" })).toBe("refused");
+    }
+  });
+
+  test.skipIf(!has("etcdctl"))(
+    "joins with the output of etcdctl member add, and restarts with it",
+    async () => {
+      const host = new Host();
+      const [[a, b], [peerA, peerB]] = [await urls("http", 2), await urls("https", 2)];
+      const flags = (client = "", peer = "") => [
+        "--listen-client-urls",
+        client,
+        "--listen-peer-urls",
+        peer,
+        "--peer-auto-tls",
+      ];
+      await host.member(["--name", "a", ...flags(a, peerA)]);
+      host.run("etcdctl", `--endpoints=${a}`, "put", "k", "v");
+      const printed = host.run("etcdctl", `--endpoints=${a}`, "member", "add", "b", `--peer-urls=${peerB}`);
+      const env = parseEnv(printed.slice(printed.indexOf("ETCD_")));
+      for (const _ of ["join", "restart"]) {
+        const member = await host.member(flags(b, peerB), env);
+        const listed = () => host.run("etcdctl", `--endpoints=${a}`, "member", "list");
+        await expect.poll(listed, { timeout: 120_000 }).toContain(`started, b, ${peerB}, ${b}, false`);
+        expect(host.run("etcdctl", `--endpoints=${b}`, "get", "k", "--print-value-only")).toBe("v\n");
+        expect(await member.end("SIGTERM")).toBe(0);
+      }
+    },
+  );
+
+  test.skipIf(!has("etcdctl"))(
+    "issues JSON Web Tokens that etcdctl uses, and that survive a restart",
+    async () => {
+      const host = new Host();
+      const [client, peer] = await urls("http", 2);
+      const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+      writeFileSync(join(host.directory, "private"), privateKey.export({ type: "sec1", format: "pem" }));
+      writeFileSync(join(host.directory, "public"), publicKey.export({ type: "spki", format: "pem" }));
+      const start = (key: string) =>
+        host.member([
+          `--listen-client-urls=${client}`,
+          `--listen-peer-urls=${peer}`,
+          `--auth-token=jwt,sign-method=ES256,${key}`,
+        ]);
+      const etcdctl = (...argv: string[]) => host.run("etcdctl", `--endpoints=${client}`, ...argv);
+      const issuer = await start("priv-key=private");
+      etcdctl("user", "add", "root:secret");
+      expect(etcdctl("auth", "enable")).toContain("Authentication Enabled");
+      expect(etcdctl("--user=root:secret", "put", "k", "v")).toBe("OK\n");
+      const token = await logIn(client!);
+      await issuer.end("SIGKILL");
+      await start("pub-key=public");
+      using holder = new EtcdClient(new URL(client!).host, { token });
+      expect((await holder.call(calls.range, { key: Buffer.from("k") })).count).toBe(1n);
+      expect(etcdctl("--user=root:secret", "get", "k")).toContain("verify-only key");
+    },
+  );
+});
