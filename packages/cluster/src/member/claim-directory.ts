@@ -13,6 +13,7 @@ import { encodeRequest, RequestKind } from "../machine/request.ts";
 import { stateFiles } from "../machine/state-directory.ts";
 import { askForCluster, type DescribedCluster } from "./cluster-description.ts";
 import { clusterIdOf, firstMemberId, idText } from "./identity.ts";
+import { lostMemberError } from "./lost-member.ts";
 import { readMemberFile, writeMemberFile, type MemberFile } from "./member-file.ts";
 import type { ClusterMemberOptions, InitialCluster } from "./options.ts";
 import { readPeerUrl } from "./peer-url.ts";
@@ -99,12 +100,7 @@ async function refuseAmnesia(parts: {
   if (described === undefined || described.cluster !== clusterId) return;
   const known = described.rows.find(({ id }) => id === own.id);
   const hasStarted = known === undefined ? described.asOf > logIndex(2) : known.clientUrls.length > 0;
-  if (hasStarted) {
-    throw unfit(
-      `"${own.name}" is already a member of cluster ${idText(clusterId)}, but ${options.dataDirectory} is empty: ` +
-        `remove member ${idText(own.id)}, add it again, and start it with --join`,
-    );
-  }
+  if (hasStarted) throw lostMemberError({ ...options, url: advertisedUrl(options) }, described);
 }
 
 async function joiningSeat(options: ClusterMemberOptions, addresses: readonly string[]): Promise<Seat> {
@@ -118,18 +114,14 @@ async function joiningSeat(options: ClusterMemberOptions, addresses: readonly st
   return { ...file, bootstrap: undefined };
 }
 
-function ownRow({ cluster, membership, rows }: DescribedCluster, options: ClusterMemberOptions): MemberRow {
+function ownRow(described: DescribedCluster, options: ClusterMemberOptions): MemberRow {
+  const { cluster, membership, rows } = described;
   const url = advertisedUrl(options);
   const own = rows.find((row) => row.peerUrls.includes(url));
   if (own === undefined || !membersOf(membership).includes(own.id)) {
     throw unfit(`cluster ${idText(cluster)} has no member at ${url}: add it first with "cluster member add"`);
   }
-  if (own.name !== "") {
-    throw unfit(
-      `the member at ${url} ("${own.name}") was started before, but ${options.dataDirectory} is empty: ` +
-        `remove member ${idText(own.id)} and add it again`,
-    );
-  }
+  if (own.name !== "") throw lostMemberError({ ...options, name: own.name, url }, described);
   return own;
 }
 

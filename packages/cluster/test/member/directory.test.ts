@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
+import type { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
 import { askCluster, Members, put, until, valueOf } from "./members.ts";
 
@@ -90,17 +91,20 @@ test("a member that lost its directory cannot continue, but can join as a new on
   await members.stop(follower.name);
   rmSync(members.directoryOf(follower.name), { recursive: true });
   expect(await failure(members.start(follower.name))).toMatch(
-    /^failed-precondition: "m\d" is already a member of cluster [0-9a-f]+, but .* is empty: remove member/,
+    `is empty: run "lattice cluster member remove ${id.toString(16)}" and "lattice cluster member add http://`,
   );
   const leader = await members.leader();
   expect(
     await failure(members.start(follower.name, { join: [await members.addressOf(leader.name)] })),
-  ).toMatch(/^failed-precondition: the member at .* was started before/);
+  ).toMatch(`is empty: run "lattice cluster member remove ${id.toString(16)}"`);
   await askCluster(leader, "MemberRemove", { id: BigInt(id) });
   const address = await members.addressOf(follower.name);
   expect(
     await failure(members.start(follower.name, { join: [await members.addressOf(leader.name)] })),
   ).toMatch(/^failed-precondition: cluster [0-9a-f]+ has no member at .*: add it first/);
+  expect(await failure(members.start(follower.name))).toMatch(
+    `is empty: it was removed, so run "lattice cluster member add http://${address}", then start it with --join`,
+  );
   await until(() =>
     askCluster(leader, "MemberAdd", { peerURLs: [`http://${address}`] }).catch(
       (error: { details: string }) => {
@@ -109,7 +113,24 @@ test("a member that lost its directory cannot continue, but can join as a new on
       },
     ),
   );
+  expect(await failure(members.start(follower.name))).toMatch(
+    /is empty: it was added again, so start it with --join http:\S+ and without --initial$/,
+  );
   const back = await members.start(follower.name, { join: [await members.addressOf(leader.name)] });
   expect(back.member.id).not.toBe(id);
   await until(() => put(back, "k", "1").catch(() => undefined));
+});
+
+test("if one of two members lost its directory, the error names a restore, since nobody can remove it", async () => {
+  await using members = await Members.start(2);
+  await until(async () => {
+    const { members: all } = await askCluster<etcdserverpb.MemberListResponse>(
+      members.get("m1"),
+      "MemberList",
+    );
+    return all.every(({ clientURLs }) => clientURLs.length > 0);
+  });
+  await members.stop("m2");
+  rmSync(members.directoryOf("m2"), { recursive: true });
+  expect(await failure(members.start("m2"))).toMatch('no majority, so run "lattice cluster snapshot save"');
 });

@@ -1,0 +1,35 @@
+/** Tells the administrator of a member that has lost its data what to do next, which depends on what was done already. */
+import { LatticeError } from "@lattice/model";
+import type { MemberRow } from "../machine/member-rows.ts";
+import type { DescribedCluster } from "./cluster-description.ts";
+import { idText } from "./identity.ts";
+
+export interface LostMember {
+  readonly name: string;
+  readonly dataDirectory: string;
+  /** The URL at which other members reach it. */
+  readonly url: string;
+}
+
+export function lostMemberError(lost: LostMember, described: DescribedCluster): LatticeError {
+  const { name, dataDirectory } = lost;
+  const what = `"${name}" has run in cluster ${idText(described.cluster)} before, but ${dataDirectory} is empty`;
+  return new LatticeError("failed-precondition", `${what}: ${nextSteps(lost, described)}`);
+}
+
+function nextSteps({ name, url }: LostMember, { rows, membership }: DescribedCluster): string {
+  const own = rows.find((row) => row.peerUrls.includes(url)) ?? rows.find((row) => row.name === name);
+  const other = rows.find((row) => row !== own && hasStarted(row))?.peerUrls[0] ?? "HOST:PORT";
+  const join = `start it with --join ${other} and without --initial`;
+  const add = `"lattice cluster member add ${url}"`;
+  if (own === undefined) return `it was removed, so run ${add}, then ${join}`;
+  if (!hasStarted(own)) return `it was added again, so ${join}`;
+  const { voters } = membership;
+  if (voters.includes(own.id) && voters.length <= 2)
+    return 'the other member is no majority, so run "lattice cluster snapshot save" on it, and restore both members from that file';
+  return `run "lattice cluster member remove ${idText(own.id)}" and ${add}, then ${join}`;
+}
+
+function hasStarted({ clientUrls }: MemberRow): boolean {
+  return clientUrls.length > 0;
+}
