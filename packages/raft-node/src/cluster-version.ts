@@ -3,7 +3,7 @@
  *
  * Whenever one member connects to another, they exchange the versions that they support:
  *
- *   "raft.version"   [supported, in force, about]   the answer has the same fields; later releases may add some
+ *   "raft.version"   [supported, in force, about, promise]   the answer has the same fields; later releases may add some
  *
  * Releases older than this call answer `unimplemented`. They support version 1.
  *
@@ -43,12 +43,15 @@ export interface MemberVersion {
   readonly inForce: number;
   /** See `RaftNodeOptions.about`. */
   readonly about: Uint8Array;
+  /** How long it refuses to vote after it has heard a leader, whatever happens; 0 or absent without leases. */
+  readonly promiseMs?: number;
 }
 
 export interface ClusterVersionOptions {
   readonly id: MemberId;
   readonly machine: Pick<StateMachine<unknown>, "applied" | "versions">;
   readonly about: Uint8Array;
+  readonly promiseMs?: number;
   readonly network: Pick<PeerNetwork, "call" | "handle" | "dismiss">;
   readonly clock: MonotonicClock;
   readonly signal: AbortSignal;
@@ -87,9 +90,9 @@ export class ClusterVersion {
   }
 
   get own(): MemberVersion {
-    const { machine, about } = this.#options;
+    const { machine, about, promiseMs = 0 } = this.#options;
     const { supported, inForce } = machine.versions ?? SILENT;
-    return { supported, inForce, about };
+    return { supported, inForce, about, promiseMs };
   }
 
   /** Connected members, without this one. */
@@ -203,17 +206,19 @@ export function tooOld({ inForce, supported }: Pick<MemberVersion, "inForce" | "
   );
 }
 
-function encode({ supported, inForce, about }: MemberVersion): Uint8Array {
+function encode({ supported, inForce, about, promiseMs = 0 }: MemberVersion): Uint8Array {
   const to = new PackWriter();
-  to.array(3);
+  to.array(4);
   to.uint(supported);
   to.uint(inForce);
   to.bin(about);
+  to.uint(promiseMs);
   return to.written;
 }
 
 function decode(bytes: Uint8Array): MemberVersion {
   const from = new PackReader(bytes);
-  from.array();
-  return { supported: from.uint(), inForce: from.uint(), about: from.bin() };
+  const count = from.array();
+  const version = { supported: from.uint(), inForce: from.uint(), about: from.bin() };
+  return { ...version, promiseMs: count > 3 ? from.uint() : 0 };
 }

@@ -20,6 +20,8 @@ export interface RaftNodeEvents {
   /** The disk is full. Until `resumed`, nothing is applied, so the state becomes stale. */
   readonly paused: (why: LatticeError) => void;
   readonly resumed: () => void;
+  /** This leader uses no lease, because that member has no leases or a shorter election timeout. */
+  readonly leaseRefused: (member: MemberId) => void;
   /** The member failed for good. Call `stop`. */
   readonly failed: (error: LatticeError) => void;
 }

@@ -48,6 +48,7 @@ import { Replacements, SelfPromotion } from "./replacement.ts";
 import { decodeGroups } from "./request-group.ts";
 import { settleStaged, SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
+import { LeaseGuard } from "./lease-guard.ts";
 import { bestSuccessor, Transfers } from "./transfers.ts";
 
 export interface RaftNodeStatus extends RaftStatus {
@@ -74,6 +75,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
   readonly #version: ClusterVersion;
+  readonly #leaseGuard: LeaseGuard;
   /** Drops messages to members that are too old for the cluster version. */
   readonly #messages: Pick<PeerNetwork, "send" | "flush">;
   readonly #calls = new AbortController();
@@ -107,7 +109,11 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   static #received<Result>(node: RaftNode<Result>, message: Message): void {
-    if (node.#version.admits(message.from)) node.#supervisor.input((raft) => raft.step(message));
+    if (!node.#version.admits(message.from)) return;
+    node.#supervisor.input((raft) => {
+      node.#leaseGuard.heard(raft, message.from);
+      raft.step(message);
+    });
   }
 
   static #lost<Result>(node: RaftNode<Result>, member: MemberId): void {
@@ -140,7 +146,13 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#changes = new MembershipChanges({ nowMs, timeoutMs });
     this.#transfers = new Transfers({ nowMs, timeoutMs: 2 * electionTimeoutMs });
     const { signal } = this.#calls;
+    this.#leaseGuard = new LeaseGuard({
+      raft: this.#raftOptions,
+      versionOf: (member) => this.#version.members.get(member),
+      refused: (member) => options.events?.leaseRefused?.(member),
+    });
     this.#version = new ClusterVersion({
+      promiseMs: this.#leaseGuard.promiseMs,
       ...{ id, machine, network, clock, signal },
       about: options.about ?? NOTHING,
       failed: (error) => this.#supervisor.fail(error),

@@ -327,6 +327,7 @@ export class Leader implements Role {
   get #hasLease(): boolean {
     const { nowMs, options } = this.#state;
     if (options.lease === undefined || this.#hasGivenUpLease || this.#transfer !== undefined) return false;
+    if (nowMs < this.#state.leaseBarredUntilMs) return false;
     const beganAt = this.#rounds.confirmedBeganAt(this.#confirmedRound());
     return nowMs < beganAt + options.electionTimeoutMs * (1 - options.lease.driftMax);
   }

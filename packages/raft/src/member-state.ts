@@ -51,6 +51,8 @@ export class MemberState {
   applied: LogIndex;
   leader: MemberId = NOBODY;
   leaderHeardAtMs = -Infinity;
+  /** Until then, this member uses no lease. */
+  leaseBarredUntilMs = -Infinity;
   electionAtMs = Infinity;
   /** Elections attempted since the leader's connection broke; undefined in normal operation. */
   hurries: number | undefined;
@@ -186,9 +188,16 @@ export class MemberState {
   clone(): MemberState {
     const copy = new MemberState({ ...this, log: this.log.clone() });
     const { term, vote, commit, handed, applied, leader, leaderHeardAtMs, electionAtMs } = this;
-    const { install, incoming, offered, hurries } = this;
+    const { install, incoming, offered, hurries, leaseBarredUntilMs } = this;
     Object.assign(copy, { term, vote, commit, handed, applied, leader, leaderHeardAtMs, electionAtMs });
-    Object.assign(copy, { install, incoming, offered, hurries, writes: this.writes.clone() });
+    Object.assign(copy, {
+      install,
+      incoming,
+      offered,
+      hurries,
+      leaseBarredUntilMs,
+      writes: this.writes.clone(),
+    });
     copy.messages = [...this.messages];
     copy.afterPersist = [...this.afterPersist];
     copy.chunks = [...this.chunks];

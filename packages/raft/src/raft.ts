@@ -158,6 +158,15 @@ export class Raft {
     if (this.#role instanceof Follower && id === this.#state.leader) this.#role.suspectLeader();
   }
 
+  /**
+   * Must be called before a message of a member that may vote for another leader within an election timeout. No lease
+   * then rests on that message.
+   */
+  barLease(): void {
+    const state = this.#state;
+    state.leaseBarredUntilMs = state.nowMs + state.options.electionTimeoutMs;
+  }
+
   /** The snapshot for this follower is gone, so the follower needs the next one. */
   snapshotFailed(to: MemberId): void {
     if (this.#role instanceof Leader) this.#role.snapshotFailed(to);

@@ -114,6 +114,11 @@ async function startNode(
         stateReplaced: ({ index }) =>
           log("info", `its state came from the leader, as a snapshot of entry ${index}`),
         paused: (why) => log("warn", `is inactive for now: ${why.message}`),
+        leaseRefused: (by) =>
+          log(
+            "warn",
+            `--lease-reads waits for member ${by.toString(16)}: give it that flag and the same --election-timeout`,
+          ),
         resumed: () => log("info", "is active again"),
         failed: (error) => {
           log("error", error.message);
