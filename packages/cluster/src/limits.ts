@@ -57,8 +57,10 @@ export const LEASE_TTL_MAX = 9_000_000_000n;
 export const EXPIRING_LEASES_MAX = 500;
 /** Concurrent lease renewals of one stream. */
 export const RENEWALS_MAX = 1_000;
-/** Interval at which the remaining time of leases is saved, as in etcd. Shorter leases are not saved. */
+/** Interval at which the remaining time of long leases is saved, as in etcd. */
 export const LEASE_CHECKPOINT_MS = 5 * 60_000;
+/** Checkpoints wait this long for others, and for the first renewal of a new lease. */
+export const LEASE_CHECKPOINT_SLOT_MS = 250;
 /** Maximum number of leases in one such request, as in etcd. */
 export const LEASE_CHECKPOINTS_MAX = 1_000;
 

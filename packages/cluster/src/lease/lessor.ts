@@ -2,13 +2,15 @@
  * Decides when leases expire. Only the leader's lessor does this, by its own clock. An expiry is a request in
  * the log with the term of the decision, so a former leader cannot revoke anything.
  *
- * Renewals are not in the log. A new leader therefore gives each lease its full TTL, or what was left at the
- * last checkpoint, plus one election timeout. So no lease ends early because the leader changed.
+ * Renewals are not in the log, so a new leader gives a lease its full TTL, unless the log has a checkpoint of it. To
+ * keep a lease that nobody renews from living forever, it gets a checkpoint soon after its grant, soon after a change of
+ * the leader, and half a TTL after a renewal. Every lease lasts at least one election timeout under a new leader.
  *
  * Times are milliseconds of a monotonic clock.
  */
 import type { Term } from "@lattice/raft";
-import { EXPIRING_LEASES_MAX, LEASE_CHECKPOINT_MS, LEASE_CHECKPOINTS_MAX } from "../limits.ts";
+import { EXPIRING_LEASES_MAX, LEASE_CHECKPOINT_MS } from "../limits.ts";
+import { Checkpointer, type LeaseCheckpoint } from "./checkpointer.ts";
 import { ExpiryQueue } from "./expiry-queue.ts";
 
 export interface LeaseRow {
@@ -18,16 +20,15 @@ export interface LeaseRow {
   readonly remainingSeconds: number;
 }
 
-export interface LeaseCheckpoint {
-  readonly id: bigint;
-  readonly remainingSeconds: number;
-}
-
 export interface LessorPorts {
   readonly nowMs: () => number;
   /** Calls back once. The returned function cancels it. */
   readonly after: (ms: number, callback: () => void) => () => void;
   readonly leases: () => Iterable<LeaseRow>;
+  /** See `Countdowns.leftMs`. */
+  readonly leftMs: (id: bigint) => number | undefined;
+  /** Whether all members count down. Otherwise only long leases get checkpoints, as in the first release. */
+  readonly hasCountdowns: () => boolean;
   /**
    * Proposes to revoke a lease. `revoked` is called when that was applied; if this rejects, the lessor tries
    * again.
@@ -39,8 +40,6 @@ export interface LessorPorts {
 interface LiveLease {
   readonly ttlMs: number;
   expiresAtMs: number;
-  /** Whether a checkpoint says that less than the full TTL is left. */
-  isCheckpointed: boolean;
   isRevoking: boolean;
 }
 
@@ -58,7 +57,7 @@ export class Lessor {
   #revoking = 0;
   #cancelTimer: () => void = () => {};
   #timerAtMs = Infinity;
-  #cancelCheckpoint: () => void = () => {};
+  #checkpointer: Checkpointer | undefined;
 
   constructor(ports: LessorPorts) {
     this.#ports = ports;
@@ -69,13 +68,18 @@ export class Lessor {
     return this.#term !== undefined;
   }
 
-  /** Starts to decide as the leader of `term`. Each lease gets `extendMs` more. */
-  promote(term: Term, extendMs: number): void {
+  /** Starts to decide as the leader of `term`, after all earlier entries are applied. Clients get `graceMs` to find it. */
+  promote(term: Term, graceMs: number): void {
     this.demote();
     this.#term = term;
-    for (const row of this.#ports.leases()) this.#add(row, extendMs);
+    const { nowMs, after, checkpoint } = this.#ports;
+    this.#checkpointer = new Checkpointer({
+      ...{ nowMs, after },
+      remainingMs: (id) => this.#savableMs(id),
+      propose: (checkpoints) => checkpoint(checkpoints, term),
+    });
+    for (const row of this.#ports.leases()) this.#add(row, this.#inheritedMs(row, graceMs));
     this.#arm();
-    this.#checkpointLater();
   }
 
   demote(): void {
@@ -84,18 +88,23 @@ export class Lessor {
     this.#queue.clear();
     this.#cancelTimer();
     this.#timerAtMs = Infinity;
-    this.#cancelCheckpoint();
+    this.#checkpointer?.close();
     this.#wakeAll();
   }
 
   granted(row: LeaseRow): void {
     if (!this.isPrimary) return;
-    this.#add(row, 0);
+    this.#add(row, row.ttlSeconds * 1000);
     this.#arm();
   }
 
   revoked(id: bigint): void {
+    this.#checkpointer?.remove(id);
     if (this.#leases.delete(id)) this.#wakeAll();
+  }
+
+  checkpointed(checkpoint: LeaseCheckpoint): void {
+    this.#checkpointer?.applied(checkpoint);
   }
 
   /**
@@ -126,20 +135,35 @@ export class Lessor {
     const expiresAtMs = fromMs + lease.ttlMs;
     // The queue still has the old time. `#expire` corrects that.
     if (expiresAtMs > lease.expiresAtMs) lease.expiresAtMs = expiresAtMs;
-    if (lease.isCheckpointed) {
-      // The client may learn of the renewal only after this: otherwise the next leader could grant less.
-      await this.#ports.checkpoint([{ id, remainingSeconds: 0 }], this.#term!);
-      lease.isCheckpointed = false;
-    }
+    this.#planCheckpoint(id, lease, lease.ttlMs / 2);
+    await this.#checkpointer!.withdraw(id);
     return lease.ttlMs / 1000;
   }
 
-  #add({ id, ttlSeconds, remainingSeconds }: LeaseRow, extendMs: number): void {
-    const leftSeconds = remainingSeconds > 0 ? remainingSeconds : ttlSeconds;
-    const expiresAtMs = this.#ports.nowMs() + leftSeconds * 1000 + extendMs;
-    const isCheckpointed = remainingSeconds > 0;
-    this.#leases.set(id, { ttlMs: ttlSeconds * 1000, expiresAtMs, isCheckpointed, isRevoking: false });
-    this.#queue.add(id, expiresAtMs);
+  #inheritedMs({ id, ttlSeconds, remainingSeconds }: LeaseRow, graceMs: number): number {
+    const leftMs = remainingSeconds > 0 ? this.#ports.leftMs(id) : undefined;
+    return leftMs === undefined
+      ? (remainingSeconds || ttlSeconds) * 1000 + graceMs
+      : Math.max(leftMs, graceMs);
+  }
+
+  #add({ id, ttlSeconds, remainingSeconds }: LeaseRow, leftMs: number): void {
+    const lease = { ttlMs: ttlSeconds * 1000, expiresAtMs: this.#ports.nowMs() + leftMs, isRevoking: false };
+    this.#leases.set(id, lease);
+    this.#queue.add(id, lease.expiresAtMs);
+    this.#checkpointer!.add(id, { isSaved: remainingSeconds > 0 });
+    this.#planCheckpoint(id, lease, 0);
+  }
+
+  #planCheckpoint(id: bigint, { ttlMs }: LiveLease, inMs: number): void {
+    if (this.#ports.hasCountdowns()) this.#checkpointer!.saveIn(id, Math.min(inMs, LEASE_CHECKPOINT_MS));
+    else if (ttlMs > LEASE_CHECKPOINT_MS) this.#checkpointer!.saveIn(id, LEASE_CHECKPOINT_MS);
+  }
+
+  #savableMs(id: bigint): number | undefined {
+    const lease = this.#leases.get(id);
+    if (lease === undefined || lease.isRevoking) return undefined;
+    return Math.min(lease.ttlMs, lease.expiresAtMs - this.#ports.nowMs());
   }
 
   #arm(): void {
@@ -181,37 +205,6 @@ export class Lessor {
     } finally {
       this.#revoking--;
       if (this.isPrimary) this.#expire();
-    }
-  }
-
-  #checkpointLater(): void {
-    this.#cancelCheckpoint = this.#ports.after(LEASE_CHECKPOINT_MS, () => {
-      this.#checkpointLater();
-      void this.#checkpointAll();
-    });
-  }
-
-  /** If a request fails, the next checkpoint makes up for it. */
-  async #checkpointAll(): Promise<void> {
-    const nowMs = this.#ports.nowMs();
-    const term = this.#term;
-    const long = [...this.#leases].filter(
-      ([, lease]) => lease.ttlMs > LEASE_CHECKPOINT_MS && !lease.isRevoking,
-    );
-    // These times are valid only in the term in which they were computed.
-    for (
-      let at = 0;
-      term !== undefined && at < long.length && this.#term === term;
-      at += LEASE_CHECKPOINTS_MAX
-    ) {
-      const checkpoints: LeaseCheckpoint[] = [];
-      for (const [id, lease] of long.slice(at, at + LEASE_CHECKPOINTS_MAX)) {
-        const remainingSeconds = Math.ceil((lease.expiresAtMs - nowMs) / 1000);
-        if (remainingSeconds <= 0 || remainingSeconds * 1000 >= lease.ttlMs) continue;
-        lease.isCheckpointed = true;
-        checkpoints.push({ id, remainingSeconds });
-      }
-      if (checkpoints.length > 0) await this.#ports.checkpoint(checkpoints, term).catch(() => {});
     }
   }
 

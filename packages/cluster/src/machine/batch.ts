@@ -43,11 +43,16 @@ export interface BatchParts {
   readonly changes: BatchChanges;
 }
 
+export type LeaseChange =
+  | { readonly kind: "granted"; readonly row: LeaseRow }
+  | { readonly kind: "revoked"; readonly id: bigint }
+  | { readonly kind: "checkpointed"; readonly id: bigint; readonly remainingSeconds: number };
+
 /** The changes of a batch, for those who must be notified. */
 export class BatchChanges {
   readonly events: KeyEvent[] = [];
-  readonly grantedLeases: LeaseRow[] = [];
-  readonly revokedLeases: bigint[] = [];
+  /** In the order of the log. */
+  readonly leases: LeaseChange[] = [];
   readonly stores: StoreChange[] = [];
   /** The revision of the keys after the batch. */
   revision = 0;
@@ -158,6 +163,9 @@ export class Batch {
       case RequestKind.LEASE_CHECKPOINT:
         if (command.message.term !== term) return EtcdError.of("notLeader");
         keys.checkpointLeases(command.message.checkpoints);
+        for (const each of command.message.checkpoints)
+          if (keys.lease(each.id) !== undefined)
+            this.#parts.changes.leases.push({ kind: "checkpointed", ...each });
         return NOTHING;
       case RequestKind.ALARM:
         return this.#turnAlarm(command.message);
@@ -175,14 +183,15 @@ export class Batch {
   #grantLease(request: etcdserverpb.LeaseGrantRequest): object | EtcdError {
     const { keys, changes } = this.#parts;
     const response = keys.grantLease(request);
-    if (!(response instanceof EtcdError)) changes.grantedLeases.push(keys.lease(request.id)!);
+    if (!(response instanceof EtcdError))
+      changes.leases.push({ kind: "granted", row: keys.lease(request.id)! });
     return response;
   }
 
   #revokeLease(id: bigint): object | EtcdError {
     const { keys, changes } = this.#parts;
     const response = keys.revokeLease({ id });
-    if (!(response instanceof EtcdError)) changes.revokedLeases.push(id);
+    if (!(response instanceof EtcdError)) changes.leases.push({ kind: "revoked", id });
     return response;
   }
 

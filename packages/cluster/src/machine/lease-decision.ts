@@ -9,7 +9,7 @@
  */
 import { readU64be, u64be } from "@lattice/model";
 import { PackReader, PackWriter, term, type Term } from "@lattice/raft";
-import type { LeaseCheckpoint } from "../lease/lessor.ts";
+import type { LeaseCheckpoint } from "../lease/checkpointer.ts";
 
 export interface LeaseExpiry {
   readonly term: Term;

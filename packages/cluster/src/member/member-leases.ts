@@ -4,6 +4,7 @@
  */
 import { EtcdError } from "@lattice/etcd-proto";
 import type { MonotonicClock } from "@lattice/raft-node";
+import { Countdowns } from "../lease/countdowns.ts";
 import { LeaderLeaseClock } from "../lease/lease-clock.ts";
 import { Lessor } from "../lease/lessor.ts";
 import type { BatchChanges } from "../machine/batch.ts";
@@ -14,8 +15,11 @@ import type { LeaderCalls } from "./leader-calls.ts";
 import type { Leadership } from "./leadership.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
 
+/** The first cluster version in which all members count leases down. */
+const COUNTDOWN_VERSION = 2;
+
 export interface MemberLeasesOptions {
-  readonly machine: Pick<EtcdMachine, "keys">;
+  readonly machine: Pick<EtcdMachine, "keys" | "versions">;
   readonly port: Pick<RaftMemberPort, "proposeOwn">;
   readonly leadership: Leadership;
   readonly leaderCalls: LeaderCalls;
@@ -27,13 +31,20 @@ export interface MemberLeasesOptions {
 export class MemberLeases {
   readonly #options: MemberLeasesOptions;
   readonly #lessor: Lessor;
+  readonly #countdowns: Countdowns;
+  /** Counts the changes that end a promotion in progress. */
+  #epoch = 0;
+  #leads = false;
   /** Answers for leases at any member. */
   readonly clock: LeaderLeaseClock;
 
   constructor(options: MemberLeasesOptions) {
     this.#options = options;
     const { machine, port, leadership, leaderCalls, clock, requestTimeoutMs: timeoutMs } = options;
+    this.#countdowns = new Countdowns(() => clock.nowMs());
     this.#lessor = new Lessor({
+      leftMs: (id) => this.#countdowns.leftMs(id),
+      hasCountdowns: () => this.#hasCountdowns,
       nowMs: () => clock.nowMs(),
       after: (ms, callback) => clock.after(ms, callback),
       leases: () => machine.keys.leases(),
@@ -52,29 +63,59 @@ export class MemberLeases {
     });
   }
 
-  applied({ grantedLeases, revokedLeases }: BatchChanges): void {
-    for (const lease of grantedLeases) this.#lessor.granted(lease);
-    for (const id of revokedLeases) this.#lessor.revoked(id);
+  applied({ leases }: BatchChanges): void {
+    for (const change of leases) {
+      if (change.kind === "granted") this.#lessor.granted(change.row);
+      else if (change.kind === "revoked") {
+        this.#lessor.revoked(change.id);
+        this.#countdowns.forget(change.id);
+      } else {
+        this.#lessor.checkpointed(change);
+        if (this.#hasCountdowns) this.#countdowns.checkpointed(change);
+      }
+    }
   }
 
   /** To be called when a snapshot has replaced the state. A leader then reads all leases again. */
   replaced(): void {
-    if (this.#options.leadership.isOwn) this.#promote();
+    this.#countdowns.forgetAll();
+    if (this.#options.leadership.isOwn) void this.#promote();
   }
 
   leaderChanged(isNewTerm: boolean): void {
-    const { isOwn } = this.#options.leadership;
-    if (isOwn && (isNewTerm || !this.#lessor.isPrimary)) this.#promote();
-    else if (!isOwn && this.#lessor.isPrimary) this.#lessor.demote();
+    const { isOwn, hasLeader } = this.#options.leadership;
+    this.#countdowns.leaderChanged(hasLeader);
+    if (isOwn && (isNewTerm || !this.#leads)) void this.#promote();
+    else if (!isOwn) this.#demote();
   }
 
   close(): void {
-    this.#lessor.demote();
+    this.#demote();
   }
 
-  #promote(): void {
+  get #hasCountdowns(): boolean {
+    return this.#options.machine.versions.inForce >= COUNTDOWN_VERSION;
+  }
+
+  /** Waits for the entries of earlier leaders, which may contain renewals. */
+  async #promote(): Promise<void> {
     const { leadership, electionTimeoutMs } = this.#options;
-    this.#lessor.promote(leadership.term, electionTimeoutMs);
+    this.#demote();
+    this.#leads = true;
+    for (const epoch = this.#epoch; epoch === this.#epoch; await leadership.nextChange()) {
+      const isConfirmed = await leadership.confirm().then(
+        () => true,
+        () => false,
+      );
+      if (isConfirmed && epoch === this.#epoch)
+        return this.#lessor.promote(leadership.term, electionTimeoutMs);
+    }
+  }
+
+  #demote(): void {
+    this.#epoch++;
+    this.#leads = false;
+    this.#lessor.demote();
   }
 
   async #expire(expiry: LeaseExpiry): Promise<void> {

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { term } from "@lattice/raft";
 import { expect, test } from "vitest";
-import { Lessor, type LeaseCheckpoint, type LeaseRow } from "../../src/lease/lessor.ts";
+import type { LeaseCheckpoint } from "../../src/lease/checkpointer.ts";
+import { Lessor, type LeaseRow } from "../../src/lease/lessor.ts";
 
 /** A manual clock, and a cluster that applies requests at once. */
 class World {
@@ -21,6 +22,8 @@ class World {
       return () => (this.#timers = this.#timers.filter((each) => each !== timer));
     },
     leases: () => this.rows.values(),
+    leftMs: () => undefined,
+    hasCountdowns: () => false,
     revoke: async (id) => {
       if (!this.isReachable) throw new Error("no leader");
       this.rows.delete(id);

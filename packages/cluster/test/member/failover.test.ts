@@ -165,3 +165,22 @@ test("a follower that was away for long gets a snapshot, and its watches miss no
   );
   expect(new Set(hashes).size).toBe(1);
 });
+
+test("a lease that nobody renews ends although no leader stays for as long as its TTL", async () => {
+  await using members = await Members.start(3);
+  const first = await members.leader();
+  await until(
+    async () =>
+      (await askMaintenance<etcdserverpb.StatusResponse>(first, "Status")).release?.clusterVersion === 2,
+  );
+  const { id } = await grant(first, 3);
+  const leftSeconds = async () => (await askLease<TimeToLive>(first, "LeaseTimeToLive", { id })).ttl;
+  for (let left = await leftSeconds(); left >= 0n;) {
+    const before = left;
+    await until(async () => (left = await leftSeconds()) < before);
+    const targetID = BigInt((await members.follower()).member.id);
+    await askMaintenance(await members.leader(), "MoveLeader", { targetID }).catch(() => undefined);
+    left = await leftSeconds();
+  }
+  expect((await askLease<etcdserverpb.LeaseLeasesResponse>(first, "LeaseLeases", {})).leases).toEqual([]);
+});
