@@ -1,17 +1,19 @@
 /**
  * `pnpm chaos`: injects faults into a real cluster under load, then checks what its clients saw.
  *
- *     pnpm chaos [--seconds 600] [--members 3] [--seed N] [--faults NAME,…] [--of lattice|etcd] [-- FLAGS OF THE SERVER]
+ *     pnpm chaos [--seconds 600] [--members 3] [--seed N] [--faults NAME,…] [--of lattice|etcd] [--drift PERCENT]
+ *                [-- FLAGS OF THE SERVER]
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { etcd, lattice } from "../../../packages/testkit/src/clusters/index.ts";
+import { etcd, lattice, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import { mayMount, NAME_SPACE } from "../../mount.ts";
 import { allFaults } from "./faults/all.ts";
 import { runChaos, type ChaosResult } from "./run-chaos.ts";
+import { withDrift } from "./with-drift.ts";
 
 const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 /** Little more than a member reserves. */
@@ -25,6 +27,7 @@ const { values, positionals } = parseArgs({
     seed: { type: "string" },
     faults: { type: "string" },
     of: { type: "string", default: "lattice" },
+    drift: { type: "string" },
     clients: { type: "string", default: "6" },
     // Between two operations of a client, at most.
     pause: { type: "string", default: "20" },
@@ -59,7 +62,7 @@ async function main(): Promise<void> {
   );
   const directory = mkdtempSync(join(tmpdir(), "lattice-chaos-"));
   const result = await runChaos({
-    program: values.of === "etcd" ? etcd : lattice(LATTICE),
+    program: chosenProgram(),
     size: Number(values.members),
     seconds: Number(values.seconds),
     clients: Number(values.clients),
@@ -77,6 +80,11 @@ async function main(): Promise<void> {
     writeFileSync(join(directory, "faults.txt"), `${result.faults.join("\n")}\n`);
     process.exitCode = 1;
   } else rmSync(directory, { recursive: true, force: true });
+}
+
+function chosenProgram(): ServerProgram {
+  if (values.of === "etcd") return etcd;
+  return values.drift === undefined ? lattice(LATTICE) : withDrift(lattice(LATTICE), Number(values.drift));
 }
 
 function tell({
