@@ -1,4 +1,4 @@
-/** `pnpm bench cluster`: compares two clusters of three members on loopback, in alternating rounds of one run. */
+/** `pnpm bench cluster`: compares two clusters on loopback, in alternating rounds of one run. */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { versionOf } from "@lattice/testkit/clusters";
@@ -6,7 +6,7 @@ import { contestantNames, isContestant, startContestant, type Contestant } from 
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
-import { measure, rows, type Measured, type Row } from "./cluster/workload.ts";
+import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
@@ -34,6 +34,8 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
       front: { type: "string" },
       of: { type: "string" },
       only: { type: "string" },
+      members: { type: "string", default: "3" },
+      rows: { type: "string", default: "" },
     },
   });
   const names =
@@ -48,12 +50,12 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
     const contestants: Contestant[] = [];
     try {
       for (const [at, name] of names.entries()) {
-        contestants.push(await startContestant(name, join(directory, `${at}`)));
+        contestants.push(await startContestant(name, join(directory, `${at}`), Number(values.members)));
       }
       const [first, second] = contestants as [Contestant, Contestant];
       const wants = (part: string): boolean => values.only === undefined || values.only === part;
-      if (wants("load")) await reportLoad([first, second], extent);
-      if (wants("failover")) await reportFailover([first, second], extent);
+      if (wants("load")) await reportLoad([first, second], { ...extent, chosen: values.rows });
+      if (wants("failover") && Number(values.members) >= 3) await reportFailover([first, second], extent);
       if (wants("footprint")) await reportFootprint([first, second], extent);
       if (wants("lists")) await reportAllLists([first, second], extent);
     } finally {
@@ -83,7 +85,9 @@ function mayRun(names: readonly string[]): boolean {
   return missing.length === 0;
 }
 
-async function reportLoad(pair: Pair, { rounds, share }: Extent): Promise<void> {
+/** Runs the rows whose names contain `chosen`. */
+async function reportLoad(pair: Pair, { rounds, share, chosen }: Extent & { chosen: string }): Promise<void> {
+  const rows = allRows.filter(({ name }) => name.includes(chosen));
   const results = new Map<string, Measured[]>();
   for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
     for (const row of rows) {
@@ -129,7 +133,7 @@ function printRow(row: Row, [first, second]: readonly [readonly Measured[], read
     ratio(b / a),
     `≥ ${row.goal}`,
     p50.map((value) => value.toFixed(2)).join(" / "),
-    p99.map((value) => value.toFixed(1)).join(" / "),
+    p99.map((value) => value.toFixed(2)).join(" / "),
     processor.map((value) => value.toFixed(0)).join(" / "),
     ratio(processor[1] / processor[0]),
   ];

@@ -1,4 +1,4 @@
-/** The clusters to compare, each with three members on loopback. */
+/** The clusters to compare, on loopback. */
 import { join, resolve } from "node:path";
 import { etcd, lattice, TestCluster, type ServerProgram } from "@lattice/testkit/clusters";
 
@@ -13,6 +13,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   etcd: { program: etcd, flags: [] },
   lattice: { program: lattice(LATTICE), flags: [] },
   "lattice-native": { program: lattice(LATTICE), flags: ["--front", "native"] },
+  "lattice-leases": { program: lattice(LATTICE), flags: ["--lease-reads"] },
 };
 
 export const contestantNames: readonly string[] = Object.keys(kinds);
@@ -29,8 +30,8 @@ export interface Contestant {
   readonly cluster: TestCluster;
 }
 
-export async function startContestant(name: string, directory: string): Promise<Contestant> {
+export async function startContestant(name: string, directory: string, size: number): Promise<Contestant> {
   const { program, flags } = kinds[name] ?? { program: lattice(resolve(name)), flags: [] };
-  const cluster = await TestCluster.start({ program, size: 3, directory, flags });
+  const cluster = await TestCluster.start({ program, size, directory, flags });
   return { name, directory, cluster };
 }
