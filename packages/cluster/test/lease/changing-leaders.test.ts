@@ -16,7 +16,10 @@ class World {
   #timers: { atMs: number; callback: () => void }[] = [];
   readonly members;
 
-  constructor(readonly version = 2) {
+  readonly version: number;
+
+  constructor(version = 2) {
+    this.version = version;
     this.members = [0, 1, 2].map((at) => this.#member(at, { rows: new Map(), applied: 0 }));
   }
 
@@ -73,7 +76,7 @@ class World {
   }
 
   #member(at: number, disk) {
-    const world = this;
+    const now = () => ({ leader: this.leader, term: this.term });
     const handlers = new Map();
     const leases = new MemberLeases({
       machine: {
@@ -83,13 +86,13 @@ class World {
       port: { proposeOwn: async (kind, body) => this.#propose(kind, body) },
       leadership: {
         get isOwn() {
-          return world.leader === at;
+          return now().leader === at;
         },
         get hasLeader() {
-          return world.leader >= 0;
+          return now().leader >= 0;
         },
         get term() {
-          return world.term;
+          return now().term;
         },
         confirm: async () => this.catchUp(await Promise.resolve(at)),
       },
