@@ -2,6 +2,8 @@
  * The interface between a gRPC server and its handlers. Messages are bytes without gRPC's five-byte prefix.
  * The handlers encode and decode them.
  */
+import type { CallCounts } from "./call-counts.ts";
+import type { HttpHandler } from "./plain/exchange.ts";
 
 /**
  * Names are in lower case. If a name was sent several times, this returns the first value. Binary values
@@ -71,9 +73,10 @@ export interface StreamCall extends CallContext {
 /** The call succeeds when this resolves, and fails with the status of the error when it rejects. */
 export type StreamHandler = (call: StreamCall) => Promise<void>;
 
+/** If a method has `counts`, the server counts its calls there. */
 export type Method =
-  | { readonly kind: "unary"; readonly handle: UnaryHandler }
-  | { readonly kind: "stream"; readonly handle: StreamHandler };
+  | { readonly kind: "unary"; readonly handle: UnaryHandler; readonly counts?: CallCounts }
+  | { readonly kind: "stream"; readonly handle: StreamHandler; readonly counts?: CallCounts };
 
 export interface TlsOptions {
   /** In PEM format. */
@@ -86,6 +89,8 @@ export interface TlsOptions {
 export interface GrpcFrontOptions {
   /** Methods by path. Other paths get UNIMPLEMENTED. */
   readonly methods: ReadonlyMap<string, Method>;
+  /** Handles requests that are not gRPC, over HTTP/1.1 and HTTP/2. Without it, they are refused. */
+  readonly http?: HttpHandler | undefined;
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;

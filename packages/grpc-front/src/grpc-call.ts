@@ -18,10 +18,12 @@ import type {
   StreamHandler,
   UnaryHandler,
 } from "./call.ts";
+import type { CallCounts } from "./call-counts.ts";
 import { GrpcCode, GrpcError } from "./grpc-error.ts";
 import { ANSWER_TIMEOUT_MS, TIMER_MS_MAX, UNREAD_BYTES_MAX } from "./limits.ts";
 import type { LongAnswerPlaces } from "./long-answer-places.ts";
 import { messageLength, MessageReader, PREFIX_BYTES, prefixOf } from "./message-reader.ts";
+import type { HttpHead } from "./plain/exchange.ts";
 import { RequestQueue } from "./request-queue.ts";
 import { OK, statusOf, type Status } from "./status.ts";
 
@@ -32,12 +34,16 @@ export interface GrpcCallOptions {
   /** Time until the deadline. Undefined if there is none. */
   readonly timeoutMs: number | undefined;
   readonly requestBytesMax: number;
+  readonly isPlain: boolean;
 }
 
 export abstract class GrpcCall implements StreamCall {
   readonly path: string;
   readonly metadata: Metadata;
   readonly deadlineMs: number | undefined;
+  /** Whether this is a request that is not gRPC. Its bytes have no prefixes, and its response has no trailers. */
+  readonly isPlain: boolean;
+  protected readonly counts: CallCounts | undefined;
   abstract readonly remote: string;
   abstract readonly commonName: string | undefined;
   readonly #method: Method;
@@ -60,10 +66,12 @@ export abstract class GrpcCall implements StreamCall {
   #abort: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor({ method, path, metadata, timeoutMs, requestBytesMax }: GrpcCallOptions) {
+  constructor({ method, path, metadata, timeoutMs, requestBytesMax, isPlain }: GrpcCallOptions) {
     this.path = path;
     this.metadata = metadata;
     this.deadlineMs = timeoutMs === undefined ? undefined : performance.now() + timeoutMs;
+    this.isPlain = isPlain;
+    this.counts = method.counts;
     this.#method = method;
     this.#requestBytesMax = requestBytesMax;
   }
@@ -83,6 +91,8 @@ export abstract class GrpcCall implements StreamCall {
 
   abstract send(message: Uint8Array): boolean;
   abstract drained(): Promise<void>;
+  /** Sends the headers of the response to a plain request. */
+  abstract respond(head: HttpHead): void;
 
   get isOver(): boolean {
     return this.#isOver;
@@ -105,6 +115,7 @@ export abstract class GrpcCall implements StreamCall {
 
   /** Starts the handler of a streaming call. */
   start(): void {
+    if (this.counts !== undefined) this.counts.started += 1;
     if (this.#method.kind === "stream") this.#handleStream(this.#method.handle);
   }
 
@@ -176,6 +187,10 @@ export abstract class GrpcCall implements StreamCall {
   protected abstract handled(): void;
 
   #read(bytes: Uint8Array, start: number, end: number): void {
+    if (this.isPlain) {
+      if (end > start) this.#takeMessage(bytes.subarray(start, end));
+      return;
+    }
     // The fast path for nearly all requests: one complete message.
     if (this.#reader === undefined && end - start >= PREFIX_BYTES) {
       const length = messageLength(bytes, start, this.#requestBytesMax);
@@ -189,6 +204,7 @@ export abstract class GrpcCall implements StreamCall {
   }
 
   #takeMessage(message: Uint8Array): void {
+    this.counts?.countReceived(message.length);
     if (this.#queue) this.#queue.push(message);
     else if (this.#request === undefined) this.#request = message;
     else throw new GrpcError(GrpcCode.INTERNAL, SECOND_REQUEST);
@@ -252,6 +268,7 @@ export abstract class GrpcCall implements StreamCall {
     const { length, parts } = await open();
     if (this.#isOver) return;
     let left = length;
+    this.counts?.countSent(length);
     this.sendPart(prefixOf(length));
     for await (const part of parts) {
       // The call may have ended while the part was produced.
@@ -270,6 +287,8 @@ export abstract class GrpcCall implements StreamCall {
       this.#reader = undefined;
       if (this.#timer !== undefined) clearTimeout(this.#timer);
       this.#dropUnread(status);
+      if (response !== undefined) this.counts?.countSent(response.length);
+      this.#countEnd(status);
       this.finish(status, response);
     }
     this.handled();
@@ -278,11 +297,16 @@ export abstract class GrpcCall implements StreamCall {
   #leave(why: Status): void {
     this.#isOver = true;
     this.#whyCut = why;
+    this.#countEnd(why);
     this.#request = undefined;
     this.#reader = undefined;
     if (this.#timer !== undefined) clearTimeout(this.#timer);
     this.#abort?.abort(errorOf(why));
     this.#dropUnread(why);
+  }
+
+  #countEnd({ code }: Status): void {
+    if (this.counts !== undefined) this.counts.handled[code]! += 1;
   }
 
   #dropUnread(why: Status): void {

@@ -21,6 +21,8 @@ export interface RequestHead {
 export interface AcceptedHead {
   readonly method: Method;
   readonly timeoutMs: number | undefined;
+  /** Whether the request is not gRPC. */
+  readonly isPlain: boolean;
 }
 
 export interface RefusedHead {
@@ -29,16 +31,19 @@ export interface RefusedHead {
   readonly status: Status;
 }
 
-/** Codes and messages are those of grpc-go. */
+/** Codes and messages are those of grpc-go. `plain` handles requests that are not gRPC. */
 export function judgeHead(
   { httpMethod, path = "", contentType = "", timeout, encoding }: RequestHead,
   methods: ReadonlyMap<string, Method>,
+  plain: Method | undefined,
 ): AcceptedHead | RefusedHead {
+  const isPlain = !isGrpc(contentType);
+  if (isPlain && plain !== undefined) return { method: plain, timeoutMs: undefined, isPlain };
   if (httpMethod !== "POST") {
     const message = `Received a HEADERS frame with :method ${JSON.stringify(httpMethod)} which should be POST`;
     return refuse(405, GrpcCode.INTERNAL, message);
   }
-  if (!isGrpc(contentType)) {
+  if (isPlain) {
     const message = `invalid gRPC request content-type ${JSON.stringify(contentType)}`;
     return refuse(415, GrpcCode.INVALID_ARGUMENT, message);
   }
@@ -50,7 +55,7 @@ export function judgeHead(
     const message = `grpc: Decompressor is not installed for grpc-encoding ${JSON.stringify(encoding)}`;
     return refuse(200, GrpcCode.UNIMPLEMENTED, message);
   }
-  return { method, timeoutMs };
+  return { method, timeoutMs, isPlain };
 }
 
 function refuse(httpStatus: number, code: GrpcCode, message: string): RefusedHead {

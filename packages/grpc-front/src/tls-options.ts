@@ -2,14 +2,14 @@
 import type { TlsOptions as NodeTlsOptions } from "node:tls";
 import type { TlsOptions } from "./call.ts";
 
-export function nodeTlsOptions({ key, cert, clientCa }: TlsOptions): NodeTlsOptions {
+export function nodeTlsOptions({ key, cert, clientCa }: TlsOptions, hasHttp1: boolean): NodeTlsOptions {
   const asks = clientCa !== undefined;
   return {
     key: pem(key),
     cert: pem(cert),
     // The minimum that RFC 9113 §9.2 requires.
     minVersion: "TLSv1.2",
-    ALPNProtocols: ["h2"],
+    ALPNProtocols: hasHttp1 ? ["h2", "http/1.1"] : ["h2"],
     requestCert: asks,
     rejectUnauthorized: asks,
     ...(asks && { ca: pem(clientCa) }),

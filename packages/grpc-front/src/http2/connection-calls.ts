@@ -28,6 +28,8 @@ import { Streams } from "./streams.ts";
 
 export interface ConnectionCallsOptions {
   readonly methods: ReadonlyMap<string, Method>;
+  /** Handles requests that are not gRPC. */
+  readonly plain?: Method | undefined;
   readonly requestBytesMax: number;
   readonly peer: Peer;
   /** The budget of all connections. */
@@ -136,9 +138,17 @@ export class ConnectionCalls implements CallHost {
       this.#refuse(streamId, isLast, ErrorCode.REFUSED_STREAM);
       return;
     }
-    const { methods, requestBytesMax, outbox } = this.#options;
+    const { methods, plain, requestBytesMax, outbox } = this.#options;
     const sendWindowBytes = outbox.settings.streamWindowBytes;
-    const opened = openCall({ methods, requestBytesMax, host: this, streamId, sendWindowBytes, fields });
+    const opened = openCall({
+      methods,
+      plain,
+      requestBytesMax,
+      host: this,
+      streamId,
+      sendWindowBytes,
+      fields,
+    });
     if (opened === undefined) {
       this.#refuse(streamId, isLast, ErrorCode.PROTOCOL_ERROR);
       return;

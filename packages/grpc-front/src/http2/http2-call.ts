@@ -12,6 +12,7 @@ import {
 import type { LongAnswerPlaces } from "../long-answer-places.ts";
 import { PREFIX_BYTES } from "../message-reader.ts";
 import type { Peer } from "../peer.ts";
+import type { HttpHead } from "../plain/exchange.ts";
 import type { Status } from "../status.ts";
 import { STREAM_WINDOW_BYTES } from "./limits.ts";
 import { ReceiveWindow } from "./receive-window.ts";
@@ -52,6 +53,8 @@ export class Http2Call extends GrpcCall {
   status: Status | undefined;
   /** Not 200 if the request was not a gRPC request. */
   httpStatus = 200;
+  /** The head of the response to a plain request. */
+  plainHead: HttpHead | undefined;
   readonly #host: CallHost;
   /** Created with the first data, since requests without data need none. */
   #receiveWindow: ReceiveWindow | undefined;
@@ -97,9 +100,15 @@ export class Http2Call extends GrpcCall {
       this.cut(TOO_MUCH_UNTAKEN);
       return false;
     }
+    if (this.isPlain) return this.sendPart(message);
+    this.counts?.countSent(message.length);
     this.#queue(message);
     this.#host.callWrites(this);
     return this.#hasRoom;
+  }
+
+  respond(head: HttpHead): void {
+    this.plainHead = head;
   }
 
   drained(): Promise<void> {

@@ -35,6 +35,8 @@ import { ReceiveWindow } from "./receive-window.ts";
 
 export interface Http2ConnectionOptions {
   readonly methods: ReadonlyMap<string, Method>;
+  /** Handles requests that are not gRPC. */
+  readonly plain?: Method | undefined;
   readonly requestBytesMax: number;
   readonly peer: Peer;
   /** The budget of all connections. */

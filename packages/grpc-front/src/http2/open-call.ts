@@ -10,6 +10,8 @@ import { RequestFields } from "./request-fields.ts";
 
 export interface OpenCallOptions {
   readonly methods: ReadonlyMap<string, Method>;
+  /** Handles requests that are not gRPC. */
+  readonly plain?: Method | undefined;
   readonly requestBytesMax: number;
   readonly host: CallHost;
   readonly streamId: number;
@@ -30,19 +32,28 @@ export function openCall(options: OpenCallOptions): OpenedCall | undefined {
   if (request === undefined) return undefined;
   const head = judge(request, options);
   const refusal = "status" in head ? head : undefined;
-  const { method, timeoutMs } = "status" in head ? REFUSED : head;
+  const { method, timeoutMs, isPlain } = "status" in head ? REFUSED : head;
   const { path = "", contentBytes } = request;
-  const call = new Http2Call({ ...others, method, timeoutMs, path, metadata: request, contentBytes });
+  const call = new Http2Call({
+    ...others,
+    method,
+    timeoutMs,
+    isPlain,
+    path,
+    metadata: request,
+    contentBytes,
+  });
   return { call, refusal };
 }
 
 function judge(
   request: RequestFields,
-  { fields, host, methods }: OpenCallOptions,
+  { fields, host, methods, plain }: OpenCallOptions,
 ): AcceptedHead | RefusedHead {
   if (fields === undefined) return TOO_LARGE_HEADERS;
-  if (host.requestBudget.isExceeded) return { httpStatus: 200, status: TOO_MUCH_KEPT };
-  return judgeHead(request, methods);
+  const head = judgeHead(request, methods, plain);
+  if (!host.requestBudget.isExceeded) return head;
+  return { httpStatus: "isPlain" in head && head.isPlain ? 429 : 200, status: TOO_MUCH_KEPT };
 }
 
 const NO_FIELDS = RequestFields.none();
@@ -56,6 +67,7 @@ const REFUSED: AcceptedHead = {
     },
   },
   timeoutMs: undefined,
+  isPlain: false,
 };
 
 const TOO_LARGE_HEADERS: RefusedHead = {

@@ -2,12 +2,15 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TLSSocket } from "node:tls";
 import { ByteBudget } from "../byte-budget.ts";
-import type { GrpcFront, GrpcFrontOptions } from "../call.ts";
+import type { GrpcFront, GrpcFrontOptions, Method } from "../call.ts";
 import { CLOSING } from "../grpc-call.ts";
 import { CLOSE_GRACE_MS_DEFAULT, CUT_MS, FRONT_BYTES_MAX, REQUEST_BYTES_MAX_DEFAULT } from "../limits.ts";
 import { listen } from "../listen.ts";
 import { OpenSockets } from "../open-sockets.ts";
 import { Peer } from "../peer.ts";
+import { Http1Connections } from "../plain/http1-connections.ts";
+import { HTTP1_CONNECTION_COUNT_MAX } from "../plain/limits.ts";
+import { plainMethodOf } from "../plain/plain-method.ts";
 import { nodeTlsOptions } from "../tls-options.ts";
 import { within } from "../within.ts";
 import { FrameWriter } from "./frame-writer.ts";
@@ -28,6 +31,8 @@ class Front implements GrpcFront {
   readonly #budget = new ByteBudget({ bytesMax: FRONT_BYTES_MAX });
   readonly #sockets: OpenSockets;
   readonly #connections = new Set<SocketConnection>();
+  readonly #plain: Method | undefined;
+  readonly #http1: Http1Connections | undefined;
   /** Connections with output in this turn of the event loop. */
   #dirty: SocketConnection[] = [];
   #sweep: NodeJS.Timeout | undefined;
@@ -37,8 +42,12 @@ class Front implements GrpcFront {
 
   constructor(options: GrpcFrontOptions) {
     this.#options = options;
+    const { http: handle } = options;
+    this.#plain = plainMethodOf(options);
+    this.#http1 = handle && new Http1Connections({ handle, acceptHttp2: (socket) => this.#accept(socket) });
     this.#server = this.#createServer();
-    this.#server.maxConnections = CONNECTION_COUNT_MAX + HANDSHAKE_COUNT_MAX;
+    this.#server.maxConnections =
+      CONNECTION_COUNT_MAX + HANDSHAKE_COUNT_MAX + (handle ? HTTP1_CONNECTION_COUNT_MAX : 0);
     this.#sockets = new OpenSockets(this.#server);
   }
 
@@ -64,7 +73,7 @@ class Front implements GrpcFront {
   async #close(graceMs: number): Promise<void> {
     const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const connection of this.#connections) connection.leave();
-    await within(graceMs, this.#whenAllGone());
+    await within(graceMs, Promise.all([this.#whenAllGone(), this.#http1?.leave()]));
     for (const connection of this.#connections) connection.cut(CLOSING);
     await within(CUT_MS, this.#whenAllGone());
     this.#sockets.destroyAll();
@@ -80,9 +89,12 @@ class Front implements GrpcFront {
 
   #createServer(): Server {
     const { tls } = this.#options;
-    if (tls === undefined) return createServer((socket) => this.#accept(socket));
-    const server = createTlsServer({ ...nodeTlsOptions(tls), handshakeTimeout: HELLO_TIMEOUT_MS }, (socket) =>
-      this.#acceptTls(socket),
+    const http1 = this.#http1;
+    if (tls === undefined)
+      return createServer((socket) => (http1 ? http1.accept(socket) : this.#accept(socket)));
+    const options = { ...nodeTlsOptions(tls, http1 !== undefined), handshakeTimeout: HELLO_TIMEOUT_MS };
+    const server = createTlsServer(options, (socket) =>
+      http1 ? http1.accept(socket) : this.#acceptTls(socket),
     );
     // The handshake failed, and the socket is already closed.
     server.on("tlsClientError", () => {});
@@ -103,6 +115,7 @@ class Front implements GrpcFront {
     const { methods, requestBytesMax = REQUEST_BYTES_MAX_DEFAULT } = this.#options;
     const connection = new SocketConnection(socket, {
       methods,
+      plain: this.#plain,
       requestBytesMax,
       peer: new Peer(socket),
       budget: this.#budget,
@@ -111,6 +124,8 @@ class Front implements GrpcFront {
     });
     socket.on("close", () => this.#forget(connection));
     this.#connections.add(connection);
+    // It was paused if its first bytes were inspected.
+    socket.resume();
   }
 
   /**

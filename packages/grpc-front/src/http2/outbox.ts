@@ -6,6 +6,7 @@
  * own window is exhausted, it is in neither until the client opens it.
  */
 import { cutText } from "@lattice/model";
+import { GrpcCode } from "../grpc-error.ts";
 import { ClientSettings, INITIAL_WINDOW_BYTES } from "./client-settings.ts";
 import { ConnectionError, ErrorCode } from "./error-code.ts";
 import { Flag, FrameType, UINT31_MAX } from "./frame.ts";
@@ -166,6 +167,7 @@ export class Outbox {
 
   #writeCall(call: Http2Call, writer: FrameWriter): Progress {
     if (call.isClosed) return "idle";
+    if (call.isPlain) return this.#writePlain(call, writer);
     const { streamId, status } = call;
     if (!call.hasHead) {
       if (!call.hasMessage) return status === undefined ? "idle" : this.#writeStatusOnly(call, writer);
@@ -177,6 +179,23 @@ export class Outbox {
     // The call is closed if its last tiny frame exceeded the client's limit and ended the connection.
     if (status === undefined || call.isClosed) return "idle";
     return this.#writeEnd(call, writer, this.#blocks.trailers(status));
+  }
+
+  /** A plain response has no trailers, so a reset is the only way to say that it failed. */
+  #writePlain(call: Http2Call, writer: FrameWriter): Progress {
+    const { streamId, status, plainHead } = call;
+    if (plainHead === undefined || (status !== undefined && status.code !== GrpcCode.OK)) {
+      writer.frame(FrameType.RST_STREAM, 0, streamId, uint32(ErrorCode.INTERNAL_ERROR));
+      return "finished";
+    }
+    if (!call.hasHead)
+      writer.frame(FrameType.HEADERS, Flag.END_HEADERS, streamId, this.#blocks.plainHead(plainHead));
+    call.hasHead = true;
+    const progress = this.#writeMessages(call, writer);
+    if (progress !== undefined) return progress;
+    if (status === undefined || call.isClosed) return "idle";
+    writer.frame(FrameType.DATA, Flag.END_STREAM, streamId, new Uint8Array(0));
+    return this.#stopClient(call, writer);
   }
 
   /** Returns undefined when all messages are written. */
@@ -204,7 +223,11 @@ export class Outbox {
 
   #writeEnd(call: Http2Call, writer: FrameWriter, block: Uint8Array): Progress {
     writer.frame(FrameType.HEADERS, Flag.END_HEADERS | Flag.END_STREAM, call.streamId, block);
-    // §8.1: after a complete response, the server may ask the client to stop sending.
+    return this.#stopClient(call, writer);
+  }
+
+  /** §8.1: after a complete response, the server may ask the client to stop sending. */
+  #stopClient(call: Http2Call, writer: FrameWriter): Progress {
     if (!call.hasClientEnded) writer.frame(FrameType.RST_STREAM, 0, call.streamId, NO_ERROR);
     return "finished";
   }

@@ -4,6 +4,7 @@
  */
 import { headerField } from "../hpack/header-field.ts";
 import { blockBytesMax, HpackEncoder, type OutgoingField } from "../hpack/hpack-encoder.ts";
+import type { HttpHead } from "../plain/exchange.ts";
 import { encodeStatusMessage } from "../status-message.ts";
 import { LATTICE_CODE, type Status } from "../status.ts";
 import { HEADER_TABLE_BYTES } from "./limits.ts";
@@ -38,6 +39,12 @@ export class ResponseBlocks {
       CONTENT_TYPE,
       ...statusFields(status),
     ]);
+  }
+
+  /** The headers of the response to a plain request. */
+  plainHead({ status, headers }: HttpHead): Uint8Array {
+    const fields = Object.entries({ ":status": String(status), ...headers });
+    return this.#encode(fields.map(([name, value]) => outgoing(name, value, false)));
   }
 
   #knownBlock(name: string, fields: () => readonly OutgoingField[]): Uint8Array {

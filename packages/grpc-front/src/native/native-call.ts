@@ -2,10 +2,12 @@
 import { constants, type OutgoingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { ByteBudget } from "../byte-budget.ts";
 import { CANCELLED, GrpcCall, TOO_MUCH_UNTAKEN, type GrpcCallOptions } from "../grpc-call.ts";
+import { GrpcCode } from "../grpc-error.ts";
 import { ANSWER_TIMEOUT_MS, SMALL_ANSWER_BYTES } from "../limits.ts";
 import type { LongAnswerPlaces } from "../long-answer-places.ts";
 import { framed, prefixOf } from "../message-reader.ts";
 import type { Peer } from "../peer.ts";
+import type { HttpHead } from "../plain/exchange.ts";
 import { encodeStatusMessage } from "../status-message.ts";
 import { LATTICE_CODE, type Status } from "../status.ts";
 
@@ -58,8 +60,16 @@ export class NativeCall extends GrpcCall {
 
   send(message: Uint8Array): boolean {
     if (this.isOver || this.#stream.destroyed) return false;
+    if (this.isPlain) return this.#sendPlain(message);
+    this.counts?.countSent(message.length);
     this.#sendHead();
     return this.#stream.write(framed(message));
+  }
+
+  respond({ status, headers }: HttpHead): void {
+    if (this.isOver || this.#stream.destroyed) return;
+    this.#hasHead = true;
+    this.#stream.respond({ ":status": status, ...headers });
   }
 
   drained(): Promise<void> {
@@ -80,6 +90,10 @@ export class NativeCall extends GrpcCall {
   protected finish(status: Status, response?: Uint8Array): void {
     this.#room();
     if (this.#stream.destroyed) return;
+    if (this.isPlain) {
+      this.#finishPlain(status);
+      return;
+    }
     if (response !== undefined && response.length > SMALL_ANSWER_BYTES) {
       this.#finishInPieces(status, response);
       return;
@@ -106,6 +120,23 @@ export class NativeCall extends GrpcCall {
   }
 
   protected handled(): void {}
+
+  #sendPlain(part: Uint8Array): boolean {
+    if (this.#stream.write(part)) return true;
+    this.#expectTaken();
+    return false;
+  }
+
+  /** A plain response has no trailers, so a reset is the only way to say that it failed. */
+  #finishPlain({ code, message }: Status): void {
+    if (code !== GrpcCode.OK || !this.#hasHead) {
+      this.#stream.destroy(new Error(message));
+      return;
+    }
+    this.#expectTaken();
+    // A reset in the same turn would overtake the last frame.
+    this.#stream.end(() => setImmediate(() => this.#stopClient()));
+  }
 
   /** `node:http2` counts each write as memory of the session, and refuses new calls if that is too much. */
   #finishInPieces(status: Status, response: Uint8Array): void {

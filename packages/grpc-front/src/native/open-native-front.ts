@@ -1,18 +1,19 @@
 /** The gRPC server on `node:http2`. It needs less code of our own, but a call costs several times as much. */
 import {
   constants,
-  createSecureServer,
   createServer,
-  type Http2SecureServer,
   type Http2Server,
   type IncomingHttpHeaders,
   type ServerHttp2Session,
   type ServerHttp2Stream,
   type Settings,
 } from "node:http2";
+import { createServer as createTcpServer, type Server, type Socket } from "node:net";
+import { createServer as createTlsServer } from "node:tls";
 import { ByteBudget } from "../byte-budget.ts";
-import type { GrpcFront, GrpcFrontOptions, Metadata } from "../call.ts";
+import type { GrpcFront, GrpcFrontOptions, Metadata, Method } from "../call.ts";
 import { CLOSING } from "../grpc-call.ts";
+import { HELLO_TIMEOUT_MS } from "../http2/limits.ts";
 import {
   ANSWER_BYTES_MAX,
   CLOSE_GRACE_MS_DEFAULT,
@@ -26,6 +27,8 @@ import { listen } from "../listen.ts";
 import { LongAnswerPlaces } from "../long-answer-places.ts";
 import { OpenSockets } from "../open-sockets.ts";
 import { Peer } from "../peer.ts";
+import { Http1Connections } from "../plain/http1-connections.ts";
+import { plainMethodOf } from "../plain/plain-method.ts";
 import { judgeHead, type RefusedHead, type RequestHead } from "../request-head.ts";
 import { nodeTlsOptions } from "../tls-options.ts";
 import { within } from "../within.ts";
@@ -47,7 +50,11 @@ type StreamEvent = [
 
 class NativeFront implements GrpcFront {
   readonly #options: GrpcFrontOptions;
-  readonly #server: Http2Server | Http2SecureServer;
+  readonly #server: Server;
+  /** Never listens: it gets the connections that speak HTTP/2. */
+  readonly #http2: Http2Server = createServer({ settings: SETTINGS, maxSessionMemory: MAX_SESSION_MEMORY });
+  readonly #plain: Method | undefined;
+  readonly #http1: Http1Connections | undefined;
   readonly #sockets: OpenSockets;
   readonly #budget = new ByteBudget({ bytesMax: FRONT_BYTES_MAX });
   readonly #sessions = new Map<ServerHttp2Session, Connection>();
@@ -58,12 +65,17 @@ class NativeFront implements GrpcFront {
 
   constructor(options: GrpcFrontOptions) {
     this.#options = options;
-    this.#server = serverOf(options);
+    const { http: handle } = options;
+    const acceptHttp2 = (socket: Socket): void => void this.#http2.emit("connection", socket);
+    const http1 = handle && new Http1Connections({ handle, acceptHttp2 });
+    this.#plain = plainMethodOf(options);
+    this.#http1 = http1;
+    this.#server = serverOf(options, (socket) => (http1 ? http1.accept(socket) : acceptHttp2(socket)));
     this.#sockets = new OpenSockets(this.#server);
-    this.#server.on("session", (session) => this.#take(session));
-    this.#server.on("stream", (...[stream, , , rawHeaders]: StreamEvent) => this.#answer(stream, rawHeaders));
+    this.#http2.on("session", (session) => this.#take(session));
+    this.#http2.on("stream", (...[stream, , , rawHeaders]: StreamEvent) => this.#answer(stream, rawHeaders));
     // The session could not be created, and is already closed.
-    this.#server.on("sessionError", () => {});
+    this.#http2.on("sessionError", () => {});
   }
 
   get port(): number {
@@ -87,7 +99,7 @@ class NativeFront implements GrpcFront {
     const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     // Sends GOAWAY, and closes each session after its last stream.
     for (const { leave } of this.#sessions.values()) leave();
-    await within(graceMs, this.#whenAllGone());
+    await within(graceMs, Promise.all([this.#whenAllGone(), this.#http1?.leave()]));
     for (const call of this.#calls) call.cut(CLOSING);
     await within(CUT_MS, this.#whenAllGone());
     this.#sockets.destroyAll();
@@ -128,7 +140,7 @@ class NativeFront implements GrpcFront {
     const host = stream.session && this.#sessions.get(stream.session as ServerHttp2Session);
     if (host === undefined) return;
     const metadata = new RawHeaders(rawHeaders);
-    const judged = judgeHead(headOf(metadata), this.#options.methods);
+    const judged = judgeHead(headOf(metadata), this.#options.methods, this.#plain);
     if ("status" in judged) {
       refuse(stream, judged);
       return;
@@ -174,10 +186,14 @@ const SETTINGS: Settings = {
 /** In megabytes. Beyond this, `node:http2` refuses new calls. Our own limits take effect first. */
 const MAX_SESSION_MEMORY = 1_024;
 
-function serverOf({ tls }: GrpcFrontOptions): Http2Server | Http2SecureServer {
-  const options = { settings: SETTINGS, maxSessionMemory: MAX_SESSION_MEMORY };
-  if (tls === undefined) return createServer(options);
-  return createSecureServer({ ...options, ...nodeTlsOptions(tls) });
+function serverOf({ tls, http }: GrpcFrontOptions, accept: (socket: Socket) => void): Server {
+  if (tls === undefined) return createTcpServer(accept);
+  const options = { ...nodeTlsOptions(tls, http !== undefined), handshakeTimeout: HELLO_TIMEOUT_MS };
+  const server = createTlsServer(options, (socket) => {
+    if (http !== undefined || socket.alpnProtocol === "h2") accept(socket);
+    else socket.destroy();
+  });
+  return server.on("tlsClientError", (_, socket) => socket.destroy());
 }
 
 function refuse(stream: ServerHttp2Stream, { httpStatus, status }: RefusedHead): void {

@@ -4,6 +4,7 @@ import type { OpenFront } from "../../src/index.ts";
 import { describeClosing } from "./describe-closing.ts";
 import { describeHeads } from "./describe-heads.ts";
 import { describeLongAnswers } from "./describe-long-answers.ts";
+import { describePlain } from "./describe-plain.ts";
 import { describeStreams } from "./describe-streams.ts";
 import { describeTls } from "./describe-tls.ts";
 import { describeUnary } from "./describe-unary.ts";
@@ -17,6 +18,7 @@ export function describeFront(name: string, open: OpenFront, options: WireOption
     describeHeads(open);
     describeWire(open, options);
     describeTls(open);
+    describePlain(open);
     describeClosing(open);
   });
 }

@@ -1,0 +1,152 @@
+/**
+ * Finds out which protocol a new connection speaks, and serves it if that is HTTP/1.1. A connection of HTTP/2 is passed
+ * on, and this code never sees its later bytes.
+ */
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { createRequire } from "node:module";
+import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
+import { Peer } from "../peer.ts";
+import type { HttpHandler } from "./exchange.ts";
+import { Http1Exchange } from "./http1-exchange.ts";
+import {
+  FIRST_REQUEST_TIMEOUT_MS,
+  HTTP1_CONNECTION_COUNT_MAX,
+  HTTP1_HEADER_BYTES_MAX,
+  IDLE_TIMEOUT_MS,
+  KEEP_ALIVE_MS,
+  PIPELINED_COUNT_MAX,
+} from "./limits.ts";
+
+export interface Http1ConnectionsOptions {
+  readonly handle: HttpHandler;
+  /** Takes a connection of HTTP/2, with all its bytes still unread. */
+  readonly acceptHttp2: (socket: Socket) => void;
+  readonly countMax?: number;
+}
+
+interface Connection {
+  readonly exchanges: Set<Http1Exchange>;
+  peer?: Peer;
+}
+
+/** No method of HTTP/1.1 starts like the preface of HTTP/2. */
+const HTTP2_START = "PRI";
+
+export class Http1Connections {
+  readonly #options: Http1ConnectionsOptions;
+  readonly #connections = new Map<Socket, Connection>();
+  /** Connections without a request and their timeouts, the longest idle first. */
+  readonly #idle = new Map<Socket, NodeJS.Timeout>();
+  #server: Server | undefined;
+  #allGone: PromiseWithResolvers<void> | undefined;
+
+  constructor(options: Http1ConnectionsOptions) {
+    this.#options = options;
+  }
+
+  accept(socket: Socket): void {
+    const isSecure = socket instanceof TLSSocket;
+    if (isSecure && socket.alpnProtocol === "h2") this.#options.acceptHttp2(socket);
+    else if (this.#allGone !== undefined || !this.#hasPlace()) socket.destroy();
+    else {
+      this.#connections.set(socket, { exchanges: new Set() });
+      this.#rest(socket, FIRST_REQUEST_TIMEOUT_MS);
+      socket.on("error", () => {});
+      socket.on("close", () => this.#forget(socket));
+      if (isSecure) this.#serve(socket);
+      else this.#sniff(socket);
+    }
+  }
+
+  /** Closes each connection after its current responses. Resolves when all are closed. */
+  leave(): Promise<void> {
+    this.#allGone ??= Promise.withResolvers();
+    for (const socket of this.#idle.keys()) socket.destroy();
+    if (this.#connections.size === 0) this.#allGone.resolve();
+    return this.#allGone.promise;
+  }
+
+  #hasPlace(): boolean {
+    if (this.#connections.size < (this.#options.countMax ?? HTTP1_CONNECTION_COUNT_MAX)) return true;
+    const [oldest] = this.#idle.keys();
+    if (oldest === undefined) return false;
+    oldest.destroy();
+    this.#forget(oldest);
+    return true;
+  }
+
+  #sniff(socket: Socket): void {
+    let seen: Buffer | undefined;
+    const look = (chunk: Buffer): void => {
+      seen = seen === undefined ? chunk : Buffer.concat([seen, chunk]);
+      const start = seen.toString("latin1", 0, HTTP2_START.length);
+      if (start !== HTTP2_START && HTTP2_START.startsWith(start)) return;
+      socket.off("data", look).pause().unshift(seen);
+      if (start === HTTP2_START) {
+        this.#forget(socket);
+        this.#options.acceptHttp2(socket);
+      } else this.#serve(socket);
+    };
+    socket.on("data", look);
+  }
+
+  #serve(socket: Socket): void {
+    socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    this.#server ??= createParser((request, response) => this.#answer(request, response));
+    this.#server.emit("connection", socket);
+    socket.resume();
+  }
+
+  #answer(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
+    const connection = this.#connections.get(socket);
+    if (connection === undefined || connection.exchanges.size >= PIPELINED_COUNT_MAX) {
+      socket.destroy();
+      return;
+    }
+    this.#wake(socket);
+    const exchange = new Http1Exchange(request, response, (connection.peer ??= new Peer(socket)));
+    connection.exchanges.add(exchange);
+    response.on("finish", () => this.#finished(socket, exchange));
+    void exchange.run(this.#options.handle);
+  }
+
+  #finished(socket: Socket, exchange: Http1Exchange): void {
+    exchange.close();
+    const exchanges = this.#connections.get(socket)?.exchanges;
+    exchanges?.delete(exchange);
+    if (exchanges?.size !== 0) return;
+    if (this.#allGone === undefined) this.#rest(socket, IDLE_TIMEOUT_MS);
+    else socket.destroySoon();
+  }
+
+  #rest(socket: Socket, timeoutMs: number): void {
+    this.#idle.set(
+      socket,
+      setTimeout(() => socket.destroy(), timeoutMs),
+    );
+  }
+
+  #wake(socket: Socket): void {
+    clearTimeout(this.#idle.get(socket));
+    this.#idle.delete(socket);
+  }
+
+  #forget(socket: Socket): void {
+    this.#wake(socket);
+    for (const exchange of this.#connections.get(socket)?.exchanges ?? []) exchange.close();
+    this.#connections.delete(socket);
+    if (this.#connections.size === 0) this.#allGone?.resolve();
+  }
+}
+
+/** A server that never listens. Its own timeouts are off, because the body of a stream has no end. */
+function createParser(answer: (request: IncomingMessage, response: ServerResponse) => void): Server {
+  // An import would also load Node's WebSocket client, which takes megabytes.
+  const http = createRequire(import.meta.url)("node:http") as typeof import("node:http");
+  return http.createServer(
+    { maxHeaderSize: HTTP1_HEADER_BYTES_MAX, keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 },
+    answer,
+  );
+}

@@ -1,0 +1,14 @@
+/** Limits of HTTP/1.1. */
+
+/** Includes connections whose protocol is not known yet. Beyond this, the one that was idle longest is closed. */
+export const HTTP1_CONNECTION_COUNT_MAX = 10_000;
+/** Requests of a connection that wait for their responses. */
+export const PIPELINED_COUNT_MAX = 32;
+/** The same as for HTTP/2. */
+export const HTTP1_HEADER_BYTES_MAX = 32 << 10;
+/** From the start of a connection to the end of the headers of its first request. */
+export const FIRST_REQUEST_TIMEOUT_MS = 10_000;
+/** From a response to the end of the next request's headers. Longer than the pools of most clients wait. */
+export const IDLE_TIMEOUT_MS = 5 * 60_000;
+/** After this silence, TCP checks whether the client still exists. */
+export const KEEP_ALIVE_MS = 60_000;

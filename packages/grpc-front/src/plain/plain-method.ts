@@ -1,0 +1,26 @@
+/** Serves plain requests over HTTP/2 as streaming calls without gRPC's framing, so that the same limits apply. */
+import type { GrpcFrontOptions, Method } from "../call.ts";
+import type { GrpcCall } from "../grpc-call.ts";
+import type { HttpExchange } from "./exchange.ts";
+
+/** Returns undefined if the server has no handler for plain requests. */
+export function plainMethodOf({ http, tls }: GrpcFrontOptions): Method | undefined {
+  if (http === undefined) return undefined;
+  return { kind: "stream", handle: (call) => http(exchangeOf(call as GrpcCall, tls !== undefined)) };
+}
+
+function exchangeOf(call: GrpcCall, isSecure: boolean): HttpExchange {
+  const { metadata, remote, commonName, signal } = call;
+  const method = metadata.get(":method")!;
+  return {
+    ...{ method, remote, isSecure, commonName, signal },
+    target: call.path,
+    headers: {
+      get: (name) => (name === "host" ? metadata.get(":authority") : undefined) ?? metadata.get(name),
+    },
+    body: call.requests,
+    respond: (head) => call.respond(head),
+    send: (part) => method === "HEAD" || part.length === 0 || call.send(part),
+    drained: () => call.drained(),
+  };
+}

@@ -1,0 +1,111 @@
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { HttpHandler } from "../src/index.ts";
+import { ANSWER_TIMEOUT_MS } from "../src/limits.ts";
+import { Http1Connections, type Http1ConnectionsOptions } from "../src/plain/http1-connections.ts";
+import { FIRST_REQUEST_TIMEOUT_MS, IDLE_TIMEOUT_MS, PIPELINED_COUNT_MAX } from "../src/plain/limits.ts";
+import { aborted } from "./suite/opened.ts";
+
+const get = (path: string): string => `GET ${path} HTTP/1.1\r\nhost: h\r\n\r\n`;
+
+/** Answers with the path. `/wait` never ends. */
+const handle: HttpHandler = async (exchange) => {
+  const { target, signal } = exchange;
+  exchange.respond({
+    status: 200,
+    headers: target === "/wait" ? {} : { "content-length": `${target.length}` },
+  });
+  exchange.send(Buffer.from(target));
+  if (target === "/wait") await aborted(signal);
+};
+
+/** Returns a function that connects, and resolves with both ends once the server has accepted. */
+async function listening(
+  options: Partial<Http1ConnectionsOptions> = {},
+): Promise<() => Promise<[Socket, Socket]>> {
+  const connections = new Http1Connections({
+    handle,
+    acceptHttp2: (socket) => socket.pipe(socket),
+    ...options,
+  });
+  const server = createServer((socket) => connections.accept(socket)).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return async () => {
+    const client = connect((server.address() as AddressInfo).port, "127.0.0.1").on("error", () => {});
+    onTestFinished(() => void client.destroy());
+    const [accepted] = (await once(server, "connection")) as [Socket];
+    return [client, accepted];
+  };
+}
+
+function useFakeTimeouts(): void {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+test.each([
+  ["RI * HTTP/2.0", /^PRI \* HTTP\/2.0$/],
+  ["UT /x HTTP/1.1\r\nhost: h\r\n\r\n", /^HTTP\/1.1 200 /],
+  ["\0\0\0", /^HTTP\/1.1 400 /],
+  [`UT /x HTTP/1.1\r\nhost: ${"h".repeat(40_000)}`, /^HTTP\/1.1 431 /],
+])("the protocol is recognized although the first byte arrives alone (%#)", async (rest, answer) => {
+  const [client, accepted] = await (await listening())();
+  client.write("P");
+  await once(accepted, "data");
+  client.write(rest);
+  expect(String(await once(client, "data"))).toMatch(answer);
+});
+
+test("pipelined requests are answered in order, and too many end the connection", async () => {
+  const dial = await listening();
+  const [client] = await dial();
+  client.write(`${get("/a")}${get("/b")}GET /c HTTP/1.0\r\n\r\n`);
+  expect((await text(client)).match(/\n\/[abc]/g)).toEqual(["\n/a", "\n/b", "\n/c"]);
+  const [greedy, accepted] = await dial();
+  greedy.write(get("/wait").repeat(PIPELINED_COUNT_MAX + 1));
+  await once(accepted, "close");
+});
+
+test("silent, slow and idle connections time out, but a running request does not", async () => {
+  useFakeTimeouts();
+  const dial = await listening();
+  const [silent, slow, idle, busy] = [await dial(), await dial(), await dial(), await dial()];
+  const closed = (): boolean[] => [silent, slow, idle, busy].map(([, accepted]) => accepted.destroyed);
+  slow[0].write("GET / HTTP/1.1\r\nho");
+  idle[0].write(get("/"));
+  busy[0].write(get("/wait"));
+  await Promise.all([once(idle[0], "data"), once(busy[0], "data")]);
+  vi.advanceTimersByTime(FIRST_REQUEST_TIMEOUT_MS);
+  expect(closed()).toEqual([true, true, false, false]);
+  vi.advanceTimersByTime(IDLE_TIMEOUT_MS);
+  expect(closed()).toEqual([true, true, true, false]);
+});
+
+test("a client that receives nothing is disconnected", async () => {
+  useFakeTimeouts();
+  const full = Promise.withResolvers<AbortSignal>();
+  const dial = await listening({
+    handle: async (exchange) => {
+      exchange.respond({ status: 200, headers: {} });
+      if (!exchange.send(Buffer.alloc(32 << 20))) full.resolve(exchange.signal);
+      await exchange.drained();
+    },
+  });
+  (await dial())[0].write(get("/"));
+  const signal = await full.promise;
+  vi.advanceTimersByTime(ANSWER_TIMEOUT_MS);
+  expect((await aborted(signal)).message).toBe("context canceled");
+});
+
+test("at the limit, a new connection replaces an idle one, but never a busy one", async () => {
+  const dial = await listening({ countMax: 1 });
+  const [, idle] = await dial();
+  const [client, busy] = await dial();
+  client.write(get("/wait"));
+  await once(client, "data");
+  const [, late] = await dial();
+  expect([idle.destroyed, busy.destroyed, late.destroyed]).toEqual([true, false, true]);
+});
