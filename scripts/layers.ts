@@ -40,8 +40,6 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "api",
       "http",
     ],
-  },
-  {
     cluster: [
       "model",
       "proto",
@@ -55,7 +53,10 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "mvcc",
       "etcd-proto",
       "grpc-front",
+      "http",
     ],
+  },
+  {
     browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
     http: ["model", "proto", "store", "api"],
     "http-client": ["model", "store", "api"],

@@ -5,14 +5,20 @@ import type { Labels, Metric, Sample } from "./metric.ts";
 const BOUNDS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
 export class Histogram {
+  readonly #boundsS: readonly number[];
   /** Count of each bucket, not cumulative. The last one has no upper bound. */
-  readonly #counts = new Float64Array(BOUNDS_S.length + 1);
+  readonly #counts: Float64Array;
   #sumS = 0;
+
+  constructor(boundsS: readonly number[] = BOUNDS_S) {
+    this.#boundsS = boundsS;
+    this.#counts = new Float64Array(boundsS.length + 1);
+  }
 
   observeMs(durationMs: number): void {
     const seconds = durationMs / 1000;
     let bucket = 0;
-    while (bucket < BOUNDS_S.length && seconds > BOUNDS_S[bucket]!) bucket++;
+    while (bucket < this.#boundsS.length && seconds > this.#boundsS[bucket]!) bucket++;
     this.#counts[bucket]! += 1;
     this.#sumS += seconds;
   }
@@ -24,7 +30,7 @@ export class Histogram {
   samples(labels: Labels = {}): Sample[] {
     const samples: Sample[] = [];
     let count = 0;
-    for (const [bucket, bound] of [...BOUNDS_S, Infinity].entries()) {
+    for (const [bucket, bound] of [...this.#boundsS, Infinity].entries()) {
       count += this.#counts[bucket]!;
       samples.push({
         suffix: "_bucket",
