@@ -553,6 +553,9 @@ importers:
       '@lattice/grpc-front':
         specifier: workspace:*
         version: link:../grpc-front
+      '@lattice/http':
+        specifier: workspace:*
+        version: link:../http
       '@lattice/model':
         specifier: workspace:*
         version: link:../model

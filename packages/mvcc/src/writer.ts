@@ -53,6 +53,8 @@ export class KeySpaceWriter {
   #revision: number;
   /** In the current request. */
   #changeCount = 0;
+  /** The puts of this writer whose key did not exist. */
+  createdKeyCount = 0;
 
   /** Only for `KeySpace`, which also calls `end`. */
   constructor(tables: WritableTables, options: WriterOptions) {
@@ -294,6 +296,7 @@ export class KeySpaceWriter {
       encodeKeyRow({ last, isDeleted: isDelete, createRevision, version, lease, ordinal, spine }),
     );
     this.#changeCount += 1;
+    if (version === 1) this.createdKeyCount += 1;
     this.#reading.revision = main;
     const { onEvent, findBefore } = this.#options;
     onEvent?.(new KeyEvent({ revision: main, isDelete, keyValue: stored.keyValue, previous }, findBefore));

@@ -19,10 +19,13 @@ export class DataSync {
   /** The first syncs use the pool. */
   #meanMs = 2 * FAST_MS_MAX;
 
-  async run(fd: number, { mayBlock }: { readonly mayBlock: boolean }): Promise<void> {
+  /** Resolves with the time that the sync took. */
+  async run(fd: number, { mayBlock }: { readonly mayBlock: boolean }): Promise<number> {
     const start = performance.now();
     if (mayBlock && this.#meanMs <= FAST_MS_MAX) fdatasyncSync(fd);
     else await syncElsewhere(fd);
-    this.#meanMs += (performance.now() - start - this.#meanMs) * LAST_PART;
+    const tookMs = performance.now() - start;
+    this.#meanMs += (tookMs - this.#meanMs) * LAST_PART;
+    return tookMs;
   }
 }

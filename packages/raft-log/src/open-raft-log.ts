@@ -15,6 +15,8 @@ export interface OpenRaftLogOptions {
   readonly directory: string;
   /** The size of new segments, a multiple of 512. Default: 16 MiB. */
   readonly segmentBytes?: number;
+  /** Called after each sync of new entries, with the time that it took. */
+  readonly onSync?: (durationMs: number) => void;
 }
 
 /**
@@ -22,12 +24,12 @@ export interface OpenRaftLogOptions {
  * durable data: a member that forgets its vote or its entries could violate the guarantees of Raft.
  */
 export async function openRaftLog(options: OpenRaftLogOptions): Promise<RaftLog> {
-  const { directory, segmentBytes = SEGMENT_BYTES_DEFAULT } = options;
+  const { directory, segmentBytes = SEGMENT_BYTES_DEFAULT, onSync = () => {} } = options;
   try {
     const made = mkdirSync(directory, { recursive: true });
     if (made !== undefined) syncDirectory(dirname(made));
     const recovered = recover(directory);
-    return await goOn(recovered, { directory, segmentBytes });
+    return await goOn(recovered, { directory, segmentBytes, onSync });
   } catch (error) {
     throw toLatticeError(error, directory);
   }

@@ -51,6 +51,7 @@ interface Segment {
 export interface SegmentFilesOptions {
   readonly directory: string;
   readonly segmentBytes: number;
+  readonly onSync?: (durationMs: number) => void;
   /** The last segment; number 0 if there is none. */
   readonly current: { readonly segment: number; readonly segmentBytes: number };
 }
@@ -102,7 +103,8 @@ export class SegmentFiles implements LogDisk {
       const isSmall = bytes.length <= IN_PLACE_BYTES_MAX;
       if (isSmall) writeAllSync(fd, bytes, offset);
       else await writeAll(fd, bytes, offset);
-      await this.#sync.run(fd, { mayBlock: isAlone && isSmall });
+      const syncMs = await this.#sync.run(fd, { mayBlock: isAlone && isSmall });
+      this.#options.onSync?.(syncMs);
     } catch (error) {
       throw toWriteError(error, this.#path(to.segment));
     }

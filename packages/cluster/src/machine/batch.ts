@@ -51,6 +51,7 @@ export class BatchChanges {
   readonly stores: StoreChange[] = [];
   /** The revision of the keys after the batch. */
   revision = 0;
+  createdKeyCount = 0;
   areMembersNew = false;
   areAlarmsNew = false;
   isVersionNew = false;

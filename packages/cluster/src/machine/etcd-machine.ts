@@ -250,6 +250,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
       });
       const results = committed.map((entry) => batch.apply(entry));
       changes.revision = keys.revision;
+      changes.createdKeyCount = keys.createdKeyCount;
       return results;
     };
     return this.#keys.write(table, apply, { onEvent });

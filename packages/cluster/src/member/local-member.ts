@@ -37,6 +37,7 @@ export class LocalMember {
     membershipRefresh.leaderChanged(hasLeader);
     leases.leaderChanged(term !== lastTerm);
     if (leader !== lastLeader) {
+      if (hasLeader) this.parts.counts.leaderChanges += 1;
       stores.leaderChanged();
       this.#logLeader(leader, term);
     }
@@ -73,6 +74,7 @@ export class LocalMember {
     machine.auth.announceChanges();
     hub.publish(changes.events, changes.revision);
     space.size.grown();
+    this.parts.counts.applied(changes);
     leases.applied(changes);
     if (changes.stores.length > 0) stores.applied(changes.stores);
     if (changes.areMembersNew) members.changed();
@@ -85,6 +87,7 @@ export class LocalMember {
     const { machine, hub, leases, stores, members, appliedWaiters } = this.parts;
     machine.auth.announceChanges();
     hub.replaced(machine.revision);
+    this.parts.counts.replacedStates += 1;
     stores.replaced();
     members.changed();
     appliedWaiters.applied(machine.applied.index);

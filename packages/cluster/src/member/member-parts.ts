@@ -3,6 +3,7 @@ import { Health } from "@lattice/api/supervision";
 import type { MemberId } from "@lattice/raft";
 import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import { AuthGate } from "../auth/auth-gate.ts";
+import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { NO_LEADER_TIMEOUTS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
@@ -44,6 +45,7 @@ export interface MemberPartsOptions {
   /** The release of the program that runs this member. */
   readonly release: string;
   readonly log: Log;
+  readonly counts: MemberCounts;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
 }
@@ -73,7 +75,14 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
   const headerWriter = new HeaderWriter({ clusterId, memberId: self });
   const leadership = new Leadership({ self, node, machine, clock });
   const members = new MemberList({ self, machine, known, network: node.network });
-  const port = new RaftMemberPort({ node, machine, leadership, members, headerWriter });
+  const port = new RaftMemberPort({
+    node,
+    machine,
+    leadership,
+    members,
+    headerWriter,
+    counts: options.counts,
+  });
   const leaderCalls = new LeaderCalls({ self, node, timeoutMs: requestTimeoutMs });
   const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log });
   const appliedWaiters = new AppliedWaiters();

@@ -2,6 +2,7 @@
 import type { TlsOptions } from "@lattice/grpc-front";
 import type { PeerCredentials } from "@lattice/raft-net";
 import type { StoreType } from "@lattice/store";
+import type { HttpAccess } from "../http/access.ts";
 
 export interface ClientEndpoint {
   readonly host: string;
@@ -69,6 +70,8 @@ export interface ClusterMemberOptions {
    * that are set from now on.
    */
   readonly passwordCost?: number | undefined;
+  /** The hosts and origins that requests other than gRPC may name. */
+  readonly httpAccess?: HttpAccess | undefined;
   /** The gRPC server: our own, or one based on `node:http2` (`native`). Default: `own`. */
   readonly frontKind?: "own" | "native" | undefined;
   readonly log?: Log | undefined;

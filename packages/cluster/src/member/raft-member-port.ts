@@ -2,6 +2,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import type { RaftNode } from "@lattice/raft-node";
+import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Done, Outcome } from "../machine/outcome.ts";
 import { encodeRequest, type RequestKind } from "../machine/request.ts";
@@ -17,6 +18,7 @@ export interface RaftMemberPortOptions {
   readonly leadership: Leadership;
   readonly members: MemberList;
   readonly headerWriter: HeaderWriter;
+  readonly counts: MemberCounts;
 }
 
 export class RaftMemberPort implements MemberPort {
@@ -28,7 +30,8 @@ export class RaftMemberPort implements MemberPort {
 
   propose({ kind, body, user, session }: ProposeOptions): Promise<Done> {
     const request = encodeRequest({ kind, body, user, session });
-    return this.#options.node.propose(request).then(doneOf, throwEtcdError);
+    this.#options.counts.pendingProposals += 1;
+    return this.#options.node.propose(request).then(this.#applied, this.#notApplied);
   }
 
   /** Proposes a request of the member itself, which needs no permission. */
@@ -37,7 +40,7 @@ export class RaftMemberPort implements MemberPort {
   }
 
   readBarrier(): Promise<void> {
-    return this.#options.node.readBarrier().catch(throwEtcdError);
+    return this.#options.node.readBarrier().catch(this.#notConfirmed);
   }
 
   header(revision = this.#options.machine.revision): etcdserverpb.ResponseHeader {
@@ -50,9 +53,21 @@ export class RaftMemberPort implements MemberPort {
     if (what?.isServedByLearner !== true && members.isLearner) throw EtcdError.of("notSupportedForLearner");
     if (!leadership.hasLeader && metadata.get("hasleader") === "true") throw EtcdError.of("noLeader");
   }
-}
 
-function doneOf(outcome: Outcome): Done {
-  if (outcome instanceof EtcdError) throw outcome;
-  return outcome;
+  readonly #applied = (outcome: Outcome): Done => {
+    this.#options.counts.pendingProposals -= 1;
+    if (outcome instanceof EtcdError) throw outcome;
+    return outcome;
+  };
+
+  readonly #notApplied = (error: unknown): never => {
+    this.#options.counts.pendingProposals -= 1;
+    this.#options.counts.failedProposals += 1;
+    return throwEtcdError(error);
+  };
+
+  readonly #notConfirmed = (error: unknown): never => {
+    this.#options.counts.failedReads += 1;
+    return throwEtcdError(error);
+  };
 }

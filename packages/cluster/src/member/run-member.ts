@@ -11,6 +11,8 @@ import {
   type RaftNodeEvents,
 } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
+import { MemberHttp } from "../http/member-http.ts";
+import { MemberCounts } from "../http/metrics/member-counts.ts";
 import {
   MESSAGE_OVERHEAD_BYTES,
   QUOTA_BYTES_DEFAULT,
@@ -43,6 +45,7 @@ export interface RunMemberOptions {
 interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
+  readonly onSync: (durationMs: number) => void;
   /** Called if the member must end by itself. */
   readonly over: (ended: Ended) => void;
 }
@@ -54,16 +57,18 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, seat, lock, machine } = run;
   await prepareMachine(machine, seat);
   const over = Promise.withResolvers<Ended>();
+  const counts = new MemberCounts();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
+    onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     over: over.resolve,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember(run, node, peers);
+  const member: LocalMember = createMember({ ...run, counts }, node, peers);
   try {
     const front = await openClientFront(member.parts, options);
     startTasks(member.parts, options, front.port);
@@ -94,7 +99,7 @@ async function startNode(
       ...{ id, machine, snapshotCount, tailCount, clock, bootstrap },
       requestTimeoutMs: requestTimeoutMsOf(options),
       raft: { electionTimeoutMs, heartbeatMs, lease: options.leaseReads },
-      openLog: () => openRaftLog({ directory: join(dataDirectory, "log") }),
+      openLog: () => openRaftLog({ directory: join(dataDirectory, "log"), onSync: hooks.onSync }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) => (peers = await listenToPeers(options, seat, events)),
@@ -129,7 +134,7 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine }: RunMemberOptions,
+  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -138,7 +143,7 @@ function createMember(
   const { memberId: id, clusterId, name, known } = seat;
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log },
+    ...{ dataDirectory, quotaBytes, release, log, counts },
     requestTimeoutMs: requestTimeoutMsOf(options),
     connected: () => peers.connected,
   });
@@ -164,12 +169,20 @@ function openClientFront(parts: MemberParts, options: ClusterMemberOptions): Pro
   const { client, frontKind = "own" } = options;
   const open = frontKind === "own" ? openFront : openNativeFront;
   const { host, port, tls } = client;
-  return open({
+  const requestBytesMax = REQUEST_BYTES_MAX + MESSAGE_OVERHEAD_BYTES;
+  const http = new MemberHttp({
+    parts,
     methods: memberMethods(parts, options),
+    requestBytesMax,
+    access: options.httpAccess,
+  });
+  return open({
+    methods: http.methods,
+    http: http.serveClient,
     host,
     port,
     ...(tls === undefined ? {} : { tls }),
-    requestBytesMax: REQUEST_BYTES_MAX + MESSAGE_OVERHEAD_BYTES,
+    requestBytesMax,
   });
 }
 

@@ -34,6 +34,7 @@ export class WatchHub {
   readonly #served = new Set<WatchStream>();
   #isServing = false;
   #revisionsLeft = 0;
+  #watcherCount = 0;
 
   constructor(history: WatchHistory, revision: number) {
     this.#history = history;
@@ -43,6 +44,14 @@ export class WatchHub {
   /** Everything up to this revision has been published. */
   get revision(): number {
     return this.#revision;
+  }
+
+  get watcherCount(): number {
+    return this.#watcherCount;
+  }
+
+  get laggingCount(): number {
+    return this.#watcherCount - [...this.#synced].length;
   }
 
   get firstRevision(): number {
@@ -76,11 +85,13 @@ export class WatchHub {
   }
 
   begin(watcher: Watcher): void {
+    this.#watcherCount += 1;
     if (watcher.next > this.#revision) this.#synced.add(watcher.options.range, watcher);
     else watcher.stream.lags(watcher);
   }
 
   end(watcher: Watcher): void {
+    this.#watcherCount -= 1;
     this.#synced.delete(watcher.options.range, watcher);
   }
 

@@ -1,0 +1,31 @@
+/** Events of a member that the metrics report. Recording one only increments fields. */
+import { Histogram } from "@lattice/http/metrics";
+import type { BatchChanges } from "../../machine/batch.ts";
+
+/** The buckets of etcd, which rules of Prometheus may name: from 1 ms, doubling up to 8 s. */
+const SYNC_BOUNDS_S = Array.from({ length: 14 }, (_, at) => 2 ** at / 1_000);
+
+export class MemberCounts {
+  readonly logSyncs = new Histogram(SYNC_BOUNDS_S);
+  leaderChanges = 0;
+  pendingProposals = 0;
+  failedProposals = 0;
+  failedReads = 0;
+  puts = 0;
+  createdKeys = 0;
+  deletedKeys = 0;
+  grantedLeases = 0;
+  revokedLeases = 0;
+  /** How often a snapshot from the leader has replaced the state. */
+  replacedStates = 0;
+
+  applied({ events, createdKeyCount, grantedLeases, revokedLeases }: BatchChanges): void {
+    for (const { isDelete } of events) {
+      if (isDelete) this.deletedKeys += 1;
+      else this.puts += 1;
+    }
+    this.createdKeys += createdKeyCount;
+    this.grantedLeases += grantedLeases.length;
+    this.revokedLeases += revokedLeases.length;
+  }
+}

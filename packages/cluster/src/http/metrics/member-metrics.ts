@@ -1,0 +1,129 @@
+/** The metrics of a member. A metric has etcd's name only if it means the same, so that etcd's alerts stay true. */
+import { readdirSync, readFileSync } from "node:fs";
+import type { Method } from "@lattice/grpc-front";
+import { counter, gauge, ProcessMetrics, type Labels, type Metric } from "@lattice/http/metrics";
+import type { MemberParts } from "../../member/member-parts.ts";
+import { ETCD_VERSION } from "../../services/etcd-version.ts";
+import type { HealthChecks } from "../health-checks.ts";
+import { callMetrics, openCallCount } from "./call-metrics.ts";
+import { KeyCount } from "./key-count.ts";
+
+export interface MemberMetricsOptions {
+  readonly parts: MemberParts;
+  /** All of them must have `counts`. */
+  readonly methods: ReadonlyMap<string, Method>;
+  readonly health: HealthChecks;
+}
+
+export class MemberMetrics {
+  readonly #options: MemberMetricsOptions;
+  readonly #keyCount: KeyCount;
+  #process: ProcessMetrics | undefined;
+
+  constructor(options: MemberMetricsOptions) {
+    this.#options = options;
+    this.#keyCount = new KeyCount(options.parts);
+    options.parts.signal.addEventListener("abort", () => this.#process?.[Symbol.dispose]());
+  }
+
+  async read(): Promise<readonly Metric[]> {
+    const { parts, methods, health } = this.#options;
+    this.#process ??= new ProcessMetrics();
+    const keyCount = await this.#keyCount.read();
+    const watchStreams = openCallCount(methods.get("/etcdserverpb.Watch/Watch")!);
+    return [
+      ...identityMetrics(parts),
+      ...raftMetrics(parts),
+      ...stateMetrics(parts),
+      ...ifPossible(() => [
+        gauge(
+          "etcd_debugging_mvcc_compact_revision",
+          "Last compaction.",
+          Math.max(0, parts.machine.keys.compactRevision),
+        ),
+      ]),
+      gauge("etcd_debugging_mvcc_keys_total", "Keys that exist.", keyCount ?? []),
+      gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.", watchStreams),
+      ...health.metrics(),
+      ...callMetrics(methods),
+      ...this.#process.metrics(),
+      ...ifPossible(fileMetrics),
+    ];
+  }
+}
+
+function* identityMetrics({ id, release, machine }: MemberParts): Iterable<Metric> {
+  const info = (name: string, help: string, labels: Labels): Metric =>
+    gauge(name, help, [{ labels, value: 1 }]);
+  yield info("etcd_server_id", "The id of this member.", { server_id: id.toString(16) });
+  yield info("etcd_server_version", "The version of etcd's API.", { server_version: ETCD_VERSION });
+  yield info("etcd_cluster_version", "Its first two parts.", {
+    cluster_version: ETCD_VERSION.replace(/\.\d+$/, ""),
+  });
+  yield info("lattice_member_info", "The release of Lattice.", { release });
+  yield gauge("lattice_cluster_version", "The cluster version in force.", machine.versions.inForce);
+}
+
+function* raftMetrics({ id, node, leadership, members, counts, connected }: MemberParts): Iterable<Metric> {
+  const { commit, applied } = node.status();
+  const reached: readonly number[] = connected();
+  const peers = members.others.map((other) => ({
+    labels: { Local: id.toString(16), Remote: other.id.toString(16) },
+    value: Number(reached.includes(other.id)),
+  }));
+  yield gauge("etcd_server_has_leader", "1 if this member knows a leader.", Number(leadership.hasLeader));
+  yield gauge("etcd_server_is_leader", "1 if this member is the leader.", Number(leadership.isOwn));
+  yield gauge("etcd_server_is_learner", "1 if this member is a learner.", Number(members.isLearner));
+  yield counter("etcd_server_leader_changes_seen_total", "New leaders seen.", counts.leaderChanges);
+  yield gauge("etcd_server_proposals_committed_total", "The last committed entry of the log.", commit);
+  yield gauge("etcd_server_proposals_applied_total", "The last applied entry of the log.", applied);
+  yield gauge("etcd_server_proposals_pending", "Requests that wait to be applied.", counts.pendingProposals);
+  yield counter(
+    "etcd_server_proposals_failed_total",
+    "Requests that Raft did not confirm.",
+    counts.failedProposals,
+  );
+  yield counter(
+    "etcd_server_read_indexes_failed_total",
+    "Reads that no leader confirmed.",
+    counts.failedReads,
+  );
+  yield gauge("etcd_network_active_peers", "1 if the other member is connected.", peers);
+  yield counts.logSyncs.metric("etcd_disk_wal_fsync_duration_seconds", "Time to sync the log to disk.");
+}
+
+function* stateMetrics({ machine, space, quotaBytes, hub, counts }: MemberParts): Iterable<Metric> {
+  space.size.measure();
+  yield gauge("etcd_server_quota_backend_bytes", "The limit for the state.", quotaBytes);
+  yield gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the state's file.", space.size.fileBytes);
+  yield gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The used part of that file.", space.size.usedBytes);
+  yield counter("etcd_mvcc_put_total", "Applied puts.", counts.puts);
+  yield counter("etcd_mvcc_delete_total", "Deleted keys.", counts.deletedKeys);
+  yield gauge("etcd_debugging_mvcc_current_revision", "The revision of the keys.", machine.revision);
+  yield gauge("etcd_debugging_mvcc_watcher_total", "Open watches.", hub.watcherCount);
+  yield gauge("etcd_debugging_mvcc_slow_watcher_total", "Watches that lag.", hub.laggingCount);
+  yield counter("etcd_debugging_lease_granted_total", "Granted leases.", counts.grantedLeases);
+  yield counter("etcd_debugging_lease_revoked_total", "Revoked and expired leases.", counts.revokedLeases);
+  yield gauge(
+    "etcd_debugging_auth_revision",
+    "The revision of users and roles.",
+    Number(machine.auth.revision),
+  );
+}
+
+function fileMetrics(): readonly Metric[] {
+  const limit = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1];
+  return [
+    gauge("process_open_fds", "Open file descriptors.", readdirSync("/proc/self/fd").length),
+    gauge("process_max_fds", "The limit for file descriptors.", Number(limit ?? Infinity)),
+  ];
+}
+
+/** Only Linux has `/proc`, and the state is closed while a snapshot replaces it. Neither may fail a scrape. */
+function ifPossible(read: () => readonly Metric[]): readonly Metric[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
