@@ -33,14 +33,14 @@ export function hash(reading: Reading, revision: number): KeySpaceHash | EtcdErr
 
 /**
  * Runs in steps of at most BLOCKS_PER_STEP blocks, with writes possible in between; a compaction restarts it.
- * `wanted` 0 is the current revision. Refuses future revisions with `futureRev`, and revisions up to and
- * including the compacted one with `compacted`.
+ * `wanted` 0 is the current revision. Refuses future revisions with `futureRev`, and revisions before
+ * the compacted one with `compacted`.
  */
 export function* hashInSteps(open: () => Reading, wanted: number): Generator<void, KeySpaceHash | EtcdError> {
   for (;;) {
     const reading = open();
     const { compactRevision } = reading;
-    if (wanted > 0 && wanted <= compactRevision) return EtcdError.of("compacted");
+    if (wanted > 0 && wanted < compactRevision) return EtcdError.of("compacted");
     if (wanted > reading.revision) return EtcdError.of("futureRev");
     const revision = wanted > 0 ? wanted : reading.revision;
     const sum = yield* hashUpTo(open, { compactRevision, revision });

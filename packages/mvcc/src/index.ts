@@ -1,5 +1,6 @@
 export { KeySpace, type WriteOptions } from "./key-space.ts";
 export type { KeySpaceWriter } from "./writer.ts";
+export { isInRange, keyRange, type KeyRange } from "./key-range.ts";
 export type { KeyEvent } from "./key-event.ts";
 export type { RevisionEvents } from "./events.ts";
 export type { KeySpaceHash } from "./hash.ts";

@@ -33,6 +33,8 @@ it("the key space gives the answers recorded from etcd", () => {
   for (const [index, line] of recorded.entries()) {
     const { name, request, response, error } = JSON.parse(line) as Recorded;
     if (error !== undefined && CHECKED_BEFORE.has(error[1])) continue;
+    // Later versions of etcd accept the compacted revision.
+    if (name === "HashKV" && revisionOf(request) === keySpace.compactRevision) continue;
     const answer = storage.transaction((table) =>
       keySpace.write(table, (writer) => {
         const given = answerTo(writer, keySpace, name, Buffer.from(request, "base64"));
@@ -46,6 +48,10 @@ it("the key space gives the answers recorded from etcd", () => {
   }
   expect(count).toBeGreaterThan(1_500);
 });
+
+function revisionOf(request: string): number {
+  return Number(etcdserverpb.HashKVRequest.fromBinary(Buffer.from(request, "base64")).revision);
+}
 
 function answerTo(
   writer: KeySpaceWriter,

@@ -138,7 +138,7 @@ it("hashes cover the same changes as in etcd", () => {
     for (let revision = 0; revision <= twin.revision + 1; revision++) {
       const answer = world.keySpace.hash(revision);
       if (revision > twin.revision) expect(answer).toEqual(EtcdError.of("futureRev"));
-      else if (revision > 0 && revision <= compactRevision) expect(answer).toEqual(EtcdError.of("compacted"));
+      else if (revision > 0 && revision < compactRevision) expect(answer).toEqual(EtcdError.of("compacted"));
       else {
         const upTo = revision || twin.revision;
         expect(answer).toEqual({ hash: naiveHash(twin, upTo), revision: upTo, compactRevision });
