@@ -104,8 +104,9 @@ export class LocalClient {
 /** A call of the Watch service with a single watch. */
 class LocalWatch implements Disposable {
   readonly #queue: Uint8Array[] = [];
-  /** Resolves when the reader stops. */
-  readonly #left = Promise.withResolvers<void>();
+  /** Aborted when the reader stops. */
+  readonly #left = new AbortController();
+  readonly #signal: AbortSignal;
   readonly #handled: Promise<void>;
   #isHandled = false;
   #arrived = Promise.withResolvers<void>();
@@ -116,15 +117,16 @@ class LocalWatch implements Disposable {
     call: CallContext,
     create: etcdserverpb.WatchCreateRequest,
   ) {
-    const { path, metadata, remote, commonName, deadlineMs, signal } = call;
+    const { path, metadata, remote, commonName, deadlineMs } = call;
+    this.#signal = AbortSignal.any([call.signal, this.#left.signal]);
     const stream: StreamCall = {
       path,
       metadata,
       remote,
       commonName,
       deadlineMs,
-      signal,
-      requests: this.#requests(create, signal),
+      signal: this.#signal,
+      requests: requestsOf(create),
       send: (message) => this.#send(message),
       drained: () => this.#drained.promise,
     };
@@ -144,25 +146,12 @@ class LocalWatch implements Disposable {
       this.#arrived = Promise.withResolvers();
     }
     await this.#handled;
+    this.#signal.throwIfAborted();
   }
 
   [Symbol.dispose](): void {
-    this.#left.resolve();
+    this.#left.abort();
     this.#drained.resolve();
-  }
-
-  async *#requests(
-    create: etcdserverpb.WatchCreateRequest,
-    signal: AbortSignal,
-  ): AsyncGenerator<Uint8Array, void, void> {
-    const { WatchRequest } = etcdserverpb;
-    yield WatchRequest.toBinary({ requestUnion: { oneofKind: "createRequest", createRequest: create } });
-    const leave = () => this.#left.resolve();
-    signal.addEventListener("abort", leave);
-    if (signal.aborted) leave();
-    await this.#left.promise;
-    signal.removeEventListener("abort", leave);
-    signal.throwIfAborted();
   }
 
   #send(message: Uint8Array): boolean {
@@ -175,4 +164,8 @@ class LocalWatch implements Disposable {
     this.#isHandled = true;
     this.#arrived.resolve();
   }
+}
+
+async function* requestsOf(createRequest: etcdserverpb.WatchCreateRequest): AsyncGenerator<Uint8Array> {
+  yield etcdserverpb.WatchRequest.toBinary({ requestUnion: { oneofKind: "createRequest", createRequest } });
 }

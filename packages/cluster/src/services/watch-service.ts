@@ -1,4 +1,5 @@
 /** etcd's Watch service: a stream on which a client starts and cancels watches. */
+import { once } from "node:events";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { StreamCall } from "@lattice/grpc-front";
 import { WATCH_PROGRESS_MS } from "../limits.ts";
@@ -63,7 +64,7 @@ async function serve(options: WatchServiceOptions, call: StreamCall): Promise<vo
   }
 }
 
-/** Handles the client's requests until it ends the call. */
+/** Handles the client's requests. The watches continue after the last one, until the call is over. */
 async function obey(options: WatchServiceOptions, call: StreamCall, stream: WatchStream): Promise<void> {
   for await (const bytes of call.requests) {
     const { requestUnion: request } = decodeMessage(etcdserverpb.WatchRequest, bytes);
@@ -80,6 +81,7 @@ async function obey(options: WatchServiceOptions, call: StreamCall, stream: Watc
       case undefined:
     }
   }
+  if (!call.signal.aborted) await once(call.signal, "abort");
 }
 
 interface Creation {
@@ -89,6 +91,10 @@ interface Creation {
 }
 
 async function create(options: WatchServiceOptions, { call, stream, request }: Creation): Promise<void> {
+  if (request.startRevision < 0n) {
+    stream.refuseStart();
+    return;
+  }
   // As in etcd, an empty key means the first possible key.
   const key = request.key.length === 0 ? FIRST_KEY : request.key;
   const { rangeEnd } = request;

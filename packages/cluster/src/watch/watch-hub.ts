@@ -10,7 +10,8 @@
  *  2. All events of a revision are in one response. If the watch accepts fragments, no other response of the
  *     watch comes between them.
  *  3. While it is synced, it has received everything up to the revision of the hub.
- *  4. A progress report names a revision only after everything up to it was sent.
+ *  4. A progress report names a revision only after everything up to it was sent, and none before the
+ *     first revision that the client asked for.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { LAGGING_REVISIONS_MAX, WATCH_RESPONSE_BYTES } from "../limits.ts";

@@ -2,7 +2,7 @@
  * The watches of one call, and the responses to its client. If the client is too slow, nothing more is sent
  * until its buffer has space. Its watches then continue from the history.
  */
-import { type EtcdError, etcdserverpb } from "@lattice/etcd-proto";
+import { type EtcdError, EtcdErrors, etcdserverpb } from "@lattice/etcd-proto";
 import { QUEUED_WATCH_BYTES_MAX, WATCH_FRAGMENT_BYTES } from "../limits.ts";
 import type { HeaderWriter } from "../wire/header-writer.ts";
 import type { WatchHub } from "./watch-hub.ts";
@@ -57,11 +57,11 @@ export class WatchStream {
     const { hub } = this.#options;
     const refusal = this.#refusal(id, options);
     if (refusal !== undefined) {
-      this.#control({ watchId: ALL_WATCHES, created: true, canceled: true, cancelReason: refusal });
+      this.#refuse(refusal);
       return;
     }
-    const from = options.from > 0 ? options.from : hub.revision + 1;
-    const watcher = new Watcher(this, id === 0n ? this.#freeId() : id, { ...options, from });
+    const watcher = new Watcher(this, id === 0n ? this.#freeId() : id, options);
+    if (options.from === 0) watcher.next = hub.revision + 1;
     this.#watchers.set(watcher.id, watcher);
     this.#control({ watchId: watcher.id, created: true });
     hub.begin(watcher);
@@ -69,7 +69,12 @@ export class WatchStream {
 
   /** Responds with a watch that was created and canceled at once. */
   refuse(why: EtcdError): void {
-    this.#control({ watchId: ALL_WATCHES, created: true, canceled: true, cancelReason: reasonOf(why) });
+    this.#refuse(reasonOf(why));
+  }
+
+  /** Refuses a negative start revision, which etcd counts as compacted. */
+  refuseStart(): void {
+    this.#refuse(EtcdErrors.compacted[1]);
   }
 
   /** Cancels watches whose client may no longer read their keys. */
@@ -80,6 +85,7 @@ export class WatchStream {
       this.#forget(watcher);
       this.#control({ watchId: watcher.id, canceled: true, cancelReason: reasonOf(why) });
     }
+    this.#maybeReport();
   }
 
   cancel(id: bigint): void {
@@ -87,9 +93,13 @@ export class WatchStream {
     if (watcher === undefined) return;
     this.#forget(watcher);
     this.#control({ watchId: id, canceled: true });
+    this.#maybeReport();
   }
 
-  /** Reports the progress of all watches as soon as none lags. */
+  /**
+   * Reports the progress of all watches as soon as none lags. As in etcd, there is no report if the stream
+   * has no watches, or if one begins in the future.
+   */
   reportProgress(): void {
     this.#wantsProgress = true;
     this.#maybeReport();
@@ -98,7 +108,7 @@ export class WatchStream {
   /** Reports progress to each watch that wants it and received nothing since the last report. */
   reportIdle(): void {
     for (const watcher of this.#watchers.values()) {
-      const isIdle = !watcher.wasTold && !this.#lagging.has(watcher);
+      const isIdle = !watcher.wasTold && !this.#lagging.has(watcher) && this.#hasBegun(watcher);
       if (watcher.options.wantsProgress && isIdle) this.#control({ watchId: watcher.id });
       watcher.wasTold = false;
     }
@@ -127,6 +137,7 @@ export class WatchStream {
       this.#advance(watcher);
     } catch (error) {
       this.#lagging.clear();
+      this.#wantsProgress = false;
       this.#options.failed(error);
     }
     this.#maybeReport();
@@ -146,6 +157,10 @@ export class WatchStream {
     return undefined;
   }
 
+  #refuse(cancelReason: string): void {
+    this.#control({ watchId: ALL_WATCHES, created: true, canceled: true, cancelReason });
+  }
+
   #freeId(): bigint {
     while (this.#watchers.has(this.#nextId)) this.#nextId++;
     return this.#nextId++;
@@ -155,7 +170,6 @@ export class WatchStream {
     this.#watchers.delete(watcher.id);
     this.#lagging.delete(watcher);
     this.#options.hub.end(watcher);
-    this.#maybeReport();
   }
 
   #advance(watcher: Watcher): void {
@@ -173,10 +187,21 @@ export class WatchStream {
     if (watcher.hasPending) this.tell(watcher);
   }
 
+  /**
+   * Clients apply the report to all watches that they know. So it must follow the cancellation of a watch
+   * that lagged, or that watch would seem to have missed nothing.
+   */
   #maybeReport(): void {
     if (!this.#wantsProgress || this.#lagging.size > 0) return;
     this.#wantsProgress = false;
-    this.#control({ watchId: ALL_WATCHES });
+    const watchers = [...this.#watchers.values()];
+    if (watchers.length > 0 && watchers.every((watcher) => this.#hasBegun(watcher)))
+      this.#control({ watchId: ALL_WATCHES });
+  }
+
+  /** A client resumes after the revision of a report, so an earlier one would move its start back. */
+  #hasBegun({ options }: Watcher): boolean {
+    return options.from <= this.#options.hub.revision;
   }
 
   /** Sends all fragments except the last, and returns that one. */

@@ -6,7 +6,7 @@ import type { WatchStream } from "./watch-stream.ts";
 
 export interface WatcherOptions {
   readonly range: KeyRange;
-  /** The first revision to report. */
+  /** The first revision to report, or 0 for the next one. */
   readonly from: number;
   readonly wantsPuts: boolean;
   readonly wantsDeletes: boolean;

@@ -1,4 +1,5 @@
 /** A minimal implementation of keys, leases and watches, to test locks and elections. */
+import { once } from "node:events";
 import { etcdserverpb, EtcdError, mvccpb } from "@lattice/etcd-proto";
 import type { Method, StreamCall } from "@lattice/grpc-front";
 import { bytesKey, compareBytes } from "@lattice/model";
@@ -182,6 +183,7 @@ export class FakeKeys {
         if (request.startRevision <= this.compacted) this.#cancel(watch);
         else this.#tell(watch, request.startRevision);
       }
+      if (!call.signal.aborted) await once(call.signal, "abort");
     } finally {
       if (watch !== undefined) this.#watches.delete(watch);
     }

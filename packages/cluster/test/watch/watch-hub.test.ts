@@ -93,6 +93,35 @@ test("progress is reported when all watches of the stream have caught up", async
   );
 });
 
+test("a progress report never comes before the cancellation of a watch that missed events", async () => {
+  const world = new WatchWorld();
+  for (let at = 0; at < 5; at++) world.apply([[{ key: "b", value: String(at) }]]);
+  world.compact(5);
+  const client = world.client();
+  client.stream.create(1n, ALL);
+  client.stream.create(2n, { ...ALL, from: 2 });
+  client.stream.reportProgress();
+  await settle();
+  expect(client.responses.slice(2)).toMatchObject([
+    { watchId: 2n, canceled: true, compactRevision: 5n },
+    { watchId: -1n, header: { revision: 6n } },
+  ]);
+});
+
+test("a watch gets no progress reports before its start revision", () => {
+  const world = new WatchWorld();
+  const client = world.client();
+  client.stream.create(1n, { ...ALL, from: 3, wantsProgress: true, wantsPuts: false });
+  const reportsAfterPut = (): bigint[] => {
+    world.apply([[{ key: "b", value: "1" }]]);
+    client.stream.reportProgress();
+    client.stream.reportIdle();
+    return client.responses.slice(1).map(({ watchId }) => watchId);
+  };
+  expect(reportsAfterPut()).toEqual([]);
+  expect(reportsAfterPut()).toEqual([-1n, 1n]);
+});
+
 test("a watch from a future revision gets no earlier events, even after a snapshot", async () => {
   const world = new WatchWorld();
   const client = world.client();
