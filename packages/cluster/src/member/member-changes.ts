@@ -173,7 +173,8 @@ export class MemberChanger implements MemberChanges {
     const count = voters.length + 1;
     const isFirstJoin = started === 1 && count === 2;
     if (!isFirstJoin && started < majorityOf(count)) throw EtcdError.of("memberNotEnoughStarted");
-    if (voters.some((id) => !this.#isHealthy(id))) throw EtcdError.of("unhealthy");
+    const healthy = voters.filter((id) => this.#isHealthy(id)).length;
+    if (!isFirstJoin && healthy < majorityOf(count)) throw EtcdError.of("unhealthy");
   }
 
   #checkMajorityAfterRemove(id: MemberId): void {

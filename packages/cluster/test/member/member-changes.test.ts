@@ -25,3 +25,33 @@ test("a removal is refused if another one was faster", async () => {
     "member not found",
   );
 });
+
+/** Adds a voter at the leader of `count` members, of which the first `healthy` answer. */
+function addingTo({ count, healthy }: { count: number; healthy: number }): Promise<unknown> {
+  const ids = Array.from({ length: count }, (_, at) => memberId(at + 1));
+  const peers = new Map(ids.slice(0, healthy).map((id) => [id, { match: 1, heardAtMs: 0 }]));
+  let serve: (request: Uint8Array) => Promise<Uint8Array>;
+  const options = {
+    ...{ self: ids[0], clusterId: 1, leadership: { isOwn: true }, clock: { nowMs: () => 0 } },
+    machine: { membership: membershipOf(ids) },
+    members: { rows: ids.map((id) => ({ id, name: `m${id}`, isLearner: false, peerUrls: [] })) },
+    node: { status: () => ({ peers }) },
+    port: { proposeOwn: () => Promise.reject(new Error("proposed")) },
+    leaderCalls: {
+      handle: (_: string, handler: typeof serve) => (serve = handler),
+      call: (_: string, request: Uint8Array) => serve(request),
+    },
+  };
+  return new MemberChanger(options as unknown as MemberChangerOptions).add(["http://127.0.0.1:1"], false);
+}
+
+test.each([
+  { count: 1, healthy: 1, outcome: "proposed" },
+  { count: 2, healthy: 1, outcome: "unhealthy cluster" },
+  { count: 3, healthy: 2, outcome: "unhealthy cluster" },
+  { count: 4, healthy: 3, outcome: "proposed" },
+  { count: 5, healthy: 4, outcome: "proposed" },
+  { count: 5, healthy: 3, outcome: "unhealthy cluster" },
+])("adding a voter while $healthy of $count are healthy: $outcome", async ({ outcome, ...cluster }) => {
+  await expect(addingTo(cluster)).rejects.toThrow(outcome);
+});
