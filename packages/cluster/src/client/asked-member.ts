@@ -1,14 +1,14 @@
 /**
- * Polls the status of one member. Each request is sent once, without retries, so that the answer is current
+ * Polls the status of one member. A failed request is not retried, so that the answer is current
  * and a silent member shows as unreachable.
  */
 import type * as Grpc from "@grpc/grpc-js";
-import { etcdserverpb } from "@lattice/etcd-proto";
+import { etcdserverpb, EtcdErrors } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import { AuthToken, type UserPassword } from "./auth-token.ts";
 import { CallFailure } from "./call-failure.ts";
-import { Connection, type ClientTls, type MetadataFields } from "./connection.ts";
+import { Connection, isTls, type ClientTls, type MetadataFields } from "./connection.ts";
 import { endpointText, type Endpoint } from "./endpoint.ts";
 import { LOOK_TIMEOUT_MS } from "./limits.ts";
 
@@ -16,8 +16,10 @@ export interface AskedMemberOptions {
   readonly grpc: typeof Grpc;
   readonly endpoint: Endpoint;
   readonly tls: ClientTls | undefined;
-  /** The user for the member list, if the cluster requires one. The status needs no user. */
+  /** The user who logs in at this member, if the cluster requires one. */
   readonly user: UserPassword | undefined;
+  /** The token of another member's login. It replaces `user`. */
+  readonly token?: AuthToken | undefined;
   /** Whether the endpoint was configured, rather than found through another member. */
   readonly isNamed: boolean;
   /** Aborts all requests. */
@@ -49,22 +51,25 @@ export interface MemberAnswer {
 }
 
 const NOBODY: MetadataFields = {};
+const NEEDS_LOGIN = "its status needs a login: configure a user of this cluster";
 
 export class AskedMember {
   readonly endpoint: string;
+  readonly isTls: boolean;
+  readonly token: AuthToken;
   readonly #isNamed: boolean;
   readonly #signal: AbortSignal;
   readonly #connection: Connection;
-  readonly #token: AuthToken;
   #known: KnownMember | undefined;
 
   /** Does not connect yet. */
-  constructor({ grpc, endpoint, tls, user, isNamed, signal }: AskedMemberOptions) {
+  constructor({ grpc, endpoint, tls, user, token, isNamed, signal }: AskedMemberOptions) {
     this.endpoint = endpointText(endpoint);
+    this.isTls = isTls(endpoint, tls);
     this.#isNamed = isNamed;
     this.#signal = signal;
     this.#connection = new Connection({ grpc, endpoint, tls });
-    this.#token = new AuthToken(user, (request) => this.#send("Auth/Authenticate", request, NOBODY));
+    this.token = token ?? new AuthToken(user, (request) => this.#send("Auth/Authenticate", request, NOBODY));
   }
 
   /** Never rejects. */
@@ -76,7 +81,8 @@ export class AskedMember {
       this.#learn(status, members);
       return { endpoint, isNamed, status, known: this.#known, away: "" };
     } catch (error) {
-      return { endpoint, isNamed, status: undefined, known: this.#known, away: reasonOf(error) };
+      const away = needsLogin(error) ? NEEDS_LOGIN : reasonOf(error);
+      return { endpoint, isNamed, status: undefined, known: this.#known, away };
     }
   }
 
@@ -84,9 +90,15 @@ export class AskedMember {
     this.#connection.close();
   }
 
-  #status(): Promise<etcdserverpb.StatusResponse> {
-    const { StatusRequest, StatusResponse } = etcdserverpb;
-    return this.#call("Maintenance/Status", { I: StatusRequest, O: StatusResponse, request: {} });
+  /** Asks without a token first, because a login needs a majority and may not be necessary. */
+  async #status(): Promise<etcdserverpb.StatusResponse> {
+    const call = { I: etcdserverpb.StatusRequest, O: etcdserverpb.StatusResponse, request: {} };
+    try {
+      return await this.#call("Maintenance/Status", call);
+    } catch (error) {
+      if (!needsLogin(error)) throw error;
+      return await this.#callAsUser("Maintenance/Status", call);
+    }
   }
 
   /**
@@ -96,11 +108,9 @@ export class AskedMember {
   async #members(): Promise<readonly etcdserverpb.Member[] | undefined> {
     const { MemberListRequest: I, MemberListResponse: O } = etcdserverpb;
     try {
-      const metadata = await this.#token.metadata();
       const request = { linearizable: false };
-      return (await this.#call("Cluster/MemberList", { I, O, request, metadata })).members;
-    } catch (error) {
-      this.#token.isOutdatedBy(reasonOf(error));
+      return (await this.#callAsUser("Cluster/MemberList", { I, O, request })).members;
+    } catch {
       return undefined;
     }
   }
@@ -114,6 +124,18 @@ export class AskedMember {
       members: members ?? before?.members ?? [],
       listedIndex: members === undefined ? (before?.listedIndex ?? 0n) : status.raftAppliedIndex,
     };
+  }
+
+  /** Logs in again once if the member no longer knows the token. */
+  async #callAsUser<Q extends object, R extends object>(method: string, call: Call<Q, R>): Promise<R> {
+    const send = async (): Promise<R> =>
+      this.#call(method, { ...call, metadata: await this.token.metadata() });
+    try {
+      return await send();
+    } catch (error) {
+      if (!this.token.isOutdatedBy(reasonOf(error))) throw error;
+      return await send();
+    }
   }
 
   async #call<Q extends object, R extends object>(method: string, call: Call<Q, R>): Promise<R> {
@@ -132,6 +154,10 @@ interface Call<Q extends object, R extends object> {
   readonly O: IMessageType<R>;
   readonly request: Partial<Q>;
   readonly metadata?: MetadataFields;
+}
+
+function needsLogin(error: unknown): boolean {
+  return reasonOf(error) === EtcdErrors.userEmpty[1];
 }
 
 function reasonOf(error: unknown): string {

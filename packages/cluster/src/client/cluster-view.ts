@@ -3,7 +3,8 @@
  *
  * Rules
  *  1. Configured members report the others, which are asked too.
- *  2. The password is sent only to configured members.
+ *  2. The password is sent only to configured members. The others get the token of a configured member of
+ *     their cluster, and never without TLS if that member uses TLS.
  *  3. Concurrent calls share one round of requests.
  */
 import type * as Grpc from "@grpc/grpc-js";
@@ -11,8 +12,8 @@ import type { ClusterView } from "@lattice/api";
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { AskedMember, type MemberAnswer } from "./asked-member.ts";
-import type { UserPassword } from "./auth-token.ts";
-import type { ClientTls } from "./connection.ts";
+import type { AuthToken, UserPassword } from "./auth-token.ts";
+import { isTls, type ClientTls } from "./connection.ts";
 import { endpointText, parseEndpoint, type Endpoint } from "./endpoint.ts";
 import { FOUND_MEMBER_COUNT_MAX } from "./limits.ts";
 import { clientEndpoints, memberLists, memberReports } from "./member-reports.ts";
@@ -21,7 +22,7 @@ export interface ClusterViewOptions {
   /** `HOST:PORT`, `http://HOST:PORT` or `https://HOST:PORT`. They can belong to several clusters. */
   readonly endpoints: readonly string[];
   readonly tls?: ClientTls | undefined;
-  /** The user for the member list. Clusters with authentication show it only to their users. */
+  /** Clusters with authentication show their members and status only to their users. */
   readonly user?: UserPassword | undefined;
 }
 
@@ -79,7 +80,8 @@ class AskingView implements OpenClusterView {
   /** Returns members that were not asked yet, and forgets those that were removed. */
   #find(answers: readonly MemberAnswer[]): readonly AskedMember[] {
     this.#closing.signal.throwIfAborted();
-    const members = [...memberLists(answers).values()].flat();
+    const lists = memberLists(answers);
+    const members = [...lists.values()].flat();
     const listed = new Map(
       members.flatMap((member) => clientEndpoints(member)).map((each) => [endpointText(each), each]),
     );
@@ -89,26 +91,35 @@ class AskingView implements OpenClusterView {
       this.#found.delete(text);
     }
     const answering = new Set(answers.map(({ status }) => status?.header?.memberId));
-    const silent = members.filter(({ id }) => !answering.has(id));
-    return silent.flatMap((member) => clientEndpoints(member)).flatMap((endpoint) => this.#meet(endpoint));
+    return [...lists].flatMap(([clusterId, own]) => {
+      const host = this.#named.find((_, at) => answers[at]!.known?.clusterId === clusterId);
+      const silent = own.filter(({ id }) => !answering.has(id));
+      return silent.flatMap(clientEndpoints).flatMap((endpoint) => this.#meet(endpoint, host));
+    });
   }
 
-  #meet(endpoint: Endpoint): readonly AskedMember[] {
+  /** `host` is a configured member of the same cluster. */
+  #meet(endpoint: Endpoint, host: AskedMember | undefined): readonly AskedMember[] {
     const text = endpointText(endpoint);
     const isKnown = this.#found.has(text) || this.#named.some((member) => member.endpoint === text);
     if (isKnown || this.#found.size >= FOUND_MEMBER_COUNT_MAX) return [];
-    const member = this.#member(endpoint, { isNamed: false });
+    const isSafe = host?.isTls === false || isTls(endpoint, this.#options.tls);
+    const member = this.#member(endpoint, { isNamed: false, token: isSafe ? host?.token : undefined });
     this.#found.set(text, member);
     return [member];
   }
 
-  #member(endpoint: Endpoint, { isNamed }: { readonly isNamed: boolean }): AskedMember {
+  #member(
+    endpoint: Endpoint,
+    { isNamed, token }: { readonly isNamed: boolean; readonly token?: AuthToken | undefined },
+  ): AskedMember {
     const { tls, user } = this.#options;
     return new AskedMember({
       grpc: this.#grpc,
       endpoint,
       tls,
       user: isNamed ? user : undefined,
+      token,
       isNamed,
       signal: this.#closing.signal,
     });

@@ -204,7 +204,7 @@ function nameToCheck(endpoint: Endpoint, tls: ClientTls | undefined): Grpc.Chann
   return name === undefined ? {} : { "grpc.ssl_target_name_override": name };
 }
 
-function isTls(endpoint: Endpoint, tls: ClientTls | undefined): boolean {
+export function isTls(endpoint: Endpoint, tls: ClientTls | undefined): boolean {
   return endpoint.isTls ?? tls !== undefined;
 }
 

@@ -90,7 +90,7 @@ test("concurrent calls share one round of requests", async () => {
   expect(member.asked.filter(({ method }) => method === "Status")).toHaveLength(1);
 });
 
-test("a cluster with authentication lists its members only to its users", async () => {
+test("a cluster with authentication shows its members only to its users", async () => {
   const { Auth } = etcdserverpb;
   await using members = await Members.start(["a", "b"]);
   const { client } = members.of("a");
@@ -98,12 +98,19 @@ test("a cluster with authentication lists its members only to its users", async 
   await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
   await client.ask(Auth, "AuthEnable", {});
   const endpoints = [endpointOf(members, "a")];
+  const user = { name: "root", password: "secret" };
+  const known = await view({ endpoints, user });
+  expect((await settled(known, 2)).map(({ name }) => name).toSorted()).toEqual(["a", "b"]);
   const stranger = await view({ endpoints });
-  expect(await stranger.members()).toMatchObject([{ name: "", endpoint: endpoints[0], away: "" }]);
-  const known = await view({ endpoints, user: { name: "root", password: "secret" } });
-  expect((await known.members()).map(({ name }) => name).toSorted()).toEqual(["a", "b"]);
+  await expect
+    .poll(() => stranger.members())
+    .toMatchObject([{ name: "", away: "its status needs a login: configure a user of this cluster" }]);
   const mistaken = await view({ endpoints, user: { name: "root", password: "wrong" } });
-  expect(await mistaken.members()).toMatchObject([{ name: "", away: "" }]);
+  expect((await mistaken.members())[0]!.away).toContain("invalid user ID or password");
+  // A change of the password revokes all tokens.
+  const { token } = await client.ask<{ token: string }>(Auth, "Authenticate", user);
+  await client.ask(Auth, "UserChangePassword", user, { token });
+  await settled(known, 2);
 });
 
 test("an invalid endpoint is refused, and calls fail after close", async () => {
