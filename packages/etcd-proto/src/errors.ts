@@ -44,7 +44,7 @@ export const EtcdErrors = {
     "etcdserver: can only promote a learner member which is in sync with leader",
   ],
   tooManyLearners: [FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"],
-  notSupportedForLearner: [UNAVAILABLE, "etcdserver: rpc not supported for learner"],
+  notSupportedForLearner: [FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"],
   badLeaderTransferee: [FAILED_PRECONDITION, "etcdserver: bad leader transferee"],
 
   // Requests.

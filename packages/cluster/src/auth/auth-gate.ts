@@ -4,7 +4,7 @@
  * A caller is identified by the token in the call, or else by the common name of its client certificate. As
  * in etcd, an unknown token is refused even if authentication is disabled.
  */
-import { EtcdError, GrpcCode } from "@lattice/etcd-proto";
+import { EtcdError } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import type { RequestUser } from "../machine/request.ts";
 import type { AuthState } from "./auth-state.ts";
@@ -35,7 +35,7 @@ export class AuthGate {
    * token at any moment. Throws or rejects with "invalid auth token".
    */
   callerOf(call: Caller): Found | Promise<Found> {
-    const token = call.metadata.get("token") ?? call.metadata.get("authorization");
+    const token = call.metadata.get("token") ?? withoutScheme(call.metadata.get("authorization"));
     if (token === undefined) return this.#named(call.commonName);
     return this.#holderOf(token) ?? this.#whenKnown(token, call.signal);
   }
@@ -58,22 +58,20 @@ export class AuthGate {
     return user === undefined ? attempt(user) : this.#repeat(call, user, attempt);
   }
 
-  /** Rejects if the caller is not an administrator. */
-  async admitAdministrator(call: Caller): Promise<void> {
-    await this.asCaller(call, (user) => throwIf(this.#options.auth.refuseAdministrator(user)));
+  /**
+   * Like `asCaller`, and rejects if the caller is not an administrator. A request that `attempt` proposes
+   * with the user is refused if users or roles change before it is applied, so the check cannot be outdated.
+   */
+  async asAdministrator<T>(call: Caller, attempt: (user: Found) => T | Promise<T>): Promise<T> {
+    return await this.asCaller(call, (user) => {
+      throwIf(this.#options.auth.refuseAdministrator(user));
+      return attempt(user);
+    });
   }
 
-  /**
-   * Like `admitAdministrator`, with the errors of etcd's Maintenance service, which have another code and
-   * prefix.
-   */
-  async admitMaintainer(call: Caller): Promise<void> {
-    try {
-      await this.admitAdministrator(call);
-    } catch (error) {
-      if (!(error instanceof EtcdError)) throw error;
-      throw new EtcdError(GrpcCode.UNKNOWN, error.message.replace(/^etcdserver: /, "auth: "));
-    }
+  /** Rejects if the caller is not an administrator. */
+  admitAdministrator(call: Caller): Promise<void> {
+    return this.asAdministrator(call, () => undefined);
   }
 
   /** Rejects if authentication is enabled and the caller is not a known user. */
@@ -123,6 +121,11 @@ export class AuthGate {
     if (holder === undefined) throw EtcdError.of("invalidAuthToken");
     return holder;
   }
+}
+
+/** HTTP clients send `Bearer TOKEN`. The name of the scheme is not case-sensitive. */
+function withoutScheme(authorization: string | undefined): string | undefined {
+  return authorization?.replace(/^Bearer +/i, "");
 }
 
 function throwIf(refusal: EtcdError | undefined): void {

@@ -14,9 +14,11 @@ import type { MemberPort, ServiceMethods } from "../services/member-port.ts";
 import { unaryMethod } from "../services/unary-method.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { AuthAnswer, AuthState } from "./auth-state.ts";
+import { givenHash } from "./given-hash.ts";
 import { TOKEN_LETTERS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
 import type { Passwords } from "./passwords.ts";
+import { isGrantable } from "./permissions.ts";
 
 export interface AuthServiceOptions {
   readonly auth: AuthState;
@@ -30,6 +32,7 @@ export function authService(options: AuthServiceOptions): ServiceMethods {
 }
 
 type Headed = { header?: etcdserverpb.ResponseHeader };
+type Secret = Pick<etcdserverpb.AuthUserAddRequest, "password" | "hashedPassword">;
 
 class AuthService {
   readonly #auth: AuthState;
@@ -46,7 +49,7 @@ class AuthService {
 
   *methods(): ServiceMethods {
     yield* this.#changes();
-    yield* this.#passwordMethods();
+    yield* this.#checkedChanges();
     yield* this.#questions();
   }
 
@@ -72,12 +75,6 @@ class AuthService {
     yield this.#change("RoleAdd", kind.ROLE_ADD, pb.AuthRoleAddRequest, pb.AuthRoleAddResponse);
     yield this.#change("RoleDelete", kind.ROLE_DELETE, pb.AuthRoleDeleteRequest, pb.AuthRoleDeleteResponse);
     yield this.#change(
-      "RoleGrantPermission",
-      kind.ROLE_GRANT_PERMISSION,
-      pb.AuthRoleGrantPermissionRequest,
-      pb.AuthRoleGrantPermissionResponse,
-    );
-    yield this.#change(
       "RoleRevokePermission",
       kind.ROLE_REVOKE_PERMISSION,
       pb.AuthRoleRevokePermissionRequest,
@@ -85,8 +82,14 @@ class AuthService {
     );
   }
 
-  *#passwordMethods(): ServiceMethods {
+  *#checkedChanges(): ServiceMethods {
     const pb = etcdserverpb;
+    yield method(
+      "RoleGrantPermission",
+      pb.AuthRoleGrantPermissionRequest,
+      pb.AuthRoleGrantPermissionResponse,
+      (request, call) => this.#grantPermission(request, call),
+    );
     yield method("UserAdd", pb.AuthUserAddRequest, pb.AuthUserAddResponse, (request, call) =>
       this.#addUser(request, call),
     );
@@ -136,34 +139,61 @@ class AuthService {
     response: IMessageType<Headed>,
   ): [string, Method] {
     return method(name, request, response, async (message, call) => {
+      this.#member.admit(call);
       await this.#propose(call, kind, request.toBinary(message));
       return this.#headed();
     });
   }
 
+  async #grantPermission(
+    request: etcdserverpb.AuthRoleGrantPermissionRequest,
+    call: CallContext,
+  ): Promise<etcdserverpb.AuthRoleGrantPermissionResponse> {
+    this.#member.admit(call);
+    // The first release applies any range, so this check must come before the proposal.
+    if (request.perm !== undefined && !isGrantable(request.perm)) {
+      await this.#gate.admitAdministrator(call);
+      throw EtcdError.of("invalidAuthMgmt");
+    }
+    const body = etcdserverpb.AuthRoleGrantPermissionRequest.toBinary(request);
+    await this.#propose(call, RequestKind.ROLE_GRANT_PERMISSION, body);
+    return this.#headed();
+  }
+
   async #addUser(
-    { name, password, options }: etcdserverpb.AuthUserAddRequest,
+    { name, options, ...secret }: etcdserverpb.AuthUserAddRequest,
     call: CallContext,
   ): Promise<etcdserverpb.AuthUserAddResponse> {
+    this.#member.admit(call);
     await this.#gate.admitAdministrator(call);
-    const hashedPassword = options?.noPassword === true ? "" : await this.#passwords.hash(password);
+    const hashedPassword = options?.noPassword === true ? "" : await this.#hashOf(secret);
     const request = { name, password: "", options, hashedPassword };
     await this.#propose(call, RequestKind.USER_ADD, etcdserverpb.AuthUserAddRequest.toBinary(request));
     return this.#headed();
   }
 
   async #changePassword(
-    { name, password }: etcdserverpb.AuthUserChangePasswordRequest,
+    { name, ...secret }: etcdserverpb.AuthUserChangePasswordRequest,
     call: CallContext,
   ): Promise<etcdserverpb.AuthUserChangePasswordResponse> {
+    this.#member.admit(call);
     await this.#gate.admitAdministrator(call);
-    const request = { name, password: "", hashedPassword: await this.#passwords.hash(password) };
+    // As in etcd, no password matches after a change to an empty one.
+    const isEmpty = secret.password === "" && secret.hashedPassword === "";
+    const request = { name, password: "", hashedPassword: isEmpty ? "" : await this.#hashOf(secret) };
     const body = etcdserverpb.AuthUserChangePasswordRequest.toBinary(request);
     await this.#propose(call, RequestKind.USER_CHANGE_PASSWORD, body);
     return this.#headed();
   }
 
-  /** Tries again if users changed while the password was checked. */
+  async #hashOf({ password, hashedPassword }: Secret): Promise<string> {
+    return hashedPassword === "" ? await this.#passwords.hash(password) : givenHash(hashedPassword);
+  }
+
+  /**
+   * Tries again if users changed while the password was checked. Unlike etcd, a learner serves this too,
+   * because its status needs a login.
+   */
   async #authenticate(
     { name, password }: etcdserverpb.AuthenticateRequest,
     call: CallContext,
@@ -202,6 +232,7 @@ class AuthService {
     call: CallContext,
     answer: (user: RequestUser | undefined) => A,
   ): Promise<A & Headed> {
+    this.#member.admit(call);
     await this.#member.readBarrier(call);
     return await this.#gate.asCaller(call, (user) => ({ ...this.#headed(), ...answer(user) }));
   }

@@ -10,7 +10,7 @@
  *  3. Passwords are neither in the log nor in the rows, only their hashes from `passwords.ts`.
  *  4. While authentication is enabled, the user root has the role root.
  *
- * The checks, their order and their messages are those of etcd 3.4, as recorded in test/transcripts/auth.txt.
+ * The checks, their order and their messages are those of etcd, as recorded in test/transcripts/auth.txt.
  */
 import { authpb, EtcdError, type EtcdErrorName, type etcdserverpb } from "@lattice/etcd-proto";
 import { compareBytes, equalBytes, utf8 } from "@lattice/model";

@@ -2,9 +2,8 @@
  * Permission checks for key requests. Services run them first, and they run again when a request is applied.
  * Each function returns an error, or undefined if the request is permitted.
  *
- * These checks are stricter than etcd 3.4.23, which later versions fixed too. They cover nested transactions.
- * A put within a transaction needs the same permissions for its lease and its previous value as one outside.
- * The keys of a lease are shown only to users who may read them.
+ * They cover nested transactions. A put within a transaction needs the same permissions for its lease and its
+ * previous value as one outside.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { RequestUser } from "../machine/request.ts";
@@ -85,28 +84,25 @@ function refuseOperation(checker: KeyChecker, user: Asker, { request }: etcdserv
   }
 }
 
-/** Revoking a lease deletes its keys. */
-export function refuseLeaseRevoke(checker: KeyChecker, user: Asker, lease: bigint): Refusal {
-  return (
-    refuseKnown(checker.auth, user) ??
-    refuseLeaseKeys(checker, lease, (key) => refuseWrite(checker, user, key))
-  );
+/** Revoking a lease deletes its keys, and renewing it keeps them. */
+export function refuseLeaseRevoke({ auth, leaseKeys }: KeyChecker, user: Asker, lease: bigint): Refusal {
+  return refuse(auth, user, ({ keys }) => everyKey(leaseKeys(lease), (key) => keys.mayWrite(key)));
 }
 
-export function refuseLeaseKeysShown(checker: KeyChecker, user: Asker, lease: bigint): Refusal {
-  return (
-    refuseKnown(checker.auth, user) ??
-    refuseLeaseKeys(checker, lease, (key) => refuseRead(checker, user, key))
-  );
-}
-
-function refuseLeaseKeys(
+/** A user sees leases, or their keys, only with read permission for all of those keys. */
+export function refuseLeasesShown(
   { auth, leaseKeys }: KeyChecker,
-  lease: bigint,
-  refuseKey: (key: KeyRange) => Refusal,
+  user: Asker,
+  leases: readonly bigint[],
 ): Refusal {
-  if (!auth.isEnabled) return undefined;
-  return firstRefusal(leaseKeys(lease), (key) => refuseKey({ key, rangeEnd: SINGLE }));
+  return refuse(auth, user, ({ keys }) =>
+    leases.every((lease) => everyKey(leaseKeys(lease), (key) => keys.mayRead(key))),
+  );
+}
+
+function everyKey(keys: Iterable<Uint8Array>, isPermitted: (key: KeyRange) => boolean): boolean {
+  for (const key of keys) if (!isPermitted({ key, rangeEnd: SINGLE })) return false;
+  return true;
 }
 
 /** Permits any existing user, and everyone if authentication is disabled. */

@@ -3,7 +3,7 @@
  * separate intervals.
  *
  * Two oddities are etcd's. A permission on the empty key, or on a range that ends before it begins, permits
- * nothing. A request for such an empty range is permitted if its first key is.
+ * nothing; only older versions grant one. A request for such an empty range is permitted if its first key is.
  */
 import { compareBytes } from "@lattice/model";
 import { authpb } from "@lattice/etcd-proto";
@@ -36,6 +36,12 @@ export class Permissions {
   }
 }
 
+/** Whether a permission for this range would permit anything. */
+export function isGrantable(range: KeyRange): boolean {
+  const { begin, end } = intervalOf(range);
+  return begin.length > 0 && isBelow(begin, end);
+}
+
 function permits(has: authpb.Permission_Type, asked: authpb.Permission_Type): boolean {
   return has === asked || has === authpb.Permission_Type.READWRITE;
 }
@@ -50,9 +56,7 @@ class KeyIntervals {
   readonly #intervals: readonly KeyInterval[];
 
   constructor(ranges: readonly KeyRange[]) {
-    const intervals = ranges
-      .map(intervalOf)
-      .filter(({ begin, end }) => begin.length > 0 && isBelow(begin, end));
+    const intervals = ranges.filter(isGrantable).map(intervalOf);
     this.#intervals = merged(intervals.toSorted((a, b) => compareBytes(a.begin, b.begin)));
   }
 

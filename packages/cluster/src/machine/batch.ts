@@ -14,6 +14,7 @@ import {
   type KeyChecker,
 } from "../auth/key-checks.ts";
 import { SWEPT_CHANGES_MAX } from "../limits.ts";
+import { hasPut } from "../services/check-kv-request.ts";
 import type { Sessions } from "../sessions/sessions.ts";
 import { applyStoreRequest, type StoreChange, type StoreTypes } from "../store/apply-store-request.ts";
 import type { StoreRequest } from "../store/store-request.ts";
@@ -249,12 +250,4 @@ export class Batch {
         return undefined;
     }
   }
-}
-
-function hasPut({ success, failure }: etcdserverpb.TxnRequest): boolean {
-  return [...success, ...failure].some(
-    ({ request }) =>
-      request.oneofKind === "requestPut" ||
-      (request.oneofKind === "requestTxn" && hasPut(request.requestTxn)),
-  );
 }

@@ -16,7 +16,8 @@ import { decodeRequest, encodeRequest, RequestKind } from "./request.ts";
 /**
  * The highest cluster version that this release supports. Changes by version:
  *
- *   2  an op raises the schema of its store; a store remembers the layout of its rows
+ *   2  an op raises the schema of its store; a store remembers the layout of its rows; the status
+ *      of a member needs a login
  */
 export const LATEST_VERSION = 2;
 export const FIRST_VERSION = 1;

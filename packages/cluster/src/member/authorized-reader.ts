@@ -3,10 +3,17 @@ import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { CallContext, StreamCall } from "@lattice/grpc-front";
 import type { LongRange, RangeResult } from "@lattice/mvcc";
 import type { AuthGate } from "../auth/auth-gate.ts";
-import { refuseLeaseKeysShown, refuseRead, refuseTxn, type KeyChecker } from "../auth/key-checks.ts";
+import {
+  refuseLeaseRevoke,
+  refuseLeasesShown,
+  refuseRead,
+  refuseTxn,
+  type KeyChecker,
+} from "../auth/key-checks.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { RequestUser } from "../machine/request.ts";
 import type { KeyReader } from "../services/kv-service.ts";
+import type { RenewalPermit } from "../services/lease-service.ts";
 import type { WatchedRange, WatchPermit } from "../services/watch-service.ts";
 
 type User = RequestUser | undefined;
@@ -43,19 +50,35 @@ export class AuthorizedReader implements KeyReader {
   }
 
   async watchPermit(call: StreamCall, range: WatchedRange): Promise<WatchPermit> {
-    const { auth } = this.#machine;
-    const name = await this.#gate.nameOf(call);
-    return () => {
-      const user = name === undefined ? undefined : { name, authRevision: auth.revision };
-      return refuseRead(this.#checker, user, range);
-    };
+    const user = await this.#userOfStream(call);
+    return () => refuseRead(this.#checker, user(), range);
+  }
+
+  async renewalPermit(call: StreamCall): Promise<RenewalPermit> {
+    const user = await this.#userOfStream(call);
+    return (lease) => refuseLeaseRevoke(this.#checker, user(), lease);
   }
 
   async leaseKeys(call: CallContext, lease: bigint): Promise<readonly Uint8Array[]> {
     return await this.#gate.asCaller(call, (user) => {
-      throwIf(refuseLeaseKeysShown(this.#checker, user, lease));
+      throwIf(refuseLeasesShown(this.#checker, user, [lease]));
       return [...this.#checker.leaseKeys(lease)];
     });
+  }
+
+  async leases(call: CallContext): Promise<readonly bigint[]> {
+    return await this.#gate.asCaller(call, (user) => {
+      const leases = Array.from(this.#machine.keys.leases(), ({ id }) => id);
+      throwIf(refuseLeasesShown(this.#checker, user, leases));
+      return leases;
+    });
+  }
+
+  /** A stream outlives its token: its user is identified once, and always has the current permissions. */
+  async #userOfStream(call: StreamCall): Promise<() => User> {
+    const { auth } = this.#machine;
+    const name = await this.#gate.nameOf(call);
+    return () => (name === undefined ? undefined : { name, authRevision: auth.revision });
   }
 }
 

@@ -11,6 +11,7 @@ import { lockService } from "../lock-election/lock-service.ts";
 import { clusterService } from "../services/cluster-service.ts";
 import { healthService } from "../services/health-service.ts";
 import type { RequestSession } from "../machine/request.ts";
+import { FIRST_VERSION } from "../machine/version-row.ts";
 import { kvService } from "../services/kv-service.ts";
 import { leaseService } from "../services/lease-service.ts";
 import { maintenanceService } from "../services/maintenance-service.ts";
@@ -67,7 +68,8 @@ export function memberMethods(
       gate,
       leader,
       clock: parts.leases.clock,
-      leases: () => Array.from(machine.keys.leases(), ({ id }) => id),
+      leases: (call) => reader.leases(call),
+      permit: (call) => reader.renewalPermit(call),
       keysOf: (call, id) => reader.leaseKeys(call, id),
       ttlMin: BigInt(Math.ceil((1.5 * parts.electionTimeoutMs) / 1000)),
       freshId: () => readU64be(randomBytes(8)) >> 1n || 1n,
@@ -81,6 +83,7 @@ export function memberMethods(
       member,
       gate,
       status: () => statusOf(parts),
+      isStatusPublic: () => machine.versions.inForce === FIRST_VERSION,
       defragment: () => defragment(parts),
       hash: () => hashState(parts),
       hashKeys: (revision) => hashKeys(parts, revision),

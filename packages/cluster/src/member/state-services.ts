@@ -3,14 +3,14 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb, EtcdError, EtcdErrors } from "@lattice/etcd-proto";
 import { crc32 } from "@lattice/model";
 import { NOBODY } from "@lattice/raft";
-import { ETCD_VERSION } from "../services/etcd-version.ts";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../services/etcd-version.ts";
 import type { Snapshot } from "../services/maintenance-service.ts";
 import type { MemberParts } from "./member-parts.ts";
 
 const ALARM_NAMES: Readonly<Record<number, string>> = etcdserverpb.AlarmType;
 
 export function statusOf(parts: MemberParts): Omit<etcdserverpb.StatusResponse, "header"> {
-  const { machine, node, members, release, space } = parts;
+  const { machine, node, members, release, space, quotaBytes } = parts;
   const { size } = space;
   size.measure();
   const { leader, term, commit, applied } = node.status();
@@ -29,6 +29,9 @@ export function statusOf(parts: MemberParts): Omit<etcdserverpb.StatusResponse, 
     raftAppliedIndex: BigInt(applied),
     errors,
     isLearner: members.isLearner,
+    storageVersion: ETCD_CLUSTER_VERSION,
+    dbSizeQuota: BigInt(quotaBytes),
+    downgradeInfo: { enabled: false, targetVersion: "" },
     release: { name: release, supportedVersion, clusterVersion },
   };
 }

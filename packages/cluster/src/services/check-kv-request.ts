@@ -3,7 +3,8 @@
  * They throw an `EtcdError`.
  */
 import { etcdserverpb, EtcdError, type EtcdErrorName } from "@lattice/etcd-proto";
-import { bytesKey, compareBytes } from "@lattice/model";
+import { bytesKey } from "@lattice/model";
+import { isInRange, keyRange, type KeyRange } from "@lattice/mvcc";
 import { TXN_OPS_MAX } from "../limits.ts";
 
 type TxnRequest = etcdserverpb.TxnRequest;
@@ -43,6 +44,16 @@ export function isReadOnly({ success, failure }: TxnRequest): boolean {
 /** Whether the transaction only reads, and accepts data from this member that may be out of date. */
 export function isSerializable(request: TxnRequest): boolean {
   return isReadOnly(request) && readsOf(request).every(({ serializable }) => serializable);
+}
+
+/** Whether any branch of the transaction needs space. */
+export function hasPut({ success, failure }: TxnRequest): boolean {
+  return success.some(isPutting) || failure.some(isPutting);
+}
+
+function isPutting({ request }: RequestOp): boolean {
+  if (request.oneofKind === "requestTxn") return hasPut(request.requestTxn);
+  return request.oneofKind === "requestPut";
 }
 
 function isReadOnlyOp({ request }: RequestOp): boolean {
@@ -93,18 +104,13 @@ function checkOp({ request }: RequestOp, opsLeft: number): void {
  */
 interface Touched {
   readonly puts: Map<string, Uint8Array>;
-  readonly deletes: DeletedRange[];
-}
-
-interface DeletedRange {
-  readonly key: Uint8Array;
-  readonly end: Uint8Array;
+  readonly deletes: KeyRange[];
 }
 
 /**
  * Throws `duplicateKey` if one execution could put a key twice, or put and delete it: both changes would have
- * the same revision. The result is always etcd's. That includes an oddity: of two nested transactions side by
- * side, the first one's puts are not checked against the second one's deletes.
+ * the same revision. etcd misses two such cases: a nested put before a nested delete, and a put into a
+ * deleted range without an upper bound.
  */
 function checkPutOnce(ops: readonly RequestOp[]): Touched {
   const puts = new Map<string, Uint8Array>();
@@ -112,13 +118,11 @@ function checkPutOnce(ops: readonly RequestOp[]): Touched {
   for (const { request } of ops) {
     if (request.oneofKind !== "requestTxn") continue;
     const branches = [checkPutOnce(request.requestTxn.success), checkPutOnce(request.requestTxn.failure)];
-    for (const branch of branches) {
-      for (const [name, key] of branch.puts)
-        if (puts.has(name) || isDeleted(key, deletes)) refuse("duplicateKey");
-    }
+    // Only one of the two branches runs, so they cannot conflict with each other.
+    for (const branch of branches) checkApart({ puts, deletes }, branch);
     for (const branch of branches) {
       for (const [name, key] of branch.puts) puts.set(name, key);
-      deletes.push(...branch.deletes);
+      for (const range of branch.deletes) deletes.push(range);
     }
   }
   for (const { request } of ops) {
@@ -131,20 +135,19 @@ function checkPutOnce(ops: readonly RequestOp[]): Touched {
   return { puts, deletes };
 }
 
-function deletedBy({ request }: RequestOp): DeletedRange[] {
-  if (request.oneofKind !== "requestDeleteRange") return [];
-  return [{ key: request.requestDeleteRange.key, end: request.requestDeleteRange.rangeEnd }];
+function checkApart(one: Touched, other: Touched): void {
+  for (const [name, key] of other.puts)
+    if (one.puts.has(name) || isDeleted(key, one.deletes)) refuse("duplicateKey");
+  if (other.deletes.length === 0) return;
+  for (const key of one.puts.values()) if (isDeleted(key, other.deletes)) refuse("duplicateKey");
 }
 
-/**
- * As in etcd, a range without an upper bound (one zero byte) is ignored: the transaction may put keys that it
- * deletes.
- */
-function isDeleted(key: Uint8Array, ranges: readonly DeletedRange[]): boolean {
-  return ranges.some((range) => {
-    if (range.end.length === 0) return compareBytes(key, range.key) === 0;
-    return compareBytes(key, range.key) >= 0 && compareBytes(key, range.end) < 0;
-  });
+function deletedBy({ request }: RequestOp): KeyRange[] {
+  return request.oneofKind === "requestDeleteRange" ? [keyRange(request.requestDeleteRange)] : [];
+}
+
+function isDeleted(key: Uint8Array, ranges: readonly KeyRange[]): boolean {
+  return ranges.some((range) => isInRange(range, key));
 }
 
 function isWithin(value: number, max: number): boolean {

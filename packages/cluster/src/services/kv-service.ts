@@ -1,6 +1,6 @@
 /** etcd's KV service. Writes are proposed unchanged; reads are answered from this member's state. */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
-import type { Answer, AnswerParts, CallContext, Method, UnaryHandler } from "@lattice/grpc-front";
+import type { Answer, AnswerParts, CallContext, Method, StreamCall, UnaryHandler } from "@lattice/grpc-front";
 import { LongRange, type RangeResult } from "@lattice/mvcc";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import { HELD_RANGE_BYTES, RANGE_PART_BYTES, REQUEST_BYTES_MAX, SHORT_RANGE_BYTES } from "../limits.ts";
@@ -19,12 +19,14 @@ import {
   checkPut,
   checkRange,
   checkTxn,
+  hasPut,
   isReadOnly,
   isSerializable,
 } from "./check-kv-request.ts";
 import type { MemberPort, ServiceMethods } from "./member-port.ts";
+import { checkRangeStream, rangeStreamMessages } from "./range-stream.ts";
 import { StepTurns } from "./step-turns.ts";
-import { asGrpcError, decodeMessage } from "./unary-method.ts";
+import { asGrpcError, decodeMessage, onlyRequest } from "./unary-method.ts";
 
 type User = RequestUser | undefined;
 
@@ -74,6 +76,10 @@ const { PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse } = et
 export function* kvService(options: KvServiceOptions): ServiceMethods {
   const service = new KvService(options);
   yield method("Range", (bytes, call) => service.range(bytes, call));
+  yield [
+    "/etcdserverpb.KV/RangeStream",
+    { kind: "stream", handle: (call) => service.rangeStream(call).catch(rethrow) },
+  ];
   yield method("Put", (bytes, call) => service.put(bytes, call));
   yield method("DeleteRange", (bytes, call) => service.deleteRange(bytes, call));
   yield method("Txn", (bytes, call) => service.txn(bytes, call));
@@ -96,6 +102,21 @@ class KvService {
     checkRange(request);
     const read = () => gate.asCaller(call, (user) => this.#range(request, user, call));
     return serializable ? read() : member.readBarrier(call).then(read);
+  }
+
+  async rangeStream(call: StreamCall): Promise<void> {
+    const { member, header, term } = this.#options;
+    const request = decodeMessage(RANGE, await onlyRequest(call));
+    member.admit(call, { isServedByLearner: request.serializable });
+    checkRange(request);
+    checkRangeStream(request);
+    if (!request.serializable) await member.readBarrier(call);
+    const result = await this.#readInTurns(request, call, SHORT_RANGE_BYTES);
+    const messages = rangeStreamMessages(header.field(result.revision, term()), result);
+    for await (const message of this.#inTurns(messages)) {
+      if (!call.send(message)) await call.drained();
+      call.signal.throwIfAborted();
+    }
   }
 
   put(bytes: Uint8Array, call: CallContext): Promise<Uint8Array> {
@@ -128,7 +149,8 @@ class KvService {
     checkTxn(request);
     if (!isReadOnly(request)) {
       const session = sessionOf(call.metadata);
-      if (session === undefined || !wasDone(session)) checkRoom(bytes.length);
+      // Deletions must work in a full cluster, because they are the way to make space.
+      if (hasPut(request) && (session === undefined || !wasDone(session))) checkRoom(bytes.length);
       return this.#encode(
         TxnResponse,
         await this.#propose(call, { kind: RequestKind.TXN, body: bytes, session }),
@@ -142,11 +164,15 @@ class KvService {
   }
 
   async compact(bytes: Uint8Array, call: CallContext): Promise<Uint8Array> {
-    this.#options.member.admit(call);
+    const { member, gate, swept } = this.#options;
+    member.admit(call);
     const { physical } = decodeMessage(CompactionRequest, bytes);
+    if (bytes.length > REQUEST_BYTES_MAX) throw EtcdError.of("requestTooLarge");
     const session = sessionOf(call.metadata);
-    const done = await this.#propose(call, { kind: RequestKind.COMPACT, body: bytes, session });
-    if (physical) await this.#options.swept(call);
+    const done = await gate.asAdministrator(call, (user) =>
+      member.propose({ kind: RequestKind.COMPACT, body: bytes, user, session, call }),
+    );
+    if (physical) await swept(call);
     return this.#encode(CompactionResponse, done);
   }
 
@@ -168,14 +194,22 @@ class KvService {
   }
 
   async #longRange(request: etcdserverpb.RangeRequest, call: CallContext): Promise<AnswerParts> {
+    return this.#partsOf(await this.#readInTurns(request, call, HELD_RANGE_BYTES));
+  }
+
+  async #readInTurns(
+    request: etcdserverpb.RangeRequest,
+    call: CallContext,
+    heldBytesMax: number,
+  ): Promise<RangeResult | LongRange> {
     const { gate, reader } = this.#options;
     return await gate.asCaller(call, async (user) => {
-      const steps = reader.range(request, user, HELD_RANGE_BYTES);
+      const steps = reader.range(request, user, heldBytesMax);
       for (;;) {
         await this.#turns.next();
         call.signal.throwIfAborted();
         const { done, value } = steps.next();
-        if (done === true) return this.#partsOf(value);
+        if (done === true) return value;
       }
     });
   }

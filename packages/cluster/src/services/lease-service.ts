@@ -23,13 +23,18 @@ export interface LeaseClock {
   ): Promise<{ readonly grantedSeconds: number; readonly leftSeconds: number } | undefined>;
 }
 
+/** Returns an error if the caller may not renew the lease now. */
+export type RenewalPermit = (lease: bigint) => EtcdError | undefined;
+
 export interface LeaseServiceOptions {
   readonly member: MemberPort;
   readonly gate: AuthGate;
   readonly leader: LeaderWatch;
   readonly clock: LeaseClock;
-  /** The leases that this member knows. */
-  readonly leases: () => Iterable<bigint>;
+  /** The leases that this member knows. Rejects with an `EtcdError` if the caller may not see them all. */
+  readonly leases: (call: CallContext) => Promise<readonly bigint[]>;
+  /** Identifies the caller. Rejects with an `EtcdError` if its token is invalid. */
+  readonly permit: (call: StreamCall) => Promise<RenewalPermit>;
   /** Rejects with an `EtcdError` if the caller may not see the keys of the lease. */
   readonly keysOf: (call: CallContext, id: bigint) => Promise<readonly Uint8Array[]>;
   /** The minimum TTL in seconds. */
@@ -119,10 +124,10 @@ class LeaseService {
   }
 
   async list(call: CallContext): Promise<etcdserverpb.LeaseLeasesResponse> {
-    const { member, gate, leases } = this.#options;
+    const { member, leases } = this.#options;
     member.admit(call);
-    await gate.admitKnown(call);
-    return { header: member.header(), leases: Array.from(leases(), (id) => ({ id })) };
+    const ids = await leases(call);
+    return { header: member.header(), leases: ids.map((id) => ({ id })) };
   }
 
   async keepAlive(call: StreamCall): Promise<void> {
@@ -147,9 +152,16 @@ class LeaseService {
    * the others.
    */
   async #renewEach(call: StreamCall, fail: (error: unknown) => void): Promise<void> {
+    const refusalOf = await this.#options.permit(call);
     const running = new Set<Promise<void>>();
     for await (const bytes of call.requests) {
       const { id } = decodeMessage(etcdserverpb.LeaseKeepAliveRequest, bytes);
+      const refusal = refusalOf(id);
+      if (refusal !== undefined) {
+        // As in etcd, the error ends the stream, but earlier renewals get their answers.
+        await Promise.all(running);
+        throw refusal;
+      }
       const renewal = this.#renew(call, id).catch(fail);
       running.add(renewal);
       void renewal.then(() => running.delete(renewal));

@@ -7,12 +7,15 @@ import type { AuthGate } from "../auth/auth-gate.ts";
 import { SNAPSHOT_PIECE_BYTES } from "../limits.ts";
 import { RequestKind } from "../machine/request.ts";
 import type { MemberPort, ServiceMethods } from "./member-port.ts";
+import { refuseDowngrade } from "./refuse-downgrade.ts";
 import { asGrpcError, unaryMethod } from "./unary-method.ts";
 
 export interface MaintenanceServiceOptions {
   readonly member: MemberPort;
   readonly gate: AuthGate;
   readonly status: () => Omit<etcdserverpb.StatusResponse, "header">;
+  /** Members of the first release show their status to everyone, and its web page relies on that. */
+  readonly isStatusPublic: () => boolean;
   readonly defragment: () => Promise<void>;
   /** A hash of the whole state. */
   readonly hash: () => Promise<number>;
@@ -40,29 +43,30 @@ export function* maintenanceService(options: MaintenanceServiceOptions): Service
   const pb = etcdserverpb;
   yield method("Status", pb.StatusRequest, pb.StatusResponse, async (_, call) => {
     member.admit(call, { isServedByLearner: true });
+    if (!options.isStatusPublic()) await gate.admitKnown(call);
     return { ...options.status(), header: member.header() };
   });
   yield method("Alarm", pb.AlarmRequest, pb.AlarmResponse, async (request, call) => {
     member.admit(call);
-    await (request.action === Action.GET ? gate.admitKnown(call) : gate.admitMaintainer(call));
+    await (request.action === Action.GET ? gate.admitKnown(call) : gate.admitAdministrator(call));
     const body = pb.AlarmRequest.toBinary(request);
     const done = await member.propose({ kind: RequestKind.ALARM, body, user: undefined, call });
     return { ...(done.response as etcdserverpb.AlarmResponse), header: member.header(done.revision) };
   });
   yield method("Defragment", pb.DefragmentRequest, pb.DefragmentResponse, async (_, call) => {
-    await gate.admitMaintainer(call);
+    await gate.admitAdministrator(call);
     await options.defragment();
     return { header: member.header() };
   });
   yield method("Hash", pb.HashRequest, pb.HashResponse, async (_, call) => {
     member.admit(call);
-    await gate.admitMaintainer(call);
+    await gate.admitAdministrator(call);
     const hash = await options.hash();
     return { header: member.header(), hash };
   });
   yield method("HashKV", pb.HashKVRequest, pb.HashKVResponse, async ({ revision }, call) => {
     member.admit(call);
-    await gate.admitMaintainer(call);
+    await gate.admitAdministrator(call);
     const { hash, compactRevision, hashRevision } = await options.hashKeys(revision);
     return {
       header: member.header(),
@@ -73,9 +77,14 @@ export function* maintenanceService(options: MaintenanceServiceOptions): Service
   });
   yield method("MoveLeader", pb.MoveLeaderRequest, pb.MoveLeaderResponse, async ({ targetID }, call) => {
     member.admit(call);
-    await gate.admitMaintainer(call);
+    await gate.admitAdministrator(call);
     await options.moveLeader(targetID);
     return { header: member.header() };
+  });
+  yield method("Downgrade", pb.DowngradeRequest, pb.DowngradeResponse, async (request, call) => {
+    member.admit(call);
+    await gate.admitAdministrator(call);
+    throw refuseDowngrade(request);
   });
   yield [
     "/etcdserverpb.Maintenance/Snapshot",
@@ -96,7 +105,7 @@ async function sendSnapshot(
 ): Promise<void> {
   try {
     member.admit(call, { isServedByLearner: true });
-    await gate.admitMaintainer(call);
+    await gate.admitAdministrator(call);
     await using snapshot = await openSnapshot();
     const sender = new SnapshotSender(member, call, snapshot.sizeBytes);
     for await (const piece of snapshot.pieces()) await sender.send(piece);

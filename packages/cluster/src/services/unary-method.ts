@@ -1,6 +1,6 @@
 /** Decodes and encodes the messages of an etcd method, and converts its errors for the gRPC server. */
 import { EtcdError } from "@lattice/etcd-proto";
-import { GrpcCode, GrpcError, type CallContext, type Method } from "@lattice/grpc-front";
+import { GrpcCode, GrpcError, type CallContext, type Method, type StreamCall } from "@lattice/grpc-front";
 import type { IMessageType } from "@protobuf-ts/runtime";
 
 export interface UnaryMethodOptions<Q extends object, R extends object> {
@@ -23,6 +23,12 @@ export function unaryMethod<Q extends object, R extends object>(options: UnaryMe
       }
     },
   };
+}
+
+/** Returns the request of a call in which only the answer is a stream. */
+export async function onlyRequest(call: StreamCall): Promise<Uint8Array> {
+  for await (const bytes of call.requests) return bytes;
+  throw new GrpcError(GrpcCode.INTERNAL, "the call ended without a request");
 }
 
 /** Throws grpc-go's error if the bytes are not such a message. */

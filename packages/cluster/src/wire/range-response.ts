@@ -1,6 +1,7 @@
 /** Encodes a `RangeResponse` from key-values that are already encoded. */
 import { varintBytes, writeVarint, type LongRange, type RangeResult } from "@lattice/mvcc";
 
+const RANGE_RESPONSE = 0x0a;
 const KVS = 0x12;
 const MORE = 0x18;
 const COUNT = 0x20;
@@ -11,6 +12,18 @@ const ONE = Uint8Array.of(COUNT, 1);
 /** `header` includes its tag and length. */
 export function encodeRangeResponse(header: Uint8Array, result: RangeResult): Uint8Array {
   return joined(header, result.keyValues, endOf(result));
+}
+
+/** Wraps such a response in a `RangeStreamResponse`. */
+export function encodeRangeStreamResponse(
+  header: Uint8Array,
+  part: Pick<RangeResult, "keyValues" | "more" | "count">,
+): Uint8Array {
+  const response = joined(header, part.keyValues, endOf(part));
+  const start = new Uint8Array(1 + varintBytes(response.length));
+  start[0] = RANGE_RESPONSE;
+  writeVarint(start, 1, response.length);
+  return Buffer.concat([start, response]);
 }
 
 export function longRangeResponseBytes(header: Uint8Array, range: LongRange): number {

@@ -49,11 +49,18 @@ test("passwords are neither in the log nor in the rows", async () => {
     expect(everything).not.toContain(password);
 });
 
-test("a password hash from a client is ignored", async () => {
-  const forged = { name: "eve", password: "", hashedPassword: "$scrypt$forged" };
-  const request = pb.AuthUserAddRequest.create(forged);
-  await world.call("UserAdd", pb.AuthUserAddRequest.toBinary(request), { token: root });
-  expect(Buffer.from(world.auth.user("eve")!.password).toString()).toMatch(/^\$scrypt\$ln=/);
+test("a password hash from a client is stored only if it is a bcrypt hash", async () => {
+  const add = (hash: string): Promise<unknown> => {
+    const request = pb.AuthUserAddRequest.create({ name: "eve", hashedPassword: btoa(hash) });
+    return world.call("UserAdd", pb.AuthUserAddRequest.toBinary(request), { token: root });
+  };
+  expect(await statusOf(add("$scrypt$forged"))).toBe(
+    "3 auth: hashedPassword must be a bcrypt hash in base64",
+  );
+  const hash = `$2a$04$${"x".repeat(53)}`;
+  await add(hash);
+  expect(Buffer.from(world.auth.user("eve")!.password).toString()).toBe(hash);
+  expect(await statusOf(logIn("eve", ""))).toContain("authentication failed");
 });
 
 test("a name that is too long for a storage key is refused", async () => {
@@ -187,18 +194,6 @@ describe("the caller", () => {
       "16 etcdserver: invalid auth token",
     );
     expect(await statusOf(listUsers({ commonName: "" }))).toBe("3 etcdserver: user name is empty");
-  });
-
-  test("gets etcd's errors from the Maintenance service", async () => {
-    const { gate } = world;
-    expect(await statusOf(gate.admitMaintainer(callContext({ token: root })))).toBe("ok");
-    expect(await statusOf(gate.admitMaintainer(callContext({ commonName: "ann" })))).toBe(
-      "2 auth: permission denied",
-    );
-    expect(await statusOf(gate.admitMaintainer(callContext({})))).toBe("2 auth: user name is empty");
-    expect(await statusOf(gate.admitMaintainer(callContext({ token: "x" })))).toBe(
-      "2 auth: invalid auth token",
-    );
   });
 
   test("is identified again if users changed, and the request runs once", async () => {

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import {
   refuseDeleteRange,
   refuseKnown,
-  refuseLeaseKeysShown,
+  refuseLeasesShown,
   refuseLeaseRevoke,
   refusePut,
   refuseRead,
@@ -165,9 +165,9 @@ describe("a lease", () => {
   });
 
   test("shows its keys to users who may read all of them", () => {
-    expect(refuseLeaseKeysShown(checker, ann, 1n)).toBeUndefined();
-    expect(refuseLeaseKeysShown(checker, ann, 2n)?.message).toBe(DENIED);
-    expect(refuseLeaseKeysShown(checker, root, 2n)).toBeUndefined();
+    expect(refuseLeasesShown(checker, ann, [1n])).toBeUndefined();
+    expect(refuseLeasesShown(checker, ann, [1n, 2n])?.message).toBe(DENIED);
+    expect(refuseLeasesShown(checker, root, [2n])).toBeUndefined();
   });
 });
 

@@ -9,7 +9,7 @@ import { GrpcClient } from "./grpc-client.ts";
 
 const BINARY = "etcd";
 
-export const hasEtcd: boolean = /Version: 3\.4\./.test(
+export const hasEtcd: boolean = /Version: 3\.[45]\./.test(
   spawnSync(BINARY, ["--version"]).stdout?.toString() ?? "",
 );
 

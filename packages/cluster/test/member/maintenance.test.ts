@@ -38,12 +38,15 @@ test("the status describes the member", async () => {
   const status = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
   expect(status).toMatchObject({
     version: "3.6.5",
+    storageVersion: "3.6.0",
+    downgradeInfo: { enabled: false },
     leader: BigInt(seat.member.id),
     errors: [],
     isLearner: false,
   });
   expect(status.raftIndex).toBe(status.raftAppliedIndex);
   expect(status.dbSize).toBeGreaterThan(0n);
+  expect(status.dbSizeQuota).toBeGreaterThan(status.dbSize);
   expect(status.header).toMatchObject({ raftTerm: status.raftTerm });
 });
 

@@ -64,7 +64,7 @@ test("a member can be added as a learner, join and be promoted, and another can 
   await until(async () =>
     (await valueOf(learner, "k", { serializable: true }).catch(() => undefined)) === "1" ? true : undefined,
   );
-  expect(await refusal(put(learner, "k", "2"))).toBe("14 etcdserver: rpc not supported for learner");
+  expect(await refusal(put(learner, "k", "2"))).toBe("9 etcdserver: rpc not supported for learner");
   await until(async () => ((await listed(follower)).includes("m4 (learner)") ? true : undefined));
 
   const { members: promoted } = await askCluster<Listed>(follower, "MemberPromote", { id: member!.id });

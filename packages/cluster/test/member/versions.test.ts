@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { restoreSnapshot } from "../../src/index.ts";
+import { statusOfCall } from "../server/status.ts";
 import {
   askCluster,
   askMaintenance,
@@ -51,6 +52,20 @@ describe("the cluster version", () => {
     await untilVersion(members, 2);
     await members.leader();
     expect(await valueOf(members.get("m2"), "key")).toBe("m3");
+  });
+
+  it("decides whether the status needs a login", async () => {
+    await using members = await Members.start(1, { supportedVersion: 1, passwordCost: 4 });
+    const { client } = await members.leader();
+    await client.ask(etcdserverpb.Auth, "UserAdd", { name: "root", password: "secret" });
+    await client.ask(etcdserverpb.Auth, "UserGrantRole", { user: "root", role: "root" });
+    await client.ask(etcdserverpb.Auth, "AuthEnable", {});
+    expect(await releaseOf(members.get("m1"))).toMatchObject({ clusterVersion: 1 });
+    await members.stop("m1");
+    const updated = await members.start("m1", { supportedVersion: 2 });
+    await expect
+      .poll(() => statusOfCall(releaseOf(updated)), { timeout: 20_000 })
+      .toBe("3 etcdserver: user name is empty");
   });
 
   it("waits for learners, and excludes one that is too old until it is updated", async () => {

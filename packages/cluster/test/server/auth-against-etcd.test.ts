@@ -64,7 +64,8 @@ const call = (weight: number, name: string, request: fc.Arbitrary<object>) => ({
 const someCall = fc.oneof(
   // Calls that hash a password are slow, so they are rare.
   call(3, "UserAdd", fc.record({ name: someUser, password: somePassword })),
-  call(2, "UserChangePassword", fc.record({ name: someUser, password: somePassword })),
+  // etcd 3.4 accepts an empty password after a change to it; later versions do not.
+  call(2, "UserChangePassword", fc.record({ name: someUser, password: fc.constantFrom("p", "q") })),
   call(8, "Authenticate", fc.record({ name: someUser, password: somePassword })),
   call(4, "UserDelete", fc.record({ name: someUser })),
   call(12, "UserGrantRole", fc.record({ user: someUser, role: someRole })),

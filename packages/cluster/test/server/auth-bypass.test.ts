@@ -87,6 +87,31 @@ describe("foreign keys", () => {
     expect(await status(put("ann/1", ann))).toBe("ok");
   });
 
+  test("cannot be read as a stream", async () => {
+    const stream = (key: string) => {
+      const request = etcdserverpb.RangeRequest.toBinary(
+        etcdserverpb.RangeRequest.create({ key: utf8(key) }),
+      );
+      return one.client.firstOf("/etcdserverpb.KV/RangeStream", request, { token: ann });
+    };
+    expect(await status(stream("secret"))).toBe(DENIED);
+    expect(await status(stream("ann/1"))).toBe("ok");
+  });
+
+  test("cannot be kept alive, also on a stream that began before they joined the lease", async () => {
+    const { id } = await ask<etcdserverpb.LeaseGrantResponse>(Lease, "LeaseGrant", { ttl: 600n }, ann);
+    const stream = one.client.stream("/etcdserverpb.Lease/LeaseKeepAlive", { token: ann });
+    const answers = stream[Symbol.asyncIterator]();
+    const renew = (): Promise<string> => {
+      stream.write(etcdserverpb.LeaseKeepAliveRequest.toBinary({ id }));
+      return status(answers.next());
+    };
+    expect(await renew()).toBe("ok");
+    await put("bob/2", root, { lease: id });
+    expect(await renew()).toBe(DENIED);
+    await ask(Lease, "LeaseRevoke", { id }, root);
+  });
+
   test.each([
     ["ann/", "\0"],
     ["ann/", "ann1"],
@@ -261,11 +286,12 @@ describe("a member and its cluster", () => {
       ["MoveLeader", { targetID: own() }],
       ["Alarm", { action: 1, memberID: own(), alarm: 1 }],
       ["Snapshot", {}],
+      ["Downgrade", { version: "3.5" }],
     ] as const) {
-      expect(await status(ask(Maintenance, method, request, ann)), method).toBe("2 auth: permission denied");
-      expect(await status(ask(Maintenance, method, request)), method).toBe("2 auth: user name is empty");
+      expect(await status(ask(Maintenance, method, request, ann)), method).toBe(DENIED);
+      expect(await status(ask(Maintenance, method, request)), method).toBe(NOBODY);
     }
-    expect(await status(ask(Maintenance, "Status", {}))).toBe("ok");
+    expect(await status(ask(KV, "Compact", { revision: 1n }, ann))).toBe(DENIED);
   });
 });
 
@@ -274,6 +300,9 @@ describe("a token", () => {
     const request = { key: utf8("ann/1") };
     expect(await status(one.client.ask(KV, "Range", request, { authorization: ann }))).toBe("ok");
     expect(await status(one.client.ask(KV, "Range", request, { authorization: "x" }))).toBe(UNKNOWN);
+    for (const authorization of [`Bearer ${ann}`, `bearer  ${ann}`])
+      expect(await status(one.client.ask(KV, "Range", request, { authorization }))).toBe("ok");
+    expect(await status(one.client.ask(KV, "Range", request, { authorization: "Bearer" }))).toBe(UNKNOWN);
   });
 
   test("ends when the password changes", async () => {

@@ -44,7 +44,6 @@ import type { MoveLeaderResponse } from "./rpc.ts";
 import type { MoveLeaderRequest } from "./rpc.ts";
 import type { SnapshotResponse } from "./rpc.ts";
 import type { SnapshotRequest } from "./rpc.ts";
-import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import type { HashKVResponse } from "./rpc.ts";
 import type { HashKVRequest } from "./rpc.ts";
 import type { HashResponse } from "./rpc.ts";
@@ -92,6 +91,8 @@ import type { DeleteRangeResponse } from "./rpc.ts";
 import type { DeleteRangeRequest } from "./rpc.ts";
 import type { PutResponse } from "./rpc.ts";
 import type { PutRequest } from "./rpc.ts";
+import type { RangeStreamResponse } from "./rpc.ts";
+import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import { stackIntercept } from "@protobuf-ts/runtime-rpc";
 import type { RangeResponse } from "./rpc.ts";
 import type { RangeRequest } from "./rpc.ts";
@@ -105,6 +106,12 @@ export interface IKVClient {
      * @generated from protobuf rpc: Range
      */
     range(input: RangeRequest, options?: RpcOptions): UnaryCall<RangeRequest, RangeResponse>;
+    /**
+     * Like Range, with the answer in several messages.
+     *
+     * @generated from protobuf rpc: RangeStream
+     */
+    rangeStream(input: RangeRequest, options?: RpcOptions): ServerStreamingCall<RangeRequest, RangeStreamResponse>;
     /**
      * @generated from protobuf rpc: Put
      */
@@ -143,17 +150,26 @@ export class KVClient implements IKVClient, ServiceInfo {
         return stackIntercept<RangeRequest, RangeResponse>("unary", this._transport, method, opt, input);
     }
     /**
+     * Like Range, with the answer in several messages.
+     *
+     * @generated from protobuf rpc: RangeStream
+     */
+    rangeStream(input: RangeRequest, options?: RpcOptions): ServerStreamingCall<RangeRequest, RangeStreamResponse> {
+        const method = this.methods[1], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RangeRequest, RangeStreamResponse>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Put
      */
     put(input: PutRequest, options?: RpcOptions): UnaryCall<PutRequest, PutResponse> {
-        const method = this.methods[1], opt = this._transport.mergeOptions(options);
+        const method = this.methods[2], opt = this._transport.mergeOptions(options);
         return stackIntercept<PutRequest, PutResponse>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteRange
      */
     deleteRange(input: DeleteRangeRequest, options?: RpcOptions): UnaryCall<DeleteRangeRequest, DeleteRangeResponse> {
-        const method = this.methods[2], opt = this._transport.mergeOptions(options);
+        const method = this.methods[3], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteRangeRequest, DeleteRangeResponse>("unary", this._transport, method, opt, input);
     }
     /**
@@ -162,7 +178,7 @@ export class KVClient implements IKVClient, ServiceInfo {
      * @generated from protobuf rpc: Txn
      */
     txn(input: TxnRequest, options?: RpcOptions): UnaryCall<TxnRequest, TxnResponse> {
-        const method = this.methods[3], opt = this._transport.mergeOptions(options);
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
         return stackIntercept<TxnRequest, TxnResponse>("unary", this._transport, method, opt, input);
     }
     /**
@@ -171,7 +187,7 @@ export class KVClient implements IKVClient, ServiceInfo {
      * @generated from protobuf rpc: Compact
      */
     compact(input: CompactionRequest, options?: RpcOptions): UnaryCall<CompactionRequest, CompactionResponse> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
         return stackIntercept<CompactionRequest, CompactionResponse>("unary", this._transport, method, opt, input);
     }
 }

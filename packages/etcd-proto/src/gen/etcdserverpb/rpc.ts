@@ -178,6 +178,17 @@ export interface RangeResponse {
     count: bigint;
 }
 /**
+ * @generated from protobuf message etcdserverpb.RangeStreamResponse
+ */
+export interface RangeStreamResponse {
+    /**
+     * The next key-values. Only the last message has the header, `more` and `count`.
+     *
+     * @generated from protobuf field: etcdserverpb.RangeResponse range_response = 1
+     */
+    rangeResponse?: RangeResponse;
+}
+/**
  * @generated from protobuf message etcdserverpb.PutRequest
  */
 export interface PutRequest {
@@ -1062,11 +1073,38 @@ export interface StatusResponse {
      */
     isLearner: boolean;
     /**
+     * @generated from protobuf field: string storageVersion = 11
+     */
+    storageVersion: string;
+    /**
+     * In bytes.
+     *
+     * @generated from protobuf field: int64 dbSizeQuota = 12
+     */
+    dbSizeQuota: bigint;
+    /**
+     * @generated from protobuf field: etcdserverpb.DowngradeInfo downgradeInfo = 13
+     */
+    downgradeInfo?: DowngradeInfo;
+    /**
      * Not etcd's.
      *
      * @generated from protobuf field: etcdserverpb.MemberRelease release = 1000
      */
     release?: MemberRelease;
+}
+/**
+ * @generated from protobuf message etcdserverpb.DowngradeInfo
+ */
+export interface DowngradeInfo {
+    /**
+     * @generated from protobuf field: bool enabled = 1
+     */
+    enabled: boolean;
+    /**
+     * @generated from protobuf field: string targetVersion = 2
+     */
+    targetVersion: string;
 }
 /**
  * The software version of a member, and the version of the cluster.
@@ -1909,6 +1947,52 @@ class RangeResponse$Type extends MessageType<RangeResponse> {
  * @generated MessageType for protobuf message etcdserverpb.RangeResponse
  */
 export const RangeResponse = /* @__PURE__ */ new RangeResponse$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RangeStreamResponse$Type extends MessageType<RangeStreamResponse> {
+    constructor() {
+        super("etcdserverpb.RangeStreamResponse", [
+            { no: 1, name: "range_response", kind: "message", T: () => RangeResponse }
+        ]);
+    }
+    create(value?: PartialMessage<RangeStreamResponse>): RangeStreamResponse {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<RangeStreamResponse>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RangeStreamResponse): RangeStreamResponse {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* etcdserverpb.RangeResponse range_response */ 1:
+                    message.rangeResponse = RangeResponse.internalBinaryRead(reader, reader.uint32(), options, message.rangeResponse);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RangeStreamResponse, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* etcdserverpb.RangeResponse range_response = 1; */
+        if (message.rangeResponse)
+            RangeResponse.internalBinaryWrite(message.rangeResponse, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message etcdserverpb.RangeStreamResponse
+ */
+export const RangeStreamResponse = /* @__PURE__ */ new RangeStreamResponse$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class PutRequest$Type extends MessageType<PutRequest> {
     constructor() {
@@ -4480,6 +4564,9 @@ class StatusResponse$Type extends MessageType<StatusResponse> {
             { no: 8, name: "errors", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "dbSizeInUse", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 10, name: "isLearner", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "storageVersion", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 12, name: "dbSizeQuota", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 13, name: "downgradeInfo", kind: "message", T: () => DowngradeInfo },
             { no: 1000, name: "release", kind: "message", T: () => MemberRelease }
         ]);
     }
@@ -4494,6 +4581,8 @@ class StatusResponse$Type extends MessageType<StatusResponse> {
         message.errors = [];
         message.dbSizeInUse = 0n;
         message.isLearner = false;
+        message.storageVersion = "";
+        message.dbSizeQuota = 0n;
         if (value !== undefined)
             reflectionMergePartial<StatusResponse>(this, message, value);
         return message;
@@ -4532,6 +4621,15 @@ class StatusResponse$Type extends MessageType<StatusResponse> {
                     break;
                 case /* bool isLearner */ 10:
                     message.isLearner = reader.bool();
+                    break;
+                case /* string storageVersion */ 11:
+                    message.storageVersion = reader.string();
+                    break;
+                case /* int64 dbSizeQuota */ 12:
+                    message.dbSizeQuota = reader.int64().toBigInt();
+                    break;
+                case /* etcdserverpb.DowngradeInfo downgradeInfo */ 13:
+                    message.downgradeInfo = DowngradeInfo.internalBinaryRead(reader, reader.uint32(), options, message.downgradeInfo);
                     break;
                 case /* etcdserverpb.MemberRelease release */ 1000:
                     message.release = MemberRelease.internalBinaryRead(reader, reader.uint32(), options, message.release);
@@ -4578,6 +4676,15 @@ class StatusResponse$Type extends MessageType<StatusResponse> {
         /* bool isLearner = 10; */
         if (message.isLearner !== false)
             writer.tag(10, WireType.Varint).bool(message.isLearner);
+        /* string storageVersion = 11; */
+        if (message.storageVersion !== "")
+            writer.tag(11, WireType.LengthDelimited).string(message.storageVersion);
+        /* int64 dbSizeQuota = 12; */
+        if (message.dbSizeQuota !== 0n)
+            writer.tag(12, WireType.Varint).int64(message.dbSizeQuota);
+        /* etcdserverpb.DowngradeInfo downgradeInfo = 13; */
+        if (message.downgradeInfo)
+            DowngradeInfo.internalBinaryWrite(message.downgradeInfo, writer.tag(13, WireType.LengthDelimited).fork(), options).join();
         /* etcdserverpb.MemberRelease release = 1000; */
         if (message.release)
             MemberRelease.internalBinaryWrite(message.release, writer.tag(1000, WireType.LengthDelimited).fork(), options).join();
@@ -4591,6 +4698,61 @@ class StatusResponse$Type extends MessageType<StatusResponse> {
  * @generated MessageType for protobuf message etcdserverpb.StatusResponse
  */
 export const StatusResponse = /* @__PURE__ */ new StatusResponse$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DowngradeInfo$Type extends MessageType<DowngradeInfo> {
+    constructor() {
+        super("etcdserverpb.DowngradeInfo", [
+            { no: 1, name: "enabled", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 2, name: "targetVersion", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<DowngradeInfo>): DowngradeInfo {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.enabled = false;
+        message.targetVersion = "";
+        if (value !== undefined)
+            reflectionMergePartial<DowngradeInfo>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DowngradeInfo): DowngradeInfo {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bool enabled */ 1:
+                    message.enabled = reader.bool();
+                    break;
+                case /* string targetVersion */ 2:
+                    message.targetVersion = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DowngradeInfo, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bool enabled = 1; */
+        if (message.enabled !== false)
+            writer.tag(1, WireType.Varint).bool(message.enabled);
+        /* string targetVersion = 2; */
+        if (message.targetVersion !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.targetVersion);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message etcdserverpb.DowngradeInfo
+ */
+export const DowngradeInfo = /* @__PURE__ */ new DowngradeInfo$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class MemberRelease$Type extends MessageType<MemberRelease> {
     constructor() {
@@ -6940,6 +7102,7 @@ export const AuthRoleRevokePermissionResponse = /* @__PURE__ */ new AuthRoleRevo
  */
 export const KV = /* @__PURE__ */ new ServiceType("etcdserverpb.KV", [
     { name: "Range", options: {}, I: RangeRequest, O: RangeResponse },
+    { name: "RangeStream", serverStreaming: true, options: {}, I: RangeRequest, O: RangeStreamResponse },
     { name: "Put", options: {}, I: PutRequest, O: PutResponse },
     { name: "DeleteRange", options: {}, I: DeleteRangeRequest, O: DeleteRangeResponse },
     { name: "Txn", options: {}, I: TxnRequest, O: TxnResponse },
