@@ -84,6 +84,14 @@ export interface TlsOptions {
   readonly cert: string | Uint8Array;
   /** The authorities for client certificates. If set, clients without a valid certificate are refused. */
   readonly clientCa?: string | Uint8Array;
+  readonly policy?: TlsPolicy;
+}
+
+/** Restricts the handshake. The fields are those of `node:tls`. */
+export interface TlsPolicy {
+  readonly ciphers?: string;
+  readonly minVersion?: "TLSv1.2" | "TLSv1.3";
+  readonly maxVersion?: "TLSv1.2" | "TLSv1.3";
 }
 
 export interface GrpcFrontOptions {
@@ -91,6 +99,7 @@ export interface GrpcFrontOptions {
   readonly methods: ReadonlyMap<string, Method>;
   /** Handles requests that are not gRPC, over HTTP/1.1 and HTTP/2. Without it, they are refused. */
   readonly http?: HttpHandler | undefined;
+  /** With a slash in it, this is the path of a Unix socket. */
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;

@@ -2,13 +2,17 @@
 import type { TlsOptions as NodeTlsOptions } from "node:tls";
 import type { TlsOptions } from "./call.ts";
 
-export function nodeTlsOptions({ key, cert, clientCa }: TlsOptions, hasHttp1: boolean): NodeTlsOptions {
+export function nodeTlsOptions(
+  { key, cert, clientCa, policy }: TlsOptions,
+  hasHttp1: boolean,
+): NodeTlsOptions {
   const asks = clientCa !== undefined;
   return {
     key: pem(key),
     cert: pem(cert),
     // The minimum that RFC 9113 §9.2 requires.
     minVersion: "TLSv1.2",
+    ...policy,
     ALPNProtocols: hasHttp1 ? ["h2", "http/1.1"] : ["h2"],
     requestCert: asks,
     rejectUnauthorized: asks,
