@@ -65,6 +65,7 @@ export abstract class GrpcCall implements StreamCall {
   #whyCut: Status | undefined;
   #abort: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #onClientEnd: (() => void) | undefined;
 
   constructor({ method, path, metadata, timeoutMs, requestBytesMax, isPlain }: GrpcCallOptions) {
     this.path = path;
@@ -145,11 +146,19 @@ export abstract class GrpcCall implements StreamCall {
   /** The client has sent its last byte. */
   receiveEnd(): void {
     this.#hasClientEnded = true;
+    this.#onClientEnd?.();
     if (this.#isOver) return;
     if (this.#reader?.isWithin === true) this.cut(CUT_OFF);
     else if (this.#method.kind === "stream") this.#queue?.end();
     else if (this.#request === undefined) this.cut(NO_REQUEST);
     else this.#handleUnary(this.#method.handle, this.#request);
+  }
+
+  /** Drops what the client still sends. Resolves when it has sent its last byte, or when the call is over. */
+  skipRequests(): Promise<void> {
+    this.#dropUnread(CANCELLED);
+    if (this.#hasClientEnded || this.#isOver) return Promise.resolve();
+    return new Promise((resolve) => (this.#onClientEnd = resolve));
   }
 
   /** Ends the call before its handler, which learns of it from its signal. */
@@ -298,6 +307,7 @@ export abstract class GrpcCall implements StreamCall {
     this.#isOver = true;
     this.#whyCut = why;
     this.#countEnd(why);
+    this.#onClientEnd?.();
     this.#request = undefined;
     this.#reader = undefined;
     if (this.#timer !== undefined) clearTimeout(this.#timer);

@@ -2,7 +2,7 @@
  * Finds out which protocol a new connection speaks, and serves it if that is HTTP/1.1. A connection of HTTP/2 is passed
  * on, and this code never sees its later bytes.
  */
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { createServer, IncomingMessage, Server, ServerResponse } from "node:http";
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
@@ -144,7 +144,7 @@ export class Http1Connections {
 /** A server that never listens. Its own timeouts are off, because the body of a stream has no end. */
 function createParser(answer: (request: IncomingMessage, response: ServerResponse) => void): Server {
   // An import would also load Node's WebSocket client, which takes megabytes.
-  const http = createRequire(import.meta.url)("node:http") as typeof import("node:http");
+  const http = createRequire(import.meta.url)("node:http") as { createServer: typeof createServer };
   return http.createServer(
     { maxHeaderSize: HTTP1_HEADER_BYTES_MAX, keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 },
     answer,

@@ -1,4 +1,4 @@
-/** Limits of HTTP/1.1. */
+/** Limits of requests that are not gRPC. */
 
 /** Includes connections whose protocol is not known yet. Beyond this, the one that was idle longest is closed. */
 export const HTTP1_CONNECTION_COUNT_MAX = 10_000;
@@ -10,5 +10,7 @@ export const HTTP1_HEADER_BYTES_MAX = 32 << 10;
 export const FIRST_REQUEST_TIMEOUT_MS = 10_000;
 /** From a response to the end of the next request's headers. Longer than the pools of most clients wait. */
 export const IDLE_TIMEOUT_MS = 5 * 60_000;
+/** How long a client of HTTP/2 may continue to send a body after its response. */
+export const SKIP_BODY_MS = 1_000;
 /** After this silence, TCP checks whether the client still exists. */
 export const KEEP_ALIVE_MS = 60_000;

@@ -1,12 +1,19 @@
 /** Serves plain requests over HTTP/2 as streaming calls without gRPC's framing, so that the same limits apply. */
 import type { GrpcFrontOptions, Method } from "../call.ts";
 import type { GrpcCall } from "../grpc-call.ts";
+import { within } from "../within.ts";
 import type { HttpExchange } from "./exchange.ts";
+import { SKIP_BODY_MS } from "./limits.ts";
 
 /** Returns undefined if the server has no handler for plain requests. */
 export function plainMethodOf({ http, tls }: GrpcFrontOptions): Method | undefined {
   if (http === undefined) return undefined;
-  return { kind: "stream", handle: (call) => http(exchangeOf(call as GrpcCall, tls !== undefined)) };
+  const serve = async (call: GrpcCall): Promise<void> => {
+    await http(exchangeOf(call, tls !== undefined));
+    // Ending the response first would reset the stream, and curl then discards the response.
+    if (!call.hasClientEnded) await within(SKIP_BODY_MS, call.skipRequests());
+  };
+  return { kind: "stream", handle: (call) => serve(call as GrpcCall) };
 }
 
 function exchangeOf(call: GrpcCall, isSecure: boolean): HttpExchange {

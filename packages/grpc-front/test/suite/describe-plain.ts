@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { CallCounts, GrpcCode, GrpcError, type HttpHandler, type OpenFront } from "../../src/index.ts";
 import { GrpcClient } from "../grpc-client.ts";
 import { aborted, ECHO, opened } from "./opened.ts";
@@ -165,6 +165,24 @@ export function describePlain(open: OpenFront): void {
       request.end("x");
       const closed = new Promise((resolve) => request.on("close", resolve));
       expect(await Promise.race([response.catch(() => undefined), closed])).toBeUndefined();
+    });
+
+    it("lets a client of HTTP/2 finish a body that the handler does not read", async () => {
+      vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+      onTestFinished(() => void vi.useRealTimers());
+      const http: HttpHandler = async (exchange) => {
+        exchange.respond({ status: 404, headers: {} });
+        exchange.send(Buffer.from("nothing"));
+      };
+      await using front = await opened(open, {}, { http });
+      const { request, response } = askHttp2(front.port);
+      const { body } = await response;
+      const failure = await new Promise((resolve) => request.write(Buffer.alloc(5 << 20), resolve));
+      expect(failure ?? undefined).toBeUndefined();
+      expect(body).toMatchObject({ closed: false });
+      request.end();
+      expect(await text(body)).toBe("nothing");
+      vi.useRealTimers();
     });
 
     it("closes without waiting for idle and silent connections", async () => {
