@@ -1,5 +1,7 @@
+import { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
-import { Members, put, putAtLast, until } from "../member/members.ts";
+import { GrpcClient } from "../etcd/grpc-client.ts";
+import { freePort, Members, put, putAtLast, refusal, until } from "../member/members.ts";
 import { startOneMember } from "../server/one-member.ts";
 import { base64, HttpClient } from "./http-client.ts";
 
@@ -17,6 +19,21 @@ test("/version agrees with Status, and other requests get etcd's errors", async 
   expect(await http.line("/readyz/other")).toBe("404 404 page not found\n");
   expect(await http.line("/health", "")).toBe("405 Method Not Allowed\n");
 });
+
+test.each(["own", "native"] as const)(
+  "an address for metrics gives no access to data (%s)",
+  async (frontKind) => {
+    const port = await freePort();
+    await using members = await Members.start(1, { frontKind, metrics: [{ host: "127.0.0.1", port }] });
+    const http = new HttpClient(members.get("m1").member, { port });
+    expect(await http.line("/health")).toBe(HEALTHY);
+    expect(await http.metrics()).toMatchObject({ etcd_server_has_leader: 1 });
+    expect((await http.ask("/v3/kv/range", { key: base64("a") })).status).toBe(404);
+    const grpc = new GrpcClient(`127.0.0.1:${port}`);
+    expect(await refusal(grpc.ask(etcdserverpb.KV, "Range", {}))).toBe("12 unknown service etcdserverpb.KV");
+    grpc.close();
+  },
+);
 
 test("alarms fail the checks that they concern, unless these are excluded", async () => {
   await using one = await startOneMember();

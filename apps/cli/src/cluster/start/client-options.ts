@@ -9,7 +9,7 @@ const CLIENT_PORT = 2379;
 
 export async function clientOptions(
   settings: Settings,
-): Promise<Pick<ClusterMemberOptions, "client" | "moreClients" | "metrics">> {
+): Promise<Pick<ClusterMemberOptions, "client" | "moreClients" | "metrics" | "httpAccess">> {
   settings.refuseBoth("client", "listen-client-urls");
   settings.refuseBoth("advertise-client", "advertise-client-urls");
   const tls = await clientTls(settings);
@@ -30,6 +30,7 @@ export async function clientOptions(
     client: { ...first!, advertise: advertised(settings, main) },
     moreClients,
     metrics: boundUrls(urlsOf(settings, "listen-metrics-urls")).map(addressOf),
+    httpAccess: { hosts: settings.list("host-whitelist"), origins: settings.list("cors") },
   };
 }
 

@@ -49,6 +49,8 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     "more addresses for clients; all of them serve both gRPC and HTTP",
   ),
   honoured("listen-metrics-urls URL,…", "addresses that serve only health and metrics"),
+  honoured("cors ORIGIN,…", "web pages that may send HTTP requests, or * for all (none)"),
+  honoured("host-whitelist HOST,…", "hosts that HTTP requests without TLS may name (all)"),
   honoured("listen-peer-urls URL,…", "http or https addresses for other members (http://localhost:2380)"),
   honoured("advertise-client-urls URL,…", "addresses that clients use (those it listens on)"),
   honoured("initial-advertise-peer-urls URL,…", "addresses that members use (its own in --initial-cluster)"),
@@ -187,13 +189,6 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
       "peer-cert-allowed-cn NAME,…",
       "peer-cert-allowed-hostname NAME,…",
     ],
-  ),
-  refused(
-    {
-      text: "HTTP requests are not filtered by origin or host; use TLS with client certificates",
-      harmless: ["*"],
-    },
-    ...["cors ORIGIN,…", "host-whitelist HOST,…"],
   ),
 ].flat();
 
