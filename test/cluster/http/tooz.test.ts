@@ -1,6 +1,6 @@
 /**
- * Needs Debian's `python3-tooz`. Its driver for HTTP needs etcd3gw 2.1 or later, which Debian 12 lacks: install that
- * with pip, and name its folder in PYTHONPATH.
+ * Needs Debian's `python3-tooz`. Its driver for HTTP cannot run with the `python3-etcd3gw` of Debian 12: unpack that
+ * of Debian 13, and name its folder in PYTHONPATH.
  */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
