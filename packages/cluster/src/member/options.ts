@@ -3,6 +3,7 @@ import type { TlsOptions } from "@lattice/grpc-front";
 import type { PeerAddress, PeerCredentials } from "@lattice/raft-net";
 import type { StoreType } from "@lattice/store";
 import type { JwtOptions } from "../auth/jwt-tokens.ts";
+import type { HttpAccess } from "../http/access.ts";
 import type { AutoCompaction } from "./compaction-schedule.ts";
 
 export interface ClientAddress {
@@ -100,6 +101,8 @@ export interface ClusterMemberOptions {
    * that are set from now on.
    */
   readonly passwordCost?: number | undefined;
+  /** The hosts and origins that requests other than gRPC may name. */
+  readonly httpAccess?: HttpAccess | undefined;
   /** The gRPC server: our own, or one based on `node:http2` (`native`). Default: `own`. */
   readonly frontKind?: "own" | "native" | undefined;
   readonly log?: Log | undefined;

@@ -11,6 +11,7 @@ import {
 } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
 import { JwtTokens } from "../auth/jwt-tokens.ts";
+import { MemberCounts } from "../http/metrics/member-counts.ts";
 import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
@@ -40,6 +41,7 @@ export interface RunMemberOptions {
 interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
+  readonly onSync: (durationMs: number) => void;
   /** Called if the member must end by itself. */
   readonly over: (ended: Ended) => void;
 }
@@ -52,16 +54,18 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   await prepareMachine(machine, seat);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
   const over = Promise.withResolvers<Ended>();
+  const counts = new MemberCounts();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
+    onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     over: over.resolve,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember(run, node, peers);
+  const member: LocalMember = createMember({ ...run, counts }, node, peers);
   try {
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
@@ -94,7 +98,7 @@ async function startNode(
       ...{ id, machine, snapshotCount, tailCount, clock, bootstrap },
       requestTimeoutMs: requestTimeoutMsOf(options),
       raft: { electionTimeoutMs, heartbeatMs, lease: options.leaseReads },
-      openLog: () => openRaftLog({ directory: join(dataDirectory, "log") }),
+      openLog: () => openRaftLog({ directory: join(dataDirectory, "log"), onSync: hooks.onSync }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) => (peers = await listenToPeers(options, seat, events)),
@@ -134,7 +138,7 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine }: RunMemberOptions,
+  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -143,7 +147,7 @@ function createMember(
   const { memberId: id, clusterId, name, known } = seat;
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log },
+    ...{ dataDirectory, quotaBytes, release, log, counts },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
     jwt: options.jwt && new JwtTokens(options.jwt),
