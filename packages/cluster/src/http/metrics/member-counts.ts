@@ -19,13 +19,15 @@ export class MemberCounts {
   /** How often a snapshot from the leader has replaced the state. */
   replacedStates = 0;
 
-  applied({ events, createdKeyCount, grantedLeases, revokedLeases }: BatchChanges): void {
+  applied({ events, createdKeyCount, leases }: BatchChanges): void {
     for (const { isDelete } of events) {
       if (isDelete) this.deletedKeys += 1;
       else this.puts += 1;
     }
     this.createdKeys += createdKeyCount;
-    this.grantedLeases += grantedLeases.length;
-    this.revokedLeases += revokedLeases.length;
+    for (const { kind } of leases) {
+      if (kind === "granted") this.grantedLeases += 1;
+      else if (kind === "revoked") this.revokedLeases += 1;
+    }
   }
 }
