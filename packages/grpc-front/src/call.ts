@@ -2,6 +2,7 @@
  * The interface between a gRPC server and its handlers. Messages are bytes without gRPC's five-byte prefix.
  * The handlers encode and decode them.
  */
+import type { X509Certificate } from "node:crypto";
 import type { CallCounts } from "./call-counts.ts";
 import type { HttpHandler } from "./plain/exchange.ts";
 
@@ -85,6 +86,10 @@ export interface TlsOptions {
   /** The authorities for client certificates. If set, clients without a valid certificate are refused. */
   readonly clientCa?: string | Uint8Array;
   readonly policy?: TlsPolicy;
+  /** Returns the key and certificate for a new connection. They must match. */
+  readonly renewed?: (() => { readonly key: string; readonly cert: string }) | undefined;
+  /** Decides about a client after the handshake. Default: all are admitted. */
+  readonly admits?: ((certificate: X509Certificate | undefined) => boolean) | undefined;
 }
 
 /** Restricts the handshake. The fields are those of `node:tls`. */

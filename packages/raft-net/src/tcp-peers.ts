@@ -3,7 +3,6 @@
  * messages and calls, and one for snapshots when needed.
  */
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { createServer as createTlsServer } from "node:tls";
 import { LatticeError } from "@lattice/model";
 import { logIndex, NO_INDEX, type LogIndex, type MemberId, type Message } from "@lattice/raft";
 import { notSent } from "./errors.ts";
@@ -23,7 +22,7 @@ import type {
   PeerNetwork,
   RefusedBecause,
 } from "./peer-network.ts";
-import type { PeerCredentials } from "./tls.ts";
+import { createTlsServer, type PeerCredentials } from "./tls.ts";
 
 export interface TcpPeersOptions {
   readonly cluster: ClusterId;
@@ -195,11 +194,7 @@ export class TcpPeers implements PeerNetwork {
     const { credentials } = this.#options;
     if (credentials === undefined)
       throw new LatticeError("invalid-argument", "TLS between members needs a certificate and its key");
-    const isMutual = credentials.ca !== undefined;
-    return createTlsServer(
-      { ...credentials, requestCert: isMutual, rejectUnauthorized: isMutual, noDelay: true },
-      welcome,
-    ).on("tlsClientError", () => {});
+    return createTlsServer(credentials, welcome);
   }
 
   #welcome(socket: Socket): void {

@@ -1,7 +1,13 @@
 /** TLS credentials, and how members connect. */
+import type { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls, type ConnectionOptions as TlsOptions } from "node:tls";
+import {
+  connect as connectTls,
+  createServer,
+  type ConnectionOptions as TlsOptions,
+  type Server,
+} from "node:tls";
 import type { PeerAddress } from "./peer-network.ts";
 
 /** In PEM format. */
@@ -13,8 +19,14 @@ export interface PeerCredentials extends Pick<TlsOptions, "ciphers" | "minVersio
    * connect, and are verified against it.
    */
   readonly ca?: string | Buffer | undefined;
+  /** Returns the key and certificate for a new connection. They must match. */
+  readonly renewed?: (() => { readonly key: string; readonly cert: string }) | undefined;
+  /** Decides about a member that connects, after the handshake. Default: all are admitted. */
+  readonly admits?: ((certificate: X509Certificate | undefined) => boolean) | undefined;
   /** Overrides for the connections that this member opens: another certificate, or no check of the other side. */
-  readonly dialing?: Pick<TlsOptions, "key" | "cert" | "rejectUnauthorized"> | undefined;
+  readonly dialing?:
+    | (Partial<Pick<PeerCredentials, "key" | "cert" | "renewed">> & Pick<TlsOptions, "rejectUnauthorized">)
+    | undefined;
 }
 
 export async function readCredentials(files: {
@@ -30,6 +42,25 @@ export async function readCredentials(files: {
   return { key, cert, ca };
 }
 
+export function createTlsServer(credentials: PeerCredentials, welcome: (socket: Socket) => void): Server {
+  const { ca, renewed, admits } = credentials;
+  const isMutual = ca !== undefined;
+  const options = { ...credentials, requestCert: isMutual, rejectUnauthorized: isMutual, noDelay: true };
+  const server = createServer(options, (socket) => {
+    if (admits === undefined || admits(socket.getPeerX509Certificate())) welcome(socket);
+    else socket.destroy();
+  });
+  let current = credentials.cert;
+  // This runs before the handshake.
+  server.prependListener("connection", () => {
+    const pair = renewed?.();
+    if (pair === undefined || pair.cert === current) return;
+    current = pair.cert;
+    server.setSecureContext({ ...options, ...pair });
+  });
+  return server.on("tlsClientError", () => {});
+}
+
 /** The socket emits `isConnectedBy` when it is ready. */
 export function dial(
   address: PeerAddress,
@@ -37,7 +68,8 @@ export function dial(
 ): { readonly socket: Socket; readonly isConnectedBy: "connect" | "secureConnect" } {
   const { host, port } = address;
   if (!address.tls) return { socket: connect({ host, port }), isConnectedBy: "connect" };
-  const options: TlsOptions = { host, port, ...credentials, ...credentials?.dialing };
+  const own = { ...credentials, ...credentials?.dialing };
+  const options: TlsOptions = { host, port, ...own, ...own.renewed?.() };
   if (isIP(host) === 0) options.servername = host;
   return { socket: connectTls(options), isConnectedBy: "secureConnect" };
 }

@@ -1,6 +1,6 @@
 /** The gRPC server on our own HTTP/2 implementation, the faster of the two. */
 import { createServer, type Server, type Socket } from "node:net";
-import { createServer as createTlsServer, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { ByteBudget } from "../byte-budget.ts";
 import type { GrpcFront, GrpcFrontOptions, Method } from "../call.ts";
 import { CLOSING } from "../grpc-call.ts";
@@ -12,6 +12,7 @@ import { Http1Connections } from "../plain/http1-connections.ts";
 import { HTTP1_CONNECTION_COUNT_MAX } from "../plain/limits.ts";
 import { plainMethodOf } from "../plain/plain-method.ts";
 import { nodeTlsOptions } from "../tls-options.ts";
+import { createTlsServer } from "../tls-server.ts";
 import { within } from "../within.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { CONNECTION_COUNT_MAX, HANDSHAKE_COUNT_MAX, HELLO_TIMEOUT_MS, SWEEP_MS } from "./limits.ts";
@@ -93,7 +94,7 @@ class Front implements GrpcFront {
     if (tls === undefined)
       return createServer((socket) => (http1 ? http1.accept(socket) : this.#accept(socket)));
     const options = { ...nodeTlsOptions(tls, http1 !== undefined), handshakeTimeout: HELLO_TIMEOUT_MS };
-    const server = createTlsServer(options, (socket) =>
+    const server = createTlsServer(tls, options, (socket) =>
       http1 ? http1.accept(socket) : this.#acceptTls(socket),
     );
     // The handshake failed, and the socket is already closed.

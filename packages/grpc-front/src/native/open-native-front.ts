@@ -9,7 +9,6 @@ import {
   type Settings,
 } from "node:http2";
 import { createServer as createTcpServer, type Server, type Socket } from "node:net";
-import { createServer as createTlsServer } from "node:tls";
 import { ByteBudget } from "../byte-budget.ts";
 import type { GrpcFront, GrpcFrontOptions, Metadata, Method } from "../call.ts";
 import { CLOSING } from "../grpc-call.ts";
@@ -31,6 +30,7 @@ import { Http1Connections } from "../plain/http1-connections.ts";
 import { plainMethodOf } from "../plain/plain-method.ts";
 import { judgeHead, type RefusedHead, type RequestHead } from "../request-head.ts";
 import { nodeTlsOptions } from "../tls-options.ts";
+import { createTlsServer } from "../tls-server.ts";
 import { within } from "../within.ts";
 import { NativeCall, trailersOf, type NativeCallHost } from "./native-call.ts";
 
@@ -189,7 +189,7 @@ const MAX_SESSION_MEMORY = 1_024;
 function serverOf({ tls, http }: GrpcFrontOptions, accept: (socket: Socket) => void): Server {
   if (tls === undefined) return createTcpServer(accept);
   const options = { ...nodeTlsOptions(tls, http !== undefined), handshakeTimeout: HELLO_TIMEOUT_MS };
-  const server = createTlsServer(options, (socket) => {
+  const server = createTlsServer(tls, options, (socket) => {
     if (http !== undefined || socket.alpnProtocol === "h2") accept(socket);
     else socket.destroy();
   });
