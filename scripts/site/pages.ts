@@ -31,6 +31,7 @@ export const SECTIONS: readonly Section[] = [
     title: "Reference",
     pages: [
       page("Command line", "docs/reference/cli.md"),
+      page("etcd's flags", "docs/reference/etcd-flags.md"),
       page("API", "docs/reference/api.md"),
       page("Clients in other languages", "docs/clients.md"),
       page("HTTP", "docs/http.md"),
@@ -46,6 +47,7 @@ export const SECTIONS: readonly Section[] = [
       page("Files", "docs/files.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster.md"),
+      page("Start a member like etcd", "docs/cluster-flags.md"),
       page("Cluster over HTTP", "docs/cluster-http.md"),
       page("Security", "docs/security.md"),
       page("Performance", "docs/performance.md"),

@@ -3,6 +3,7 @@ import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:chil
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -14,7 +15,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, type ConnectionOptions } from "node:tls";
+import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { parseEnv } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
@@ -27,6 +28,7 @@ import {
 
 const ENTRY = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const PKI = join(import.meta.dirname, "../../packages/raft-net/test/certificates");
+const CLIENT_PKI = join(import.meta.dirname, "../../packages/grpc-front/test/certificates");
 const has = (program: string): boolean => spawnSync(program, ["--help"]).error === undefined;
 
 type Variables = NodeJS.Dict<string>;
@@ -105,12 +107,16 @@ async function logIn(url: string): Promise<string> {
   return etcdserverpb.AuthenticateResponse.fromBinary(answer).token;
 }
 
-/** Resolves with the cipher suite, or with "refused". */
-function handshake(url: string, options: ConnectionOptions): Promise<string> {
+/** Resolves with a fact of the connection, by default its cipher suite, or with "refused". */
+function handshake(
+  url: string,
+  options: ConnectionOptions,
+  fact = (socket: TLSSocket): string => socket.getCipher().standardName,
+): Promise<string> {
   return new Promise((resolve) => {
     const where = { host: "127.0.0.1", port: Number(new URL(url).port), ALPNProtocols: ["h2"] };
     const socket = connect({ ...where, rejectUnauthorized: false, ...options }, () => {
-      resolve(socket.getCipher().standardName);
+      resolve(fact(socket));
       socket.destroy();
     });
     socket.on("error", () => resolve("refused"));
@@ -187,7 +193,7 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
         `--cipher-suites=${suite}`,
         "--tls-max-version=TLS1.2",
       ]),
-      host.member(kubeadm("b", [b, peerB, metrics[1]])),
+      host.member([...kubeadm("b", [b, peerB, metrics[1]]), "--client-cert-allowed-hostname=localhost"]),
     ]);
     const as = (who: string) => [
       "--cacert",
@@ -202,11 +208,62 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
     expect(host.cluster("get", "k", "--endpoints", b!, "--timeout", "1s", ...as("stranger"))).toMatch(
       /^error: /,
     );
+    for (const path of ["/livez", "/readyz", "/health?serializable=true"])
+      expect((await fetch(metrics[0] + path)).status).toBe(200);
     const own = { cert: readFileSync(`${PKI}/member.crt`), key: readFileSync(`${PKI}/member.key`) };
     for (const url of [a!, peerA!]) {
       expect(await handshake(url, own)).toBe(suite);
       expect(await handshake(url, { ...own, minVersion: "TLSv1.3" })).toBe("refused");
     }
+  });
+
+  test("follows a renewed certificate, and admits only allowed names", async () => {
+    const host = new Host();
+    const [client, peer] = await urls("https", 2);
+    const install = (from: string, ...kinds: string[]) => {
+      for (const kind of kinds) copyFileSync(`${from}.${kind}`, join(host.directory, kind));
+    };
+    install(`${PKI}/member`, "crt", "key");
+    const authority = `${CLIENT_PKI}/authority.crt`;
+    const tls = (prefix: string) => [
+      `--${prefix}cert-file=crt`,
+      `--${prefix}key-file=key`,
+      `--${prefix}trusted-ca-file=${authority}`,
+    ];
+    await host.member([
+      ...[`--listen-client-urls=${client}`, ...tls(""), "--client-cert-allowed-hostname=a.example"],
+      ...[`--listen-peer-urls=${peer}`, ...tls("peer-"), "--peer-cert-allowed-cn=alice"],
+    ]);
+    const nameOf = (socket: TLSSocket) => String(socket.getPeerCertificate().subject.CN);
+    const shown = () => Promise.all([client!, peer!].map((url) => handshake(url, {}, nameOf)));
+    install(`${CLIENT_PKI}/server`, "crt");
+    expect(await shown()).toEqual(["member", "member"]);
+    install(`${CLIENT_PKI}/server`, "key");
+    expect(await shown()).toEqual(["server", "server"]);
+
+    const alice = [
+      `--cacert=${authority}`,
+      `--cert=${CLIENT_PKI}/alice.crt`,
+      `--key=${CLIENT_PKI}/alice.key`,
+    ];
+    expect(host.cluster("put", "k", "v", "--endpoints", client!, "--timeout=1s", ...alice)).toMatch(
+      /^error: /,
+    );
+    const [ownClient, ownPeer] = await freePorts(2);
+    const joinAs = (who: string) =>
+      host.cluster(
+        ...[
+          "start",
+          "--name=b",
+          "--data=b",
+          `--client=127.0.0.1:${ownClient}`,
+          `--peer=127.0.0.1:${ownPeer}`,
+        ],
+        ...[`--join=${peer}`, `--peer-trusted-ca-file=${authority}`],
+        ...[`--peer-cert-file=${CLIENT_PKI}/${who}.crt`, `--peer-key-file=${CLIENT_PKI}/${who}.key`],
+      );
+    expect(joinAs("alice")).toContain("add it first");
+    expect(joinAs("server")).toContain("no member of the cluster answers");
   });
 
   test.skipIf(!has("etcdctl"))(

@@ -1,6 +1,7 @@
 /** How flags, variables and files become the options of a member. Nothing is started. */
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { X509Certificate } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEtcdFlag } from "../src/cluster/start/etcd-flags.ts";
@@ -99,6 +100,20 @@ describe("in etcd's way", () => {
     expect(warnings).toEqual([expect.stringMatching(/just under 2 MiB, and a request to 31 MiB$/)]);
   });
 
+  test.each([
+    ["localhost", true],
+    ["127.0.0.1", true],
+    ["member", false],
+    ["a.example,::1", false],
+  ])("--client-cert-allowed-hostname %s admits a certificate for localhost: %s", async (hosts, expected) => {
+    const [cert, key] = [`${CERTIFICATES}/member.crt`, `${CERTIFICATES}/member.key`];
+    const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
+    const { client } = await read(
+      `--listen-client-urls https://[::1]:1 ${tls} --client-cert-allowed-hostname ${hosts}`,
+    );
+    expect(client.tls!.admits!(new X509Certificate(readFileSync(cert)))).toBe(expected);
+  });
+
   test("a file replaces flags and variables, except our own flags", async () => {
     const path = configFile(`
 name: filed
@@ -136,6 +151,7 @@ peer-transport-security:
     ["name: [", "is not valid YAML"],
     ["just text", "is not a configuration file"],
     ["peer-transport-security:\n  allowed-cn: [a]", "peer-transport-security.allowed-cn in"],
+    ["client-transport-security:\n  allowed-cn: [a]", "allowed-cn is not supported"],
     ["name:\n  a: b", "must be a value"],
   ])("the file %j is refused", async (text, error) => {
     await expect(read(`--config-file ${configFile(text)}`)).rejects.toThrow(error);
@@ -156,7 +172,8 @@ test.each<[string, string, Environment?]>([
   ["", "ETCD_DISCOVERY_SRV is not supported: list the members", { ETCD_DISCOVERY_SRV: "example.org" }],
   ["", 'ETCD_AUTO_TLS: "yes" is not true or false', { ETCD_AUTO_TLS: "yes" }],
   ["--force-new-cluster", "lattice cluster snapshot restore"],
-  ["--peer-cert-allowed-cn a", "--peer-cert-allowed-cn is not supported"],
+  ["--peer-crl-file a", "--peer-crl-file is not supported"],
+  ["--peer-cert-allowed-cn a", "--peer-cert-allowed-cn needs --peer-trusted-ca-file"],
   ["--data-dri x", 'did you mean "--data-dir"'],
   ["--auto-tls true", "write --FLAG=true"],
   ["--data-dir --name a", "--data-dir needs a value"],
@@ -175,6 +192,6 @@ test.each<[string, string, Environment?]>([
   ["--auth-token jwt,sign-method=none", 'sign-method in --auth-token: "none" is not RS256'],
   ["--auth-token jwt,sign-method=RS256,pub-key=nope", 'the file "nope" does not exist'],
   ["--bcrypt-cost 3", "use 4 to 31"],
-])("%j is refused: %s", async (line, text, env = undefined) => {
+])("%j is refused: %s", async (line, text, env) => {
   await expect(read(line, env)).rejects.toThrow(text);
 });

@@ -27,7 +27,7 @@ export async function checkEndpoints(options: ClusterMemberOptions): Promise<voi
   for (const { tls } of fronts) checkCredentials("clients", tls && { ...tls, ca: tls.clientCa });
   checkCredentials("members", peer.tls);
   const { key, cert } = peer.tls?.dialing ?? {};
-  if (typeof key === "string" && typeof cert === "string") checkCredentials("members", { key, cert });
+  if (key !== undefined && cert !== undefined) checkCredentials("members", { key, cert });
   if (jwt !== undefined) checkJwtOptions(jwt);
   for (const [at, front] of fronts.entries()) {
     await assertCanListen(front);

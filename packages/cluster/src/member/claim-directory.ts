@@ -73,7 +73,7 @@ function seatOf(options: ClusterMemberOptions, file: MemberFile): Seat {
   if (initial === undefined) return { ...file, bootstrap: undefined };
   const first = firstMembers(initial, isTls(options));
   if (first.clusterId !== file.clusterId && file.isFirst) {
-    if (initial.mayDiffer === true) return { ...file, bootstrap: undefined };
+    if (options.isLikeEtcd === true) return { ...file, bootstrap: undefined };
     throw unfit(
       `${dataDirectory} belongs to cluster ${idText(file.clusterId)}, but --initial describes cluster ` +
         `${idText(first.clusterId)}: to change the members of a running cluster, use "cluster member"`,
@@ -90,7 +90,7 @@ async function firstSeat(options: ClusterMemberOptions, initial: InitialCluster)
   const ownUrls = advertisedUrls(options);
   if (!(await shareAddress(own.peerUrls, ownUrls))) {
     const [all, one] =
-      initial.mayDiffer === true
+      options.isLikeEtcd === true
         ? ["--initial-cluster", "--initial-advertise-peer-urls"]
         : ["--initial", "--peer"];
     throw unfit(`"${name}" has the address ${own.peerUrls[0]} in ${all}, but ${ownUrls.join()} in ${one}`);

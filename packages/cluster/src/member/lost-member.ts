@@ -9,6 +9,7 @@ export interface LostMember {
   readonly dataDirectory: string;
   /** The URL at which other members reach it. */
   readonly url: string;
+  readonly isLikeEtcd?: boolean | undefined;
 }
 
 export function lostMemberError(lost: LostMember, described: DescribedCluster): LatticeError {
@@ -17,10 +18,13 @@ export function lostMemberError(lost: LostMember, described: DescribedCluster): 
   return new LatticeError("failed-precondition", `${what}: ${nextSteps(lost, described)}`);
 }
 
-function nextSteps({ name, url }: LostMember, { rows, membership }: DescribedCluster): string {
+function nextSteps({ name, url, isLikeEtcd }: LostMember, { rows, membership }: DescribedCluster): string {
   const own = rows.find((row) => row.peerUrls.includes(url)) ?? rows.find((row) => row.name === name);
   const other = rows.find((row) => row !== own && hasStarted(row))?.peerUrls[0] ?? "HOST:PORT";
-  const join = `start it with --join ${other} and without --initial`;
+  const join =
+    isLikeEtcd === true
+      ? "start it with --initial-cluster-state existing"
+      : `start it with --join ${other} and without --initial`;
   const add = `"lattice cluster member add ${url}"`;
   if (own === undefined) return `it was removed, so run ${add}, then ${join}`;
   if (!hasStarted(own)) return `it was added again, so ${join}`;

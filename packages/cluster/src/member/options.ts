@@ -38,8 +38,6 @@ export interface InitialCluster {
   readonly members: Readonly<Record<string, string>>;
   /** Distinguishes clusters that use the same addresses at different times. */
   readonly token?: string | undefined;
-  /** Lets an existing directory start although it belongs to a cluster with other initial members, as in etcd. */
-  readonly mayDiffer?: boolean | undefined;
 }
 
 export type LogLevel = "info" | "warn" | "error";
@@ -62,6 +60,8 @@ export interface ClusterMemberOptions {
   readonly initial?: InitialCluster | undefined;
   /** Peer addresses of the cluster to join. The member must have been added to it first. */
   readonly join?: readonly string[] | undefined;
+  /** As in etcd, `initial` is not compared with an existing directory. Errors name etcd's flags. */
+  readonly isLikeEtcd?: boolean | undefined;
   /** After this many entries, the state is checkpointed and the log truncated. */
   readonly snapshotCount?: number | undefined;
   /** The number of older entries to keep for members that are slightly behind. */

@@ -50,7 +50,7 @@ test("the limits of requests, transactions and learners can be raised", async ()
 test("an idle watch gets progress reports at the chosen interval", async () => {
   await using one = await startOneMember({ options: { watchProgressMs: 20 } });
   const stream = one.client.stream("/etcdserverpb.Watch/Watch", {}).on("error", () => {});
-  const createRequest = { key, progressNotify: true };
+  const createRequest = etcdserverpb.WatchCreateRequest.create({ key, progressNotify: true });
   stream.write(
     WatchRequest.toBinary(
       WatchRequest.create({ requestUnion: { oneofKind: "createRequest", createRequest } }),

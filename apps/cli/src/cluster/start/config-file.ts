@@ -47,6 +47,12 @@ function entriesOf(key: string, value: unknown): Entry[] {
   if (value === null) return [];
   if (!isMapping(value))
     throw new UsageError(`${key} is a section: indent its settings on the lines below it`);
+  // This restriction has no flag, and ignoring it would admit more clients.
+  if (key === "client-transport-security" && [value["allowed-cn"] ?? []].flat().some((name) => name !== "")) {
+    throw new UsageError(
+      `${key}.allowed-cn is not supported: use allowed-hostname, or users with these names`,
+    );
+  }
   return Object.entries(value).map(([inner, innerValue]) => ({
     key: `${key}.${inner}`,
     flag: prefixes.map((prefix) => findEtcdFlag(prefix + inner)).find((flag) => flag !== undefined),
@@ -66,6 +72,6 @@ function textOf(value: unknown, flag: EtcdFlag, origin: string): string {
   return text.replace(/^(y|yes|on)$/i, "true").replace(/^(n|no|off)$/i, "false");
 }
 
-function isMapping(value: unknown): value is object {
+function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -61,7 +61,10 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("election-timeout MS", "leader silence before a new election (1000)"),
   honoured("snapshot-count N", "entries between snapshots (1000)"),
   honoured("snapshot-catchup-entries N", "entries that stay for followers that are behind (5000)"),
-  honoured("quota-backend-bytes N", "size limit of the state; 0 is the default, below 0 is no limit (2 GiB)"),
+  honoured(
+    "quota-backend-bytes N",
+    "size limit of the state; 0 is the default, below 0 turns it off (2 GiB)",
+  ),
   honoured(
     "max-request-bytes N",
     "size limit of a write, up to 31 MiB; one value stays below 2 MiB (1.5 MiB)",
@@ -78,6 +81,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("key-file FILE", "private key of that certificate"),
   honoured("trusted-ca-file FILE", "CA of client certificates"),
   honoured("client-cert-auth", "require client certificates"),
+  honoured("client-cert-allowed-hostname NAME,…", "accept only client certificates for one of these hosts"),
   honoured("auto-tls", "create a self-signed certificate for clients at each start"),
   honoured("peer-cert-file FILE", "certificate for connections between members"),
   honoured("peer-key-file FILE", "private key of that certificate"),
@@ -85,6 +89,8 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("peer-client-key-file FILE", "private key of that certificate"),
   honoured("peer-trusted-ca-file FILE", "CA of member certificates"),
   honoured("peer-client-cert-auth", "require member certificates; always on with --peer-trusted-ca-file"),
+  honoured("peer-cert-allowed-cn NAME,…", "accept only member certificates with one of these common names"),
+  honoured("peer-cert-allowed-hostname NAME,…", "accept only member certificates for one of these hosts"),
   honoured("peer-auto-tls", "encrypt between members with self-signed certificates, which nobody verifies"),
   honoured("cipher-suites NAME,…", "cipher suites for TLS 1.2, by their IANA names"),
   honoured("tls-min-version VERSION", "TLS1.2 or TLS1.3 (TLS1.2)"),
@@ -181,14 +187,6 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   refused(
     { text: "revoked certificates would be accepted; replace the CA instead" },
     ...["client-crl-file FILE", "peer-crl-file FILE"],
-  ),
-  refused(
-    { text: "all certificates of the CA would be accepted; use a CA that signs only the allowed ones" },
-    ...[
-      "client-cert-allowed-hostname NAME,…",
-      "peer-cert-allowed-cn NAME,…",
-      "peer-cert-allowed-hostname NAME,…",
-    ],
   ),
 ].flat();
 

@@ -18,7 +18,7 @@ const SAME_THING = [
   ["token", "initial-cluster-token"],
 ] as const;
 
-type Beginning = Pick<ClusterMemberOptions, "initial" | "join">;
+type Beginning = Pick<ClusterMemberOptions, "initial" | "join" | "isLikeEtcd">;
 
 export async function peerOptions(
   settings: Settings,
@@ -88,9 +88,10 @@ function beginning(settings: Settings, { name, advertise }: { name: string; adve
   }
   const members = isListed ? listedMembers(settings) : { [name]: advertise };
   if (settings.choice("initial-cluster-state", ["new", "existing"]) !== "existing") {
-    return { initial: { members, token: token ?? ETCD_TOKEN_DEFAULT, mayDiffer: true } };
+    return { initial: { members, token: token ?? ETCD_TOKEN_DEFAULT }, isLikeEtcd: true };
   }
-  return { join: Object.entries(members).flatMap(([each, urls]) => (each === name ? [] : listOf(urls))) };
+  const others = Object.entries(members).flatMap(([each, urls]) => (each === name ? [] : listOf(urls)));
+  return { join: others, isLikeEtcd: true };
 }
 
 function listedMembers(settings: Settings): Readonly<Record<string, string>> {

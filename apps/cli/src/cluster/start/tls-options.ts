@@ -3,16 +3,14 @@ import { randomBytes } from "node:crypto";
 import type { ClientAddress, PeerEndpoint } from "@lattice/cluster";
 import { UsageError } from "../../errors.ts";
 import { readPemFile } from "../client.ts";
+import { allowedNames } from "./allowed-names.ts";
+import { renewedPair, type KeyPair } from "./renewed-pair.ts";
 import type { Settings } from "./settings.ts";
 import { tlsPolicy } from "./tls-policy.ts";
 
-interface KeyPair {
-  readonly cert: string;
-  readonly key: string;
-}
-
 export async function clientTls(settings: Settings): Promise<ClientAddress["tls"]> {
   const policy = tlsPolicy(settings);
+  const admits = allowedNames(settings, "client");
   const pair = readPair(settings, "") ?? (settings.has("auto-tls") ? await selfSigned() : undefined);
   const asks = settings.has("client-cert-auth") || settings.value("trusted-ca-file") !== undefined;
   if (pair === undefined) {
@@ -23,10 +21,11 @@ export async function clientTls(settings: Settings): Promise<ClientAddress["tls"
   if (!asks) return { ...pair, policy };
   const clientCa = readPem(settings, "trusted-ca-file");
   if (clientCa === undefined) throw new UsageError("--client-cert-auth needs --trusted-ca-file");
-  return { ...pair, clientCa, policy };
+  return { ...pair, clientCa, policy, admits };
 }
 
 export async function peerTls(settings: Settings): Promise<PeerEndpoint["tls"]> {
+  const admits = allowedNames(settings, "peer");
   const pair = readPair(settings, "peer-");
   const asks = settings.has("peer-client-cert-auth") || settings.value("peer-trusted-ca-file") !== undefined;
   if (pair === undefined) {
@@ -39,12 +38,15 @@ export async function peerTls(settings: Settings): Promise<PeerEndpoint["tls"]> 
   }
   const ca = readPem(settings, "peer-trusted-ca-file");
   if (asks && ca === undefined) throw new UsageError("--peer-client-cert-auth needs --peer-trusted-ca-file");
-  return { ...pair, ca, ...tlsPolicy(settings), dialing: readPair(settings, "peer-client-") };
+  return { ...pair, ca, admits, ...tlsPolicy(settings), dialing: readPair(settings, "peer-client-") };
 }
 
-function readPair(settings: Settings, prefix: string): KeyPair | undefined {
+function readPair(settings: Settings, prefix: string): (KeyPair & { renewed: () => KeyPair }) | undefined {
   const [cert, key] = [readPem(settings, `${prefix}cert-file`), readPem(settings, `${prefix}key-file`)];
-  if (cert !== undefined && key !== undefined) return { cert, key };
+  if (cert !== undefined && key !== undefined) {
+    const paths = { cert: settings.value(`${prefix}cert-file`)!, key: settings.value(`${prefix}key-file`)! };
+    return { cert, key, renewed: renewedPair({ cert, key }, paths) };
+  }
   if (cert === undefined && key === undefined) return undefined;
   throw new UsageError(`use --${prefix}cert-file and --${prefix}key-file together`);
 }

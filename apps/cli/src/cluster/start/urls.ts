@@ -48,11 +48,11 @@ export function reachableUrl(url: Url): string {
 
 export function urlText(url: Url): string {
   const scheme = `${isSocket(url) ? "unix" : "http"}${url.isTls ? "s" : ""}`;
-  return `${scheme}://${isSocket(url) ? url.host.replace(/^\.\/(?=[^/]+$)/, "") : addressText(url)}`;
+  return `${scheme}://${addressText(url).replace("unix://", "")}`;
 }
 
 export function addressText({ host, port }: Address): string {
-  if (isSocket({ host, port })) return `unix://${host}`;
+  if (isSocket({ host, port })) return `unix://${host.replace(/^\.\/(?=[^/]+$)/, "")}`;
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
