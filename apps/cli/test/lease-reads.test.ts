@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { leaseReadsOf } from "../src/cluster/lease-reads.ts";
 
-const parse = (flags) => leaseReadsOf({ has: (name) => name in flags, value: (name) => flags[name] });
+const parse = (flags: Record<string, string>) =>
+  leaseReadsOf({ has: (name) => name in flags, value: (name) => flags[name] });
 
 test("lease reads are off by default, and allow for 10 % of drift", () => {
   expect(parse({})).toBeUndefined();

@@ -1,5 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { LeaseRow } from "../../src/lease/lessor.ts";
+import type { LeaseChange } from "../../src/machine/batch.ts";
 import { decodeLeaseCheckpoints, decodeLeaseExpiry } from "../../src/machine/lease-decision.ts";
 import { RequestKind } from "../../src/machine/request.ts";
 import { MemberLeases } from "../../src/member/member-leases.ts";
@@ -11,7 +13,7 @@ class World {
   nowMs = 0;
   term = 0;
   leader = -1;
-  readonly log = [];
+  readonly log: LeaseChange[] = [];
   readonly endedAtMs = new Map<bigint, number>();
   #timers: { atMs: number; callback: () => void }[] = [];
   readonly members;
@@ -30,25 +32,25 @@ class World {
   }
 
   restart(at: number) {
-    this.members[at].leases.close();
-    this.members[at] = this.#member(at, this.members[at].disk);
-    this.members[at].leases.leaderChanged(true);
+    this.members[at]!.leases.close();
+    this.members[at] = this.#member(at, this.members[at]!.disk);
+    this.members[at]!.leases.leaderChanged(true);
   }
 
-  append(change) {
+  append(change: LeaseChange) {
     this.log.push(change);
     this.catchUp(this.leader);
   }
 
   catchUp(at: number) {
-    const { disk, leases } = this.members[at];
+    const { disk, leases } = this.members[at]!;
     const changes = this.log.slice(disk.applied);
     disk.applied = this.log.length;
     for (const change of changes) {
       if (change.kind === "granted") disk.rows.set(change.row.id, change.row);
       else if (change.kind === "revoked") disk.rows.delete(change.id);
       else
-        disk.rows.set(change.id, { ...disk.rows.get(change.id), remainingSeconds: change.remainingSeconds });
+        disk.rows.set(change.id, { ...disk.rows.get(change.id)!, remainingSeconds: change.remainingSeconds });
     }
     leases.applied({ leases: changes });
   }
@@ -58,7 +60,7 @@ class World {
   }
 
   renew(id: bigint): Promise<number> {
-    return this.members[this.leader].leases.clock.renew(id);
+    return this.members[this.leader]!.leases.clock.renew(id);
   }
 
   async pass(ms: number, { isPrompt = true } = {}) {
@@ -75,15 +77,15 @@ class World {
     this.nowMs = end;
   }
 
-  #member(at: number, disk) {
+  #member(at: number, disk: { rows: Map<bigint, LeaseRow>; applied: number }) {
     const now = () => ({ leader: this.leader, term: this.term });
     const handlers = new Map();
     const leases = new MemberLeases({
       machine: {
-        keys: { leases: () => disk.rows.values(), lease: (id) => disk.rows.get(id) },
+        keys: { leases: () => disk.rows.values(), lease: (id: bigint) => disk.rows.get(id) },
         versions: { inForce: this.version },
       },
-      port: { proposeOwn: async (kind, body) => this.#propose(kind, body) },
+      port: { proposeOwn: async (kind: RequestKind, body: Uint8Array) => this.#propose(kind, body) },
       leadership: {
         get isOwn() {
           return now().leader === at;
@@ -97,12 +99,12 @@ class World {
         confirm: async () => this.catchUp(await Promise.resolve(at)),
       },
       leaderCalls: {
-        handle: (name, handler) => handlers.set(name, handler),
-        call: (name, request) => handlers.get(name)(request),
+        handle: (name: string, handler: unknown) => handlers.set(name, handler),
+        call: (name: string, request: Uint8Array) => handlers.get(name)(request),
       },
       clock: {
         nowMs: () => this.nowMs + 1e6 * at,
-        after: (ms, callback) => {
+        after: (ms: number, callback: () => void) => {
           const timer = { atMs: this.nowMs + ms, callback };
           this.#timers.push(timer);
           return () => (this.#timers = this.#timers.filter((each) => each !== timer));
@@ -114,7 +116,7 @@ class World {
     return { leases, disk };
   }
 
-  #propose(kind, body) {
+  #propose(kind: RequestKind, body: Uint8Array) {
     if (kind === RequestKind.LEASE_CHECKPOINT) {
       for (const each of decodeLeaseCheckpoints(body).checkpoints)
         this.append({ kind: "checkpointed", ...each });
@@ -126,7 +128,7 @@ class World {
   }
 }
 
-async function changeLeaders(world: World, { everyMs, forMs, restarts = false }) {
+async function changeLeaders(world: World, { everyMs = 0, forMs = 0, restarts = false }) {
   for (const endMs = world.nowMs + forMs; world.nowMs < endMs;) {
     await world.pass(everyMs);
     const last = world.leader;

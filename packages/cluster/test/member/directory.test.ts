@@ -132,5 +132,7 @@ test("if one of two members lost its directory, the error names a restore, since
   });
   await members.stop("m2");
   rmSync(members.directoryOf("m2"), { recursive: true });
-  expect(await failure(members.start("m2"))).toMatch('no majority, so run "lattice cluster snapshot save"');
+  expect(await failure(members.start("m2"))).toMatch(
+    'not a majority, so run "lattice cluster snapshot save"',
+  );
 });
