@@ -63,7 +63,7 @@ export class MemberLeases {
     });
   }
 
-  applied({ leases }: BatchChanges): void {
+  applied({ leases }: Pick<BatchChanges, "leases">): void {
     for (const change of leases) {
       if (change.kind === "granted") this.#lessor.granted(change.row);
       else if (change.kind === "revoked") {
