@@ -14,6 +14,7 @@ import { encodeRequest, RequestKind } from "../machine/request.ts";
 import { stateFiles } from "../machine/state-directory.ts";
 import { askForCluster, type DescribedCluster } from "./cluster-description.ts";
 import { clusterIdOf, firstMemberId, idText } from "./identity.ts";
+import { lostMemberError } from "./lost-member.ts";
 import { readMemberFile, writeMemberFile, type MemberFile } from "./member-file.ts";
 import type { ClusterMemberOptions, InitialCluster } from "./options.ts";
 import { peerUrl, readPeerUrl, shareAddress } from "./peer-url.ts";
@@ -72,7 +73,7 @@ function seatOf(options: ClusterMemberOptions, file: MemberFile): Seat {
   if (initial === undefined) return { ...file, bootstrap: undefined };
   const first = firstMembers(initial, isTls(options));
   if (first.clusterId !== file.clusterId && file.isFirst) {
-    if (initial.mayDiffer === true) return { ...file, bootstrap: undefined };
+    if (options.isLikeEtcd === true) return { ...file, bootstrap: undefined };
     throw unfit(
       `${dataDirectory} belongs to cluster ${idText(file.clusterId)}, but --initial describes cluster ` +
         `${idText(first.clusterId)}: to change the members of a running cluster, use "cluster member"`,
@@ -89,7 +90,7 @@ async function firstSeat(options: ClusterMemberOptions, initial: InitialCluster)
   const ownUrls = advertisedUrls(options);
   if (!(await shareAddress(own.peerUrls, ownUrls))) {
     const [all, one] =
-      initial.mayDiffer === true
+      options.isLikeEtcd === true
         ? ["--initial-cluster", "--initial-advertise-peer-urls"]
         : ["--initial", "--peer"];
     throw unfit(`"${name}" has the address ${own.peerUrls[0]} in ${all}, but ${ownUrls.join()} in ${one}`);
@@ -116,12 +117,7 @@ async function refuseAmnesia(parts: {
   if (described === undefined || described.cluster !== clusterId) return;
   const known = described.rows.find(({ id }) => id === own.id);
   const hasStarted = known === undefined ? described.asOf > logIndex(2) : known.clientUrls.length > 0;
-  if (hasStarted) {
-    throw unfit(
-      `"${own.name}" is already a member of cluster ${idText(clusterId)}, but ${options.dataDirectory} is empty: ` +
-        `remove member ${idText(own.id)}, add it again, and start it with --join or --initial-cluster-state existing`,
-    );
-  }
+  if (hasStarted) throw lostMemberError({ ...options, url: advertisedUrls(options)[0]! }, described);
 }
 
 async function joiningSeat(options: ClusterMemberOptions, addresses: readonly string[]): Promise<Seat> {
@@ -140,22 +136,15 @@ async function joiningSeat(options: ClusterMemberOptions, addresses: readonly st
   return { ...file, bootstrap: undefined };
 }
 
-async function ownRow(
-  { cluster, membership, rows }: DescribedCluster,
-  options: ClusterMemberOptions,
-): Promise<MemberRow> {
+async function ownRow(described: DescribedCluster, options: ClusterMemberOptions): Promise<MemberRow> {
+  const { cluster, membership, rows } = described;
   const urls = advertisedUrls(options);
-  const url = urls.join();
+  const url = urls[0]!;
   const own = await rowAt(urls, rows);
   if (own === undefined || !membersOf(membership).includes(own.id)) {
     throw unfit(`cluster ${idText(cluster)} has no member at ${url}: add it first with "cluster member add"`);
   }
-  if (own.name !== "") {
-    throw unfit(
-      `the member at ${url} ("${own.name}") was started before, but ${options.dataDirectory} is empty: ` +
-        `remove member ${idText(own.id)} and add it again`,
-    );
-  }
+  if (own.name !== "") throw lostMemberError({ ...options, name: own.name, url }, described);
   return own;
 }
 
