@@ -16,7 +16,7 @@ import {
   type Change,
 } from "./history-block.ts";
 import { KEY_VALUE_EXTRA_BYTES, writeKeyValue, type KeyValue } from "./key-value.ts";
-import { BLOCK_BYTES } from "./limits.ts";
+import { BLOCK_BYTES, BLOCK_REVISIONS_MAX } from "./limits.ts";
 import type { Place } from "./place.ts";
 
 export interface BlockId {
@@ -156,7 +156,8 @@ export class HistoryWriter extends History {
   #tailWithRoom(bytesMax: number, next: BlockId): Tail {
     const tail = (this.#tail ??= this.#loadTail());
     // The size of the buffer does not count: it depends on when the block was loaded.
-    if (tail !== undefined && tail.length + bytesMax <= BLOCK_BYTES) return tail;
+    const hasRoom = tail !== undefined && tail.length + bytesMax <= BLOCK_BYTES;
+    if (hasRoom && next.main - tail.id.main <= BLOCK_REVISIONS_MAX) return tail;
     this.settle();
     this.#tailId = { main: next.main, sub: next.sub };
     this.#tail = { id: this.#tailId, bytes: new Uint8Array(Math.max(BLOCK_BYTES, bytesMax)), length: 0 };

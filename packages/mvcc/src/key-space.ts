@@ -6,6 +6,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
+import { changesFrom } from "./history.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
@@ -14,6 +15,7 @@ import { LongRanges } from "./long-ranges.ts";
 import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from "./range.ts";
 import { Reading } from "./reading.ts";
 import { readState } from "./state.ts";
+import type { StoredChange } from "./stored-change.ts";
 import { STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
 import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
 import { KeySpaceWriter } from "./writer.ts";
@@ -105,6 +107,11 @@ export class KeySpace {
     keys: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array },
   ): Iterable<RevisionEvents> {
     return eventsFrom(this.#reading(), { from, range: keyRange(keys), findBefore: this.#findBefore });
+  }
+
+  /** All stored changes in order, including compacted ones that are not swept yet. Use it on a view. */
+  changes(): Iterable<StoredChange> {
+    return changesFrom(this.#reading().history, { main: 0, sub: 0 });
   }
 
   lease(id: bigint): LeaseRow | undefined {

@@ -10,6 +10,8 @@ export const CHANGE_BYTES_MAX = (2 << 20) - 4_096;
  * makes both more expensive.
  */
 export const BLOCK_BYTES = 4_080;
+/** A block stores revisions relative to its first, in 32 bits. Restored histories can have larger gaps. */
+export const BLOCK_REVISIONS_MAX = 0xffff_ffff;
 
 /** Like in etcd. */
 export const LEASE_TTL_MAX_S = 9_000_000_000n;

@@ -20,6 +20,7 @@ import type { Place } from "./place.ts";
 import { Reading } from "./reading.ts";
 import { responseHeader } from "./response-header.ts";
 import { readState, writeState, type State } from "./state.ts";
+import type { StoredChange } from "./stored-change.ts";
 import { sweep } from "./sweep.ts";
 import { HISTORY_TABLE, KEYS_TABLE, STATE_TABLE, type WritableTables } from "./tables.ts";
 import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
@@ -168,6 +169,29 @@ export class KeySpaceWriter {
       const lease = this.#leases.get(id);
       if (lease !== undefined) this.#leases.write({ ...lease, remainingSeconds });
     }
+  }
+
+  /**
+   * Stores a change of another key space, with its revision. `verifyChange` must have found it valid, and it
+   * must be later than all stored changes. Its lease need not exist yet.
+   */
+  replay({ main, sub, keyValue: bytes }: StoredChange): void {
+    const keyValue = decodeKeyValue(bytes);
+    const { key, lease } = keyValue;
+    const row = this.#reading.row(key);
+    this.#revision = main - 1;
+    this.#changeCount = sub;
+    this.#change(row, keyValue);
+    this.#endRequest();
+    if (row?.lease === lease) return;
+    if (row !== undefined && row.lease !== NO_LEASE) this.#leases.detach(row.lease, key);
+    if (lease !== NO_LEASE) this.#leases.attach(lease, key);
+  }
+
+  /** Raises the revision without a change. */
+  skipTo(revision: number): void {
+    this.#revision = Math.max(this.#revision, revision);
+    this.#reading.revision = this.#revision;
   }
 
   lease(id: bigint): LeaseRow | undefined {
