@@ -490,6 +490,12 @@ importers:
         specifier: workspace:*
         version: link:../logstore
 
+  packages/bbolt:
+    dependencies:
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+
   packages/browser:
     dependencies:
       '@lattice/api':
@@ -547,6 +553,9 @@ importers:
       '@lattice/api':
         specifier: workspace:*
         version: link:../api
+      '@lattice/bbolt':
+        specifier: workspace:*
+        version: link:../bbolt
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../etcd-proto
@@ -586,6 +595,9 @@ importers:
       '@protobuf-ts/runtime-rpc':
         specifier: 2.11.1
         version: 2.11.1
+      bcryptjs:
+        specifier: 3.0.3
+        version: 3.0.3
 
   packages/counter:
     dependencies:
@@ -3023,6 +3035,10 @@ packages:
     resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
     engines: {node: '>=4'}
 
+  bcryptjs@3.0.3:
+    resolution: {integrity: sha512-GlF5wPWnSa/X5LKM1o0wz0suXIINz1iHRLvTS+sLyi7XPbe5ycmYI3DlZqVGZZtDgl4DmasFg7gOB3JYbphV5g==}
+    hasBin: true
+
   bignumber.js@9.3.1:
     resolution: {integrity: sha512-Ko0uX15oIUS7wJ3Rb30Fs6SkVbLmPBAKdlm7q9+ak9bbIeFf0MwuBsQV6z7+X768/cHsfg+WlysDWJcmthjsjQ==}
 
@@ -5348,6 +5364,8 @@ snapshots:
   assertion-error@2.0.1: {}
 
   axe-core@4.14.1: {}
+
+  bcryptjs@3.0.3: {}
 
   bignumber.js@9.3.1: {}
 

@@ -55,6 +55,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "mvcc",
       "etcd-proto",
       "grpc-front",
+      "bbolt",
     ],
     browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
     http: ["model", "proto", "store", "api"],
@@ -112,6 +113,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     check: ["model"],
     "grpc-front": ["model"],
     "etcd-proto": ["model"],
+    bbolt: ["model"],
   },
   { model: [], proto: [] },
 ];

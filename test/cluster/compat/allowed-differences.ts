@@ -9,7 +9,7 @@ export const allowedDifferences: readonly AllowedDifference[] = [
   {
     script: "maintenance",
     asked: /^etcdctl snapshot status/,
-    reason: "Lattice has its own backup format; `snapshot status` reads etcd's database file",
+    reason: "the count of keys includes etcd's rows about members, which Lattice leaves out",
   },
   { script: "maintenance", asked: /^etcdctl alarm list -w json/, reason: NO_HEADER, except: HEADER },
   {

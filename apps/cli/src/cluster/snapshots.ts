@@ -5,10 +5,9 @@ import { dirname } from "node:path";
 import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
-import { UsageError } from "../errors.ts";
 import { syncDirectory, writeError } from "../written-files.ts";
 import { withCluster, type ClusterCall } from "./client.ts";
-import { membersOf } from "./start.ts";
+import { restoreOptions } from "./restore-options.ts";
 
 /** A snapshot consists of whole sectors, followed by the SHA-256 of everything before. */
 const SECTOR_BYTES = 512;
@@ -80,18 +79,10 @@ async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
 }
 
 export async function restore(context: Context, args: CommandArguments): Promise<void> {
-  const [name, dataDirectory, initial] = [args.value("name"), args.value("data"), args.value("initial")];
-  if (name === undefined || dataDirectory === undefined || initial === undefined) {
-    throw new UsageError("--name, --data and --initial are required");
-  }
+  const options = restoreOptions(args);
+  const { name, dataDirectory } = options;
   const { restoreSnapshot } = await import("@lattice/cluster");
-  const initialCluster = { members: membersOf(initial), token: args.value("token") };
-  const { clusterId, memberId, revision } = await restoreSnapshot({
-    file: args.text("file"),
-    name,
-    dataDirectory,
-    initial: initialCluster,
-  });
+  const { clusterId, memberId, revision } = await restoreSnapshot(options);
   const [cluster, member] = [clusterId.toString(16), memberId.toString(16)];
   if (context.output.json) context.output.document({ cluster, member, name, data: dataDirectory, revision });
   else

@@ -7,8 +7,8 @@ import { authpb } from "@lattice/etcd-proto";
 import type { Table, TableReader } from "@lattice/storage";
 
 const SWITCH_TABLE = "auth";
-const USER_TABLE = "auth-users";
-const ROLE_TABLE = "auth-roles";
+export const USER_TABLE = "auth-users";
+export const ROLE_TABLE = "auth-roles";
 
 /** The tables that a storage needs for users and roles. */
 export const AUTH_TABLES: readonly string[] = [SWITCH_TABLE, USER_TABLE, ROLE_TABLE];

@@ -27,6 +27,11 @@ export const TOKEN_WAIT_MS = 5_000;
 export const PASSWORD_COST_DEFAULT = 15;
 /** A password takes 1 GiB. */
 export const PASSWORD_COST_MAX = 20;
+/** Bounds for the cost of the bcrypt hashes that a member creates. By default it is 10, as in etcd. */
+export const BCRYPT_COST_MIN = 4;
+export const BCRYPT_COST_MAX = 12;
+/** The thread for bcrypt ends after this time without work, which frees about 15 MB. */
+export const BCRYPT_IDLE_MS = 5_000;
 /**
  * Passwords hashed concurrently. They use half of the threads that `node:fs` shares, so that log writes never
  * wait for them.

@@ -1,12 +1,19 @@
 /**
- * Hashes and checks passwords. Hashes have the PHC form "$scrypt$ln=15,r=8,p=1$salt$hash".
+ * Hashes and checks passwords. Hashes have the PHC form "$scrypt$ln=15,r=8,p=1$salt$hash". Users from etcd
+ * have bcrypt hashes.
+ *
+ * etcd can check only bcrypt, and the first release only scrypt. So the salt of a new hash is a bcrypt hash of
+ * the same password: the first release accepts any salt, and snapshots for etcd take the salt as the hash.
  *
  * This runs outside the event loop, before anything is proposed. Only a few run at a time, because they share
  * threads with disk access. An unknown user takes as long to check as a known one.
  */
 import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { EtcdError } from "@lattice/etcd-proto";
+import { bcryptHash, bcryptMatches } from "./bcrypt.ts";
 import {
+  BCRYPT_COST_MAX,
+  BCRYPT_COST_MIN,
   PASSWORD_COST_DEFAULT,
   PASSWORD_COST_MAX,
   PASSWORDS_AT_ONCE,
@@ -16,6 +23,9 @@ import {
 const BLOCK_SIZE = 8;
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
+/** bcrypt takes as long as scrypt if its cost is lower by this much. */
+const BCRYPT_COST_OFFSET = 5;
+const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
 
 interface PasswordHash {
   readonly cost: number;
@@ -36,27 +46,33 @@ export class Passwords {
   }
 
   /** Like `matches`, rejects with "too many requests" if too many passwords are waiting. */
-  async hash(password: string): Promise<string> {
-    const salt = randomBytes(SALT_BYTES);
-    const hash = await this.#derive(password, { cost: this.#cost, salt });
-    return `$scrypt$ln=${this.#cost},r=${BLOCK_SIZE},p=1$${unpadded(salt)}$${unpadded(hash)}`;
+  hash(password: string): Promise<string> {
+    const cost = this.#cost;
+    const bcryptCost = Math.min(Math.max(cost - BCRYPT_COST_OFFSET, BCRYPT_COST_MIN), BCRYPT_COST_MAX);
+    return this.#inTurn(async () => {
+      const salt = Buffer.from(await bcryptHash(password, bcryptCost));
+      const hash = await derive(password, { cost, salt });
+      return `$scrypt$ln=${cost},r=${BLOCK_SIZE},p=1$${unpadded(salt)}$${unpadded(hash)}`;
+    });
   }
 
   /**
-   * `kept` is a result of `hash`. If it is undefined or invalid, this takes just as long and resolves with
-   * false.
+   * `kept` is a result of `hash`, or a bcrypt hash. If it is undefined or invalid, this takes just as long and
+   * resolves with false.
    */
   async matches(password: string, kept: string | undefined): Promise<boolean> {
+    if (kept !== undefined && BCRYPT_HASH.test(kept))
+      return await this.#inTurn(() => bcryptMatches(password, kept));
     const parsed = kept === undefined ? undefined : parse(kept);
     const { cost, salt, hash } = parsed ?? this.#nobodys;
-    const derived = await this.#derive(password, { cost, salt });
+    const derived = await this.#inTurn(() => derive(password, { cost, salt }));
     return timingSafeEqual(derived, hash) && parsed !== undefined;
   }
 
-  async #derive(password: string, { cost, salt }: Omit<PasswordHash, "hash">): Promise<Buffer> {
+  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     await this.#turn();
     try {
-      return await derive(password, { cost, salt });
+      return await work();
     } finally {
       // The longest waiting call takes over this slot.
       const next = this.#waiting.shift();
@@ -73,6 +89,12 @@ export class Passwords {
     if (this.#waiting.length >= PASSWORDS_WAITING_MAX) throw EtcdError.of("tooManyRequests");
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
+}
+
+/** Returns the hash that etcd can check. Passwords that the first release has set have none. */
+export function bcryptHashIn(kept: Uint8Array): Uint8Array | undefined {
+  const hash = parse(Buffer.from(kept).toString())?.salt ?? Buffer.from(kept);
+  return BCRYPT_HASH.test(hash.toString()) ? hash : undefined;
 }
 
 function derive(password: string, { cost, salt }: Omit<PasswordHash, "hash">): Promise<Buffer> {

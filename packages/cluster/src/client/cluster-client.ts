@@ -25,6 +25,7 @@ import {
 import { LatticeError } from "@lattice/model";
 import { serviceInfoOf, type Methods, type ServiceClass } from "@lattice/store";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
+import { FORMAT_HEADER, type SnapshotFormat } from "../restore/snapshot-format.ts";
 import { AuthToken, type UserPassword } from "./auth-token.ts";
 import { CallFailure } from "./call-failure.ts";
 import type { ClientTls, Connection, Conversation, MetadataFields } from "./connection.ts";
@@ -50,6 +51,8 @@ export interface ClusterCallOptions {
   readonly signal?: AbortSignal;
   /** Use `Infinity` for calls that wait by design, for example for a lock. */
   readonly timeoutMs?: number;
+  /** For `maintenance.snapshot`. Default: `lattice`. etcd and the first release send only their own format. */
+  readonly snapshotFormat?: SnapshotFormat;
 }
 
 export type ClusterMethods<Client> = {
@@ -162,7 +165,8 @@ class FailoverClient implements ClusterClient {
   ): AsyncGenerator<object> {
     const message = method.I.toBinary(method.I.create(request));
     const { signal } = this.#bounds(options);
-    const metadata = { ...NEEDS_LEADER, ...(await this.#token.metadata()) };
+    const format = method.name === "Snapshot" && { [FORMAT_HEADER]: options.snapshotFormat ?? "lattice" };
+    const metadata = { ...NEEDS_LEADER, ...format, ...(await this.#token.metadata()) };
     const connection = this.#endpoints.current;
     try {
       const replies = connection.serverStream(pathOf(method), message, { metadata, signal });

@@ -84,7 +84,7 @@ export function memberMethods(
       defragment: () => defragment(parts),
       hash: () => hashState(parts),
       hashKeys: (revision) => hashKeys(parts, revision),
-      openSnapshot: () => openSnapshot(parts),
+      openSnapshot: (call) => openSnapshot(parts, call),
       moveLeader: (to) => leadership.transfer(to),
     }),
   );

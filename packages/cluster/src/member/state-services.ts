@@ -1,8 +1,10 @@
 /** Status, hashes, snapshots and defragmentation for etcd's Maintenance service. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb, EtcdError, EtcdErrors } from "@lattice/etcd-proto";
+import type { CallContext } from "@lattice/grpc-front";
 import { crc32 } from "@lattice/model";
 import { NOBODY } from "@lattice/raft";
+import { wantedFormat } from "../restore/snapshot-format.ts";
 import type { Snapshot } from "../services/maintenance-service.ts";
 import type { MemberParts } from "./member-parts.ts";
 
@@ -61,8 +63,15 @@ export async function hashKeys({ machine }: MemberParts, revision: bigint) {
   }
 }
 
-export async function openSnapshot({ machine, space }: MemberParts): Promise<Snapshot> {
+export async function openSnapshot(
+  { machine, space, log }: MemberParts,
+  call: CallContext,
+): Promise<Snapshot> {
   await machine.checkpoint();
+  if (wantedFormat(call.metadata) === "etcd") {
+    const { openEtcdSnapshot } = await import("../restore/etcd-snapshot.ts");
+    return await openEtcdSnapshot(machine.storage.view(), { log, signal: call.signal });
+  }
   const view = machine.view();
   return {
     sizeBytes: space.size.usedBytes,

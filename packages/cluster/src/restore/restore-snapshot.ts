@@ -1,6 +1,6 @@
 /**
- * Creates the data directory of a member of a new cluster from a snapshot. Keys, leases, users, roles and
- * stores come from the snapshot, with its revision. Members, alarms and sessions do not.
+ * Creates the data directory of a member of a new cluster from a snapshot of Lattice or etcd. Keys, leases,
+ * users, roles, stores and sessions come from the snapshot, with its revision. Members and alarms do not.
  *
  * The log of the new member starts after the state, so members that join later receive the state as a
  * snapshot. All members restored from the same file with the same initial members belong to one cluster. The
@@ -12,7 +12,14 @@ import { LatticeError, u64be } from "@lattice/model";
 import { KeySpace } from "@lattice/mvcc";
 import { logIndex, NOBODY, term, type EntryId, type MemberId, type Membership } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
-import { makeDirectory, openLmdbStorage, type Storage, type Table, type TableReader } from "@lattice/storage";
+import {
+  makeDirectory,
+  openLmdbStorage,
+  type CheckpointedStorage,
+  type Table,
+  type TableReader,
+} from "@lattice/storage";
+import { QUOTA_BYTES_DEFAULT } from "../limits.ts";
 import { ALARMS_TABLE } from "../machine/alarm-rows.ts";
 import { STATE_TABLES } from "../machine/etcd-machine.ts";
 import { encodeMember, MEMBERS_TABLE, type MemberRow } from "../machine/member-rows.ts";
@@ -22,9 +29,11 @@ import { LATEST_VERSION, readVersion } from "../machine/version-row.ts";
 import { firstMembers, isLockFile, lockDirectory } from "../member/claim-directory.ts";
 import { writeMemberFile } from "../member/member-file.ts";
 import type { InitialCluster } from "../member/options.ts";
-import { SESSION_TABLES } from "../sessions/sessions.ts";
 import { STORES_TABLE } from "../store/store-rows.ts";
-import { SnapshotFile } from "./snapshot-file.ts";
+import { EtcdDatabase } from "./etcd-database.ts";
+import { BUMPED_REVISION_MAX } from "./limits.ts";
+import { loadEtcdDatabase, writeKeys } from "./load-etcd-database.ts";
+import { contentOf, openSnapshotFile, type SnapshotFile } from "./snapshot-file.ts";
 
 export interface RestoreOptions {
   /** A file from `cluster snapshot save` or `etcdctl snapshot save`. */
@@ -34,6 +43,15 @@ export interface RestoreOptions {
   /** Must be one of the initial members. */
   readonly name: string;
   readonly initial: InitialCluster;
+  /** Accepts a file whose checksum is missing or wrong, such as a copy of etcd's `member/snap/db`. */
+  readonly skipsHashCheck?: boolean | undefined;
+  /**
+   * Raises the revision by this much and compacts everything before it. Clients that saw later revisions than
+   * the snapshot has then get an error, and read again.
+   */
+  readonly bumpRevision?: number | undefined;
+  /** The keys of etcd's snapshots must fit into it. Default: 2 GiB. */
+  readonly quotaBytes?: number | undefined;
 }
 
 export interface RestoredMember {
@@ -49,12 +67,12 @@ const FIRST_TERM = term(1);
 const INDEX_MIN = 3;
 
 /**
- * Throws `corrupt` for a damaged file, and `failed-precondition` if the file is not a Lattice snapshot, needs
- * a later release, or the directory is in use.
+ * Throws `corrupt` for a damaged file, and `failed-precondition` if the file is not a snapshot, needs a
+ * later release, or the directory is in use. Throws `too-large` or `resource-exhausted` for data that does not fit.
  */
 export async function restoreSnapshot(options: RestoreOptions): Promise<RestoredMember> {
   const { file, dataDirectory, name, initial } = options;
-  const snapshot = await SnapshotFile.open(file);
+  const snapshot = await openSnapshotFile(file, options);
   const token = `${initial.token ?? TOKEN_DEFAULT} from ${snapshot.checksum}`;
   const first = firstMembers({ ...initial, token }, false);
   const own = first.rows.find((row) => row.name === name);
@@ -68,7 +86,7 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<Restored
     // Checked again under the lock: another process may have restored here in the meantime.
     requireEmpty(dataDirectory);
     const { membership } = first.bootstrap;
-    const state = await writeParts(dataDirectory, { snapshot, rows: first.rows, membership });
+    const state = await writeParts(dataDirectory, { ...options, snapshot, rows: first.rows, membership });
     // Written last: only with this file does the directory belong to a member.
     const known = { asOf: state.id.index, rows: first.rows };
     writeMemberFile(dataDirectory, {
@@ -118,7 +136,7 @@ function requireEmpty(directory: string): void {
   }
 }
 
-interface NewState {
+interface NewState extends Pick<RestoreOptions, "bumpRevision" | "quotaBytes"> {
   readonly snapshot: SnapshotFile;
   readonly rows: readonly MemberRow[];
   readonly membership: Membership;
@@ -129,25 +147,51 @@ interface WrittenState {
   readonly revision: number;
 }
 
-async function writeState(path: string, { snapshot, rows, membership }: NewState): Promise<WrittenState> {
+async function writeState(path: string, state: NewState): Promise<WrittenState> {
+  const { snapshot, rows, membership, bumpRevision = 0, quotaBytes = QUOTA_BYTES_DEFAULT } = state;
   const open = (file: string) =>
     openLmdbStorage({ path: file, tables: STATE_TABLES, durability: "checkpoint" });
-  const prepare = async (storage: Storage): Promise<void> => requireVersion(storage.table(STORES_TABLE));
-  const directory = new StateDirectory({ directory: path, tables: STATE_TABLES, open, prepare });
-  // A temporary id. The transaction below replaces it.
-  await directory.stage({ index: logIndex(INDEX_MIN), term: FIRST_TERM }, snapshot.state());
-  directory.adopt();
+  const directory = new StateDirectory({
+    directory: path,
+    tables: STATE_TABLES,
+    open,
+    prepare: async () => {},
+  });
+  if (snapshot.format === "lattice") {
+    // A temporary id. The transaction below replaces it.
+    await directory.stage({ index: logIndex(INDEX_MIN), term: FIRST_TERM }, contentOf(snapshot));
+    directory.adopt();
+  }
   await using storage = directory.openCurrent();
+  if (snapshot.format === "etcd") {
+    using database = new EtcdDatabase(snapshot.path);
+    await loadEtcdDatabase(database, { storage, quotaBytes });
+  }
+  requireVersion(storage.table(STORES_TABLE));
+  if (bumpRevision > 0) bump(storage, bumpRevision);
   const index = logIndex(Math.max(INDEX_MIN, readApplied(storage.table(META_TABLE)).index));
   const id: EntryId = { index, term: FIRST_TERM };
   storage.transaction((table) => {
-    for (const name of [MEMBERS_TABLE, ALARMS_TABLE, ...SESSION_TABLES]) empty(table(name));
+    for (const name of [MEMBERS_TABLE, ALARMS_TABLE]) empty(table(name));
     for (const row of rows) table(MEMBERS_TABLE).put(u64be(row.id), encodeMember(row));
     writeMembership(table(META_TABLE), membership);
     writeApplied(table(META_TABLE), id);
   });
   await storage.checkpoint();
   return { id, revision: new KeySpace((name) => storage.table(name)).revision };
+}
+
+function bump(storage: CheckpointedStorage, amount: number): void {
+  writeKeys(storage, (keys) => {
+    const revision = keys.revision + amount;
+    if (!Number.isInteger(revision) || revision > BUMPED_REVISION_MAX)
+      throw new LatticeError(
+        "invalid-argument",
+        `the revision can be raised to at most ${BUMPED_REVISION_MAX}`,
+      );
+    keys.skipTo(revision);
+    keys.compact({ revision: BigInt(revision) });
+  });
 }
 
 function empty(table: Table): void {

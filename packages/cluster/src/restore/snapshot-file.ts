@@ -1,48 +1,67 @@
 /**
- * A snapshot file: the encoded state, zeros up to a whole sector, and the SHA-256 of both, as in etcd. The
+ * A snapshot file: Lattice's encoded state or etcd's database, in whole sectors, and then their SHA-256. The
  * file is read twice, first for the checksum and then for the state.
  */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
+import { isBoltFile } from "@lattice/bbolt";
 import { LatticeError, utf8, equalBytes } from "@lattice/model";
 import { STATE_MAGIC } from "../machine/state-stream.ts";
+import type { SnapshotFormat } from "./snapshot-format.ts";
 
 const SECTOR_BYTES = 512;
 const CHECKSUM_BYTES = 32;
 
-export class SnapshotFile {
-  /** In hexadecimal. */
+export interface SnapshotFile {
+  readonly path: string;
+  readonly format: SnapshotFormat;
+  /** Without the checksum. */
+  readonly bytes: number;
+  /** Of the content, in hexadecimal. */
   readonly checksum: string;
-  readonly #path: string;
-  readonly #bytes: number;
+}
 
-  private constructor(path: string, bytes: number, checksum: string) {
-    this.#path = path;
-    this.#bytes = bytes;
-    this.checksum = checksum;
+/** Throws `not-found`, `corrupt`, or `failed-precondition` if the file is not a snapshot. */
+export async function openSnapshotFile(
+  path: string,
+  { skipsHashCheck = false }: { readonly skipsHashCheck?: boolean | undefined } = {},
+): Promise<SnapshotFile> {
+  const { size, head, tail } = await readEnds(path);
+  const format = formatOf(head);
+  if (format === undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      `${path} is not a snapshot of a Lattice cluster or of etcd`,
+    );
+  const hasChecksum = size > SECTOR_BYTES && size % SECTOR_BYTES === CHECKSUM_BYTES;
+  if (format === "etcd" && size % SECTOR_BYTES === 0 && !skipsHashCheck) {
+    throw new LatticeError(
+      "corrupt",
+      `${path} has no checksum: it is incomplete, or a copy of etcd's member/snap/db, which needs --skip-hash-check`,
+    );
   }
+  const bytes = hasChecksum ? size - CHECKSUM_BYTES : size;
+  const hash = createHash("sha256");
+  for await (const piece of contentOf({ path, bytes })) hash.update(piece);
+  const checksum = hash.digest();
+  if (!skipsHashCheck && !(hasChecksum && checksum.equals(tail)))
+    throw new LatticeError("corrupt", `${path} is damaged or incomplete: its checksum is wrong`);
+  return { path, format, bytes, checksum: checksum.toString("hex") };
+}
 
-  /** Throws `not-found`, `corrupt`, or `failed-precondition` if the file is not a snapshot. */
-  static async open(path: string): Promise<SnapshotFile> {
-    const { size, head, tail } = await readEnds(path);
-    if (!equalBytes(head, utf8(STATE_MAGIC))) {
-      throw new LatticeError("failed-precondition", `${path} is not a snapshot of a Lattice cluster`);
-    }
-    const isWhole = size % SECTOR_BYTES === CHECKSUM_BYTES;
-    const hash = createHash("sha256");
-    for await (const piece of createReadStream(path, { end: size - CHECKSUM_BYTES - 1 }))
-      hash.update(piece as Buffer);
-    if (!isWhole || !hash.digest().equals(tail)) {
-      throw new LatticeError("corrupt", `${path} is damaged or incomplete: its checksum is wrong`);
-    }
-    return new SnapshotFile(path, size - CHECKSUM_BYTES, tail.toString("hex"));
-  }
+/** Includes the padding. */
+export async function* contentOf({
+  path,
+  bytes,
+}: Pick<SnapshotFile, "path" | "bytes">): AsyncGenerator<Uint8Array> {
+  for await (const piece of createReadStream(path, { end: bytes - 1 })) yield piece as Buffer;
+}
 
-  /** Includes the padding. */
-  async *state(): AsyncGenerator<Uint8Array> {
-    for await (const piece of createReadStream(this.#path, { end: this.#bytes - 1 })) yield piece as Buffer;
-  }
+function formatOf(head: Buffer): SnapshotFormat | undefined {
+  const magic = utf8(STATE_MAGIC);
+  if (equalBytes(head.subarray(0, magic.length), magic)) return "lattice";
+  return isBoltFile(head) ? "etcd" : undefined;
 }
 
 async function readEnds(
@@ -50,8 +69,10 @@ async function readEnds(
 ): Promise<{ readonly size: number; readonly head: Buffer; readonly tail: Buffer }> {
   const file = await opened(path);
   try {
-    const { size } = await file.stat();
-    const head = Buffer.alloc(Math.min(size, utf8(STATE_MAGIC).length));
+    const stats = await file.stat();
+    if (!stats.isFile()) throw new LatticeError("failed-precondition", `${path} is not a file`);
+    const { size } = stats;
+    const head = Buffer.alloc(Math.min(size, SECTOR_BYTES));
     const tail = Buffer.alloc(Math.min(size, CHECKSUM_BYTES));
     await file.read(head, 0, head.length, 0);
     await file.read(tail, 0, tail.length, size - tail.length);

@@ -22,7 +22,7 @@ export interface MaintenanceServiceOptions {
     readonly compactRevision: number;
     readonly hashRevision: number;
   }>;
-  readonly openSnapshot: () => Promise<Snapshot>;
+  readonly openSnapshot: (call: CallContext) => Promise<Snapshot>;
   /** Resolves when `to` is the leader. Rejects with an `EtcdError`. */
   readonly moveLeader: (to: bigint) => Promise<void>;
 }
@@ -97,7 +97,7 @@ async function sendSnapshot(
   try {
     member.admit(call, { isServedByLearner: true });
     await gate.admitMaintainer(call);
-    await using snapshot = await openSnapshot();
+    await using snapshot = await openSnapshot(call);
     const sender = new SnapshotSender(member, call, snapshot.sizeBytes);
     for await (const piece of snapshot.pieces()) await sender.send(piece);
     await sender.end();

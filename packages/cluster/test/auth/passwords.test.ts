@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { PASSWORDS_AT_ONCE, PASSWORDS_WAITING_MAX } from "../../src/auth/limits.ts";
-import { Passwords } from "../../src/auth/passwords.ts";
+import { bcryptHashIn, Passwords } from "../../src/auth/passwords.ts";
 
 const passwords = new Passwords({ cost: 4 });
 
 describe("a password hash", () => {
   test("matches only its password", async () => {
     const kept = await passwords.hash("secret");
-    expect(kept).toMatch(/^\$scrypt\$ln=4,r=8,p=1\$[A-Za-z0-9+/]{22}\$[A-Za-z0-9+/]{43}$/);
+    expect(kept).toMatch(/^\$scrypt\$ln=4,r=8,p=1\$[A-Za-z0-9+/]{80}\$[A-Za-z0-9+/]{43}$/);
     expect(await passwords.matches("secret", kept)).toBe(true);
     expect(await passwords.matches("secret ", kept)).toBe(false);
     expect(await passwords.matches("", kept)).toBe(false);
@@ -22,6 +22,21 @@ describe("a password hash", () => {
     expect(await passwords.matches("secret", kept)).toBe(true);
   });
 
+  test("contains a bcrypt hash for etcd", async () => {
+    const kept = String(bcryptHashIn(Buffer.from(await passwords.hash("secret"))));
+    expect(kept).toMatch(/^\$2b\$04\$/);
+    expect(await passwords.matches("secret", kept)).toBe(true);
+    expect(await passwords.matches("secret ", kept)).toBe(false);
+    expect(
+      bcryptHashIn(Buffer.from(`$scrypt$ln=4,r=8,p=1$${"A".repeat(22)}$${"A".repeat(43)}`)),
+    ).toBeUndefined();
+  });
+
+  test("depends on more than the 72 bytes that bcrypt uses", async () => {
+    const start = "x".repeat(72);
+    expect(await passwords.matches(`${start}b`, await passwords.hash(`${start}a`))).toBe(false);
+  });
+
   test("works for empty and for long passwords", async () => {
     for (const password of ["", "x".repeat(100_000)]) {
       expect(await passwords.matches(password, await passwords.hash(password))).toBe(true);
@@ -33,6 +48,7 @@ test.each([
   undefined,
   "",
   "secret",
+  "$2a$99$" + "A".repeat(53),
   "$scrypt$ln=4,r=8,p=1$AAAA$AAAA",
   "$scrypt$ln=99,r=8,p=1$AAAA$" + "A".repeat(43),
 ])("nothing matches %j", async (kept) => {

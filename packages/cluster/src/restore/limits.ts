@@ -1,0 +1,12 @@
+/** Limits of saving and restoring snapshots. */
+
+/** Bytes of etcd's database that a member encodes before other work gets a turn: a millisecond or two. */
+export const ENCODED_BYTES_PER_STEP = 64 << 10;
+/** Bytes of etcd's database that are restored in one transaction. */
+export const RESTORED_BYTES_PER_STEP = 1 << 20;
+/** Users that a warning names. */
+export const NAMED_USERS_MAX = 10;
+/** Bytes of a key that an error shows. */
+export const SHOWN_KEY_BYTES_MAX = 80;
+/** Leaves room for 2^52 writes below the largest exact number. */
+export const BUMPED_REVISION_MAX = 2 ** 52;
