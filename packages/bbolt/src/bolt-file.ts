@@ -24,9 +24,12 @@ export class BoltFile implements Disposable {
   readonly root: Bucket;
   #descriptor: number | undefined;
 
-  /** Throws `corrupt`, or the system's error. Ignores what follows the last page. */
-  constructor(path: string) {
-    this.#descriptor = openSync(path, "r");
+  /**
+   * Throws `corrupt`, or the system's error. Ignores what follows the last page. Takes over the descriptor of a
+   * file that is already open; `path` then only names it in errors.
+   */
+  constructor(path: string, descriptor: number = openSync(path, "r")) {
+    this.#descriptor = descriptor;
     try {
       const reader = new PageReader(this.#descriptor, path);
       this.root = new TreeBucket(reader, reader.meta.root);

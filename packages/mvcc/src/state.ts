@@ -16,7 +16,7 @@ export interface State {
   readonly tailSub: number;
 }
 
-const FIRST: State = {
+export const FIRST_STATE: State = {
   revision: 1,
   compactRevision: -1,
   sweepMain: 0,
@@ -31,7 +31,7 @@ const FIELD_BYTES = 8;
 
 export function readState(table: TableReader): State {
   const bytes = table.get(KEY);
-  if (bytes === undefined) return FIRST;
+  if (bytes === undefined) return FIRST_STATE;
   const field = (index: number): number => readSeqBe(bytes, index * FIELD_BYTES);
   return {
     revision: field(0),

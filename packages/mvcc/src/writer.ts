@@ -19,10 +19,10 @@ import { messageOf, readInTxn } from "./range.ts";
 import type { Place } from "./place.ts";
 import { Reading } from "./reading.ts";
 import { responseHeader } from "./response-header.ts";
-import { readState, writeState, type State } from "./state.ts";
+import { FIRST_STATE, readState, writeState, type State } from "./state.ts";
 import type { StoredChange } from "./stored-change.ts";
 import { sweep } from "./sweep.ts";
-import { HISTORY_TABLE, KEYS_TABLE, STATE_TABLE, type WritableTables } from "./tables.ts";
+import { HISTORY_TABLE, KEYS_TABLE, LEASE_KEYS_TABLE, STATE_TABLE, type WritableTables } from "./tables.ts";
 import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
 
 type PutRequest = etcdserverpb.PutRequest;
@@ -45,6 +45,7 @@ interface LeaseCheckpoint {
 
 export class KeySpaceWriter {
   readonly #options: WriterOptions;
+  readonly #tables: WritableTables;
   readonly #stateTable: Table;
   readonly #keys: Table;
   readonly #history: HistoryWriter;
@@ -58,6 +59,7 @@ export class KeySpaceWriter {
   /** Only for `KeySpace`, which also calls `end`. */
   constructor(tables: WritableTables, options: WriterOptions) {
     this.#options = options;
+    this.#tables = tables;
     this.#stateTable = tables(STATE_TABLE);
     this.#keys = tables(KEYS_TABLE);
     this.#leases = new LeasesWriter(tables);
@@ -192,6 +194,30 @@ export class KeySpaceWriter {
   skipTo(revision: number): void {
     this.#revision = Math.max(this.#revision, revision);
     this.#reading.revision = this.#revision;
+  }
+
+  /** Whether it never had a key or a compaction, and has no lease. */
+  get isUnused(): boolean {
+    const [lease] = this.#leases.all();
+    return this.#revision === FIRST_STATE.revision && this.compactRevision < 0 && lease === undefined;
+  }
+
+  /**
+   * Deletes up to `rowsMax` rows of all keys and their history, and returns whether more may be left. Nothing
+   * else may be written until it returns false. The revision then is 1 again.
+   */
+  erase(rowsMax: number): boolean {
+    this.#history.settle();
+    this.#state = FIRST_STATE;
+    this.#revision = this.#reading.revision = FIRST_STATE.revision;
+    this.#reading.compactRevision = FIRST_STATE.compactRevision;
+    let left = rowsMax;
+    for (const table of [KEYS_TABLE, LEASE_KEYS_TABLE, HISTORY_TABLE].map((name) => this.#tables(name))) {
+      const keys = Array.from(table.range({ limit: left }), ([key]) => key);
+      for (const key of keys) table.delete(key);
+      left -= keys.length;
+    }
+    return left === 0;
   }
 
   lease(id: bigint): LeaseRow | undefined {

@@ -79,9 +79,11 @@ function readNamed(path: string, flag: string): Uint8Array {
   }
 }
 
-function tlsOf(args: CommandArguments): ClientTls | undefined {
-  const [ca, cert, key] = [readPem(args, "cacert"), readPem(args, "cert"), readPem(args, "key")];
-  if ((cert === undefined) !== (key === undefined)) throw new UsageError("use --cert and --key together");
+/** `prefix` precedes the names of the flags. */
+export function tlsOf(args: CommandArguments, prefix = ""): ClientTls | undefined {
+  const [ca, cert, key] = ["cacert", "cert", "key"].map((flag) => readPem(args, prefix + flag));
+  if ((cert === undefined) !== (key === undefined))
+    throw new UsageError(`use --${prefix}cert and --${prefix}key together`);
   return ca === undefined && cert === undefined ? undefined : { ca, cert, key };
 }
 

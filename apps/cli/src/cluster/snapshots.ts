@@ -1,17 +1,13 @@
 /** Saves the data of a cluster to a file, and creates a new cluster from it. */
-import { createHash } from "node:crypto";
 import { open, rename, rm, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
-import { counted, LatticeError } from "@lattice/model";
+import { TrailingChecksum } from "@lattice/cluster/client";
+import { counted } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { syncDirectory, writeError } from "../written-files.ts";
 import { withCluster, type ClusterCall } from "./client.ts";
 import { restoreOptions } from "./restore-options.ts";
-
-/** A snapshot consists of whole sectors, followed by the SHA-256 of everything before. */
-const SECTOR_BYTES = 512;
-const CHECKSUM_BYTES = 32;
 
 export function save(context: Context, args: CommandArguments): Promise<void> {
   const path = args.text("file");
@@ -50,27 +46,6 @@ async function receive(
     return end.bytes;
   } finally {
     await file.close();
-  }
-}
-
-/** Checks that the last bytes are the hash of all others. */
-class TrailingChecksum {
-  bytes = 0;
-  readonly #hash = createHash("sha256");
-  #rest: Buffer = Buffer.alloc(0);
-
-  add(blob: Uint8Array): void {
-    this.bytes += blob.length;
-    const all = Buffer.concat([this.#rest, blob]);
-    const end = Math.max(0, all.length - CHECKSUM_BYTES);
-    this.#hash.update(all.subarray(0, end));
-    this.#rest = all.subarray(end);
-  }
-
-  check(): void {
-    if (this.bytes % SECTOR_BYTES !== CHECKSUM_BYTES || !this.#hash.digest().equals(this.#rest)) {
-      throw new LatticeError("corrupt", "the snapshot is damaged or incomplete; save it again");
-    }
   }
 }
 

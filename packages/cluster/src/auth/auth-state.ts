@@ -134,7 +134,7 @@ export class AuthState {
   }
 
   /** Switches to a state that has replaced this one. */
-  reload(storage: Storage): void {
+  reload(storage: Storage = this.#storage): void {
     this.#storage = storage;
     this.#isEnabled = readEnabled(this.#table);
     this.#revision = readRevision(this.#table);

@@ -115,6 +115,9 @@ const NODE_READS: ReadonlySet<string> = new Set([
   "NodeService/ListTypes",
   ...["List", "Resolve", "Status", "Digest", "History", "Log"].map((name) => `StoreService/${name}`),
   "DynamicStoreService/Describe",
+  // Neither is a method of a node. Steps have numbers, so they can be repeated like reads.
+  "Import/GetImport",
+  "Import/Advance",
 ]);
 const SESSION_METHODS: ReadonlySet<string> = new Set([
   "Put",

@@ -10,4 +10,5 @@ export {
 export { openClusterView, type ClusterViewOptions, type OpenClusterView } from "./cluster-view.ts";
 export type { ClientTls } from "./connection.ts";
 export { openLatticeClient } from "./lattice-client.ts";
+export { TrailingChecksum } from "./trailing-checksum.ts";
 export { WatchCompacted, type WatchRequest, type WatchResponse } from "./watch.ts";

@@ -73,7 +73,7 @@ async function* decoded(messages: AsyncIterable<Uint8Array>): AsyncGenerator<Wat
 async function* joined(responses: AsyncIterable<WatchResponse>): AsyncGenerator<WatchResponse> {
   let events: WatchResponse["events"] = [];
   for await (const response of responses) {
-    events.push(...response.events);
+    events = events.concat(response.events);
     if (response.fragment) continue;
     yield { ...response, events };
     events = [];

@@ -13,6 +13,10 @@ import {
   refuseTxn,
   type KeyChecker,
 } from "../auth/key-checks.ts";
+import { IMPORT_VERSION } from "../import/limits.ts";
+import { applyImportStep } from "../import/target/apply-import-step.ts";
+import { stillImporting } from "../import/target/import-errors.ts";
+import { isUnderWay, readImport } from "../import/target/import-rows.ts";
 import { SWEPT_CHANGES_MAX } from "../limits.ts";
 import type { Sessions } from "../sessions/sessions.ts";
 import { applyStoreRequest, type StoreChange, type StoreTypes } from "../store/apply-store-request.ts";
@@ -33,6 +37,8 @@ export interface BatchParts {
   readonly sessions: Sessions;
   /** The cluster version before this batch. */
   readonly version: number;
+  /** Whether an import was under way before this batch. */
+  readonly isImporting: boolean;
   /** The active alarms. */
   readonly alarms: readonly etcdserverpb.AlarmMember[];
   /** The store types that this member knows. */
@@ -54,6 +60,8 @@ export class BatchChanges {
   areMembersNew = false;
   areAlarmsNew = false;
   isVersionNew = false;
+  /** An import has begun or ended. */
+  isImportNew = false;
   hasCompacted = false;
 }
 
@@ -113,7 +121,9 @@ export class Batch {
     const command = commandOf(request);
     // The request is invalid or from a later version. It must not stop a member.
     if (command === undefined) return EtcdError.of("notCapable");
-    const refusal = this.#refuseByUser(command, request);
+    if (command.kind === RequestKind.IMPORT && this.#version < IMPORT_VERSION)
+      return EtcdError.of("notCapable");
+    const refusal = this.#refuseByUser(command, request) ?? this.#refuseByImport(command);
     if (refusal !== undefined) return refusal;
     const { sessions, table } = this.#parts;
     // Sessions come before alarms, so that a repeated request gets its answer even if there is no space now.
@@ -167,6 +177,8 @@ export class Batch {
         return NOTHING;
       case RequestKind.STORE:
         return this.#changeStore(command.message);
+      case RequestKind.IMPORT:
+        return applyImportStep(this.#parts, command.message);
       case "auth":
         return auth.apply(request, { table, index });
     }
@@ -232,6 +244,12 @@ export class Batch {
     return isAdding && !this.#hasSpace ? EtcdError.of("noSpace") : undefined;
   }
 
+  #refuseByImport({ kind }: Command): EtcdError | undefined {
+    const { isImporting, changes, table } = this.#parts;
+    const isNow = changes.isImportNew ? isUnderWay(readImport(table(META_TABLE))) : isImporting;
+    return isNow && kind !== RequestKind.STORE && CHANGING_KEYS.has(kind) ? stillImporting() : undefined;
+  }
+
   #refuseByUser(command: Command, { user }: ClusterRequest): EtcdError | undefined {
     switch (command.kind) {
       case RequestKind.PUT:
@@ -245,6 +263,8 @@ export class Batch {
         return refuseKnown(this.#parts.auth, user);
       case RequestKind.LEASE_REVOKE:
         return refuseLeaseRevoke(this.#checker, user, command.message.id);
+      case RequestKind.IMPORT:
+        return this.#parts.auth.refuseAdministrator(user);
       default:
         return undefined;
     }

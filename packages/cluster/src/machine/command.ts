@@ -1,5 +1,6 @@
 /** Decodes requests from the log. */
 import { etcdserverpb } from "@lattice/etcd-proto";
+import { ImportStep } from "../gen/lattice/cluster/v1/import.ts";
 import { decodeStoreRequest, type StoreRequest } from "../store/store-request.ts";
 import { decodePut } from "../wire/decode-request.ts";
 import {
@@ -24,6 +25,7 @@ export type Command =
   | { readonly kind: typeof RequestKind.MEMBER; readonly message: MemberRow }
   | { readonly kind: typeof RequestKind.SWEEP; readonly message: undefined }
   | { readonly kind: typeof RequestKind.STORE; readonly message: StoreRequest }
+  | { readonly kind: typeof RequestKind.IMPORT; readonly message: ImportStep }
   /** A request about users and roles. `AuthState` decodes it. */
   | { readonly kind: "auth"; readonly message: undefined };
 
@@ -56,6 +58,8 @@ export function commandOf({ kind, body }: ClusterRequest): Command | undefined {
       return { kind, message: undefined };
     case RequestKind.STORE:
       return readable(() => ({ kind, message: decodeStoreRequest(body) }));
+    case RequestKind.IMPORT:
+      return decoded(kind, ImportStep, body);
     default:
       return isAboutUsers(kind) ? { kind: "auth", message: undefined } : undefined;
   }

@@ -12,6 +12,7 @@ import type { Committed, MachineVersions, StateMachine, StateView } from "@latti
 import type { CheckpointedStorage, Table } from "@lattice/storage";
 import { AUTH_TABLES } from "../auth/auth-rows.ts";
 import { AuthState } from "../auth/auth-state.ts";
+import { isUnderWay, readImport } from "../import/target/import-rows.ts";
 import { Sessions, SESSION_TABLES } from "../sessions/sessions.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { makeIndexes } from "../store/make-indexes.ts";
@@ -79,6 +80,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
   #members: readonly MemberRow[] = [];
   #alarms: readonly etcdserverpb.AlarmMember[] = [];
   #version = FIRST_VERSION;
+  #isImporting = false;
   readonly #writes = new Set<Promise<void>>();
   #adopting: Promise<void> = Promise.resolve();
   listener: MachineListener = NO_LISTENER;
@@ -137,6 +139,11 @@ export class EtcdMachine implements StateMachine<Outcome> {
     return this.#alarms;
   }
 
+  /** Whether an import from etcd is under way. */
+  get isImporting(): boolean {
+    return this.#isImporting;
+  }
+
   apply(committed: readonly Committed[]): readonly (readonly Outcome[])[] {
     const changes = new BatchChanges();
     const last = committed.at(-1)!.id;
@@ -146,7 +153,8 @@ export class EtcdMachine implements StateMachine<Outcome> {
     });
     this.#applied = last;
     this.#revision = changes.revision;
-    if (changes.areMembersNew || changes.areAlarmsNew || changes.isVersionNew) this.#readRest();
+    if (changes.areMembersNew || changes.areAlarmsNew || changes.isVersionNew || changes.isImportNew)
+      this.#readRest();
     this.listener.applied(changes);
     return results;
   }
@@ -247,6 +255,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
       const { inForce: version, supported: supportedVersion } = this.versions;
       const batch = new Batch({
         ...{ table, keys, auth, sessions, alarms, storeTypes, changes, version, supportedVersion },
+        isImporting: this.#isImporting,
       });
       const results = committed.map((entry) => batch.apply(entry));
       changes.revision = keys.revision;
@@ -267,6 +276,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
     this.#members = readMembers(this.#storage.table(MEMBERS_TABLE));
     this.#alarms = readAlarms(this.#storage.table(ALARMS_TABLE));
     this.#version = readVersion(this.#storage.table(STORES_TABLE));
+    this.#isImporting = isUnderWay(readImport(this.#storage.table(META_TABLE)));
   }
 
   #versionsUpTo(supported: number): MachineVersions {

@@ -47,6 +47,9 @@ export const RequestKind = {
 
   /** A request for a typed store. */
   STORE: 96,
+
+  /** A step of an import from etcd. Needs cluster version 2. */
+  IMPORT: 112,
 } as const;
 export type RequestKind = (typeof RequestKind)[keyof typeof RequestKind];
 

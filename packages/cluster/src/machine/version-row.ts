@@ -17,6 +17,7 @@ import { decodeRequest, encodeRequest, RequestKind } from "./request.ts";
  * The highest cluster version that this release supports. Changes by version:
  *
  *   2  an op raises the schema of its store; a store remembers the layout of its rows
+ *      the steps of an import from etcd
  */
 export const LATEST_VERSION = 2;
 export const FIRST_VERSION = 1;

@@ -6,6 +6,7 @@ import { readU64be } from "@lattice/model";
 import { health } from "@lattice/proto";
 import { authService } from "../auth/auth-service.ts";
 import { Passwords } from "../auth/passwords.ts";
+import { importService } from "../import/target/import-service.ts";
 import { electionService } from "../lock-election/election-service.ts";
 import { lockService } from "../lock-election/lock-service.ts";
 import { clusterService } from "../services/cluster-service.ts";
@@ -89,6 +90,7 @@ export function memberMethods(
     }),
   );
   add(authService({ auth: machine.auth, gate, member, passwords: new Passwords({ cost: passwordCost }) }));
+  add(importService(parts));
   add(lockService(methods));
   add(electionService(methods));
   add(healthService(parts.health, new Set(SERVICES.map(({ typeName }) => typeName))));

@@ -2,6 +2,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import type { RaftNode } from "@lattice/raft-node";
+import { isRefusedDuringImport, stillImporting } from "../import/target/import-errors.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Done, Outcome } from "../machine/outcome.ts";
 import { encodeRequest, type RequestKind } from "../machine/request.ts";
@@ -13,7 +14,7 @@ import { throwEtcdError } from "./node-errors.ts";
 
 export interface RaftMemberPortOptions {
   readonly node: Pick<RaftNode<Outcome>, "propose" | "readBarrier">;
-  readonly machine: Pick<EtcdMachine, "revision">;
+  readonly machine: Pick<EtcdMachine, "revision" | "isImporting">;
   readonly leadership: Leadership;
   readonly members: MemberList;
   readonly headerWriter: HeaderWriter;
@@ -45,8 +46,9 @@ export class RaftMemberPort implements MemberPort {
     return headerWriter.message(revision, leadership.term);
   }
 
-  admit({ metadata }: CallContext, what?: { readonly isServedByLearner: boolean }): void {
-    const { members, leadership } = this.#options;
+  admit({ metadata, path }: CallContext, what?: { readonly isServedByLearner: boolean }): void {
+    const { members, leadership, machine } = this.#options;
+    if (machine.isImporting && isRefusedDuringImport(path)) throw stillImporting();
     if (what?.isServedByLearner !== true && members.isLearner) throw EtcdError.of("notSupportedForLearner");
     if (!leadership.hasLeader && metadata.get("hasleader") === "true") throw EtcdError.of("noLeader");
   }

@@ -31,10 +31,10 @@ export class EtcdDatabase implements Disposable {
   readonly #file: BoltFile;
   #lastRevision = 1;
 
-  /** Throws `failed-precondition` for the bbolt file of another program. */
-  constructor(path: string) {
+  /** Throws `failed-precondition` for the bbolt file of another program. See `BoltFile` for the descriptor. */
+  constructor(path: string, descriptor?: number) {
     this.#path = path;
-    this.#file = new BoltFile(path);
+    this.#file = new BoltFile(path, descriptor);
     try {
       if (this.#file.root.bucket(EtcdBucket.KEY) === undefined)
         throw new LatticeError("failed-precondition", `${path} is a bbolt database, but not one of etcd`);

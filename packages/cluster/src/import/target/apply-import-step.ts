@@ -1,0 +1,172 @@
+/**
+ * Applies the steps of an import.
+ *
+ * Rules
+ *  1. An import begins only in a key space that never had a key. From then on, only its steps change keys.
+ *  2. Only the steps of the latest run count, each once and in order.
+ *  3. A step is applied whole, or refused before it has changed anything.
+ *  4. Leases, users and roles take effect with the last step. So no lease can expire before clients renew it here.
+ */
+import { authpb, type EtcdError } from "@lattice/etcd-proto";
+import { verifyChange } from "@lattice/mvcc";
+import type { Table } from "@lattice/storage";
+import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../../auth/auth-rows.ts";
+import { NAME_BYTES_MAX, ROW_BYTES_MAX } from "../../auth/limits.ts";
+import {
+  Phase,
+  StagedRow_Kind as Kind,
+  type Auth,
+  type Begin,
+  type Changes,
+  type Finish,
+  type ImportState,
+  type ImportStep,
+  type Position,
+  type StagedRow,
+} from "../../gen/lattice/cluster/v1/import.ts";
+import { LEASE_TTL_MAX } from "../../limits.ts";
+import type { BatchParts } from "../../machine/batch.ts";
+import { META_TABLE } from "../../machine/meta-rows.ts";
+import { decodeLease } from "../../restore/etcd-buckets.ts";
+import { ERASED_ROWS_MAX } from "../limits.ts";
+import { importRefusal } from "./import-errors.ts";
+import { isUnderWay, readImport, stageRow, takeStaged, writeImport } from "./import-rows.ts";
+
+type Parts = Pick<BatchParts, "table" | "keys" | "auth" | "changes">;
+/** What a step changes in the state of the import. Undefined if the step is invalid. */
+type Progress = Partial<ImportState> | undefined;
+
+const START: Position = { main: 2, sub: 0 };
+/** No position follows it. */
+const SUB_LAST = 0xffff_ffff;
+
+export function applyImportStep(parts: Parts, step: ImportStep): ImportState | EtcdError {
+  const meta = parts.table(META_TABLE);
+  const state = readImport(meta);
+  const { run, seq, action } = step;
+  if (run === state.run && seq <= state.seq) return state;
+  const refusal =
+    action.oneofKind === "begin" ? refuseBegin(parts, state, action.begin) : refuseNext(state, step);
+  if (refusal !== undefined) return refusal;
+  const progress = perform(parts, state, step);
+  if (progress === undefined) return importRefusal("invalidStep");
+  const after = { ...state, ...progress, run, seq, compactRevision: parts.keys.compactRevision };
+  writeImport(meta, after);
+  parts.changes.isImportNew ||= isUnderWay(after) !== isUnderWay(state);
+  return after;
+}
+
+function refuseBegin({ keys }: Parts, state: ImportState, begin: Begin): EtcdError | undefined {
+  if (begin.previousRun !== state.run) return importRefusal("takenOver");
+  if (isUnderWay(state)) return begin.source === state.source ? undefined : importRefusal("otherSource");
+  return keys.isUnused ? undefined : importRefusal("notEmpty");
+}
+
+function refuseNext(state: ImportState, { run, seq }: ImportStep): EtcdError | undefined {
+  if (run !== state.run) return importRefusal("takenOver");
+  return isUnderWay(state) && seq === state.seq + 1 ? undefined : importRefusal("invalidStep");
+}
+
+function perform(parts: Parts, state: ImportState, { action }: ImportStep): Progress {
+  const { keys, table } = parts;
+  switch (action.oneofKind) {
+    case "begin":
+      takeStaged(table(META_TABLE));
+      return isUnderWay(state) ? {} : { phase: Phase.COPYING, source: action.begin.source, next: START };
+    case "erase":
+      return { phase: Phase.COPYING, next: keys.erase(ERASED_ROWS_MAX) ? undefined : START } as Progress;
+    case "changes":
+      return replay(parts, state, action.changes);
+    case "copied":
+      if (state.phase !== Phase.COPYING || state.next === undefined || action.copied < keys.revision)
+        return undefined;
+      keys.skipTo(action.copied);
+      return { phase: Phase.FOLLOWING, next: { main: action.copied + 1, sub: 0 } };
+    case "compact":
+      if (state.phase !== Phase.FOLLOWING || action.compact >= state.next!.main) return undefined;
+      keys.compact({ revision: BigInt(action.compact) });
+      parts.changes.hasCompacted = true;
+      return {};
+    case "stage":
+      if (!action.stage.rows.every(isValidRow)) return undefined;
+      for (const row of action.stage.rows) stageRow(table(META_TABLE), row);
+      return {};
+    case "finish":
+      return finish(parts, state, action.finish);
+    case "cancel":
+      if (state.next === undefined || !keys.isUnused) return undefined;
+      takeStaged(table(META_TABLE));
+      return { phase: Phase.NONE };
+    case undefined:
+      return undefined;
+  }
+}
+
+/** A snapshot has gaps where it was compacted. The changes that follow it have none. */
+function replay({ keys }: Parts, state: ImportState, { changes, endsRevision }: Changes): Progress {
+  let { next } = state;
+  if (next === undefined) return undefined;
+  for (const change of changes) {
+    const { main, sub } = change;
+    const isInOrder =
+      state.phase === Phase.COPYING
+        ? main > next.main || (main === next.main && sub >= next.sub)
+        : (main === next.main && sub === next.sub) || (main === next.main + 1 && sub === 0 && next.sub > 0);
+    if (!isInOrder || sub === SUB_LAST || verifyChange(change).kind !== "valid") return undefined;
+    next = { main, sub: sub + 1 };
+  }
+  for (const change of changes) keys.replay(change);
+  return { next: endsRevision && next.sub > 0 ? { main: next.main + 1, sub: 0 } : next };
+}
+
+function finish(parts: Parts, { phase, next }: ImportState, { revision, auth }: Finish): Progress {
+  if (phase !== Phase.FOLLOWING || next?.main !== revision + 1 || next.sub > 0) return undefined;
+  const { keys, table, changes } = parts;
+  const rows = takeStaged(table(META_TABLE));
+  for (const { kind, value } of rows) {
+    if (kind !== Kind.LEASE) continue;
+    const { id, ttlSeconds } = decodeLease(value);
+    keys.grantLease({ id, ttl: BigInt(ttlSeconds) });
+    changes.grantedLeases.push(keys.lease(id)!);
+  }
+  if (auth !== undefined) replaceUsers(parts, auth, rows);
+  return { phase: Phase.DONE };
+}
+
+function replaceUsers(
+  { table, auth }: Parts,
+  { isEnabled, revision }: Auth,
+  rows: readonly StagedRow[],
+): void {
+  replaceRows(
+    table(USER_TABLE),
+    rows.filter(({ kind }) => kind === Kind.USER),
+  );
+  replaceRows(
+    table(ROLE_TABLE),
+    rows.filter(({ kind }) => kind === Kind.ROLE),
+  );
+  writeEnabled(table, isEnabled);
+  // It must grow, so that callers who were admitted before are admitted again.
+  writeRevision(table, Math.max(revision, auth.revision + 1));
+  auth.reload();
+}
+
+function replaceRows(table: Table, rows: readonly StagedRow[]): void {
+  for (const key of Array.from(table.range(), ([each]) => each)) table.delete(key);
+  for (const { key, value } of rows) table.put(key, value);
+}
+
+function isValidRow({ kind, key, value }: StagedRow): boolean {
+  if (key.length === 0 || key.length > NAME_BYTES_MAX || value.length > ROW_BYTES_MAX) return false;
+  try {
+    if (kind === Kind.LEASE) {
+      const { id, ttlSeconds } = decodeLease(value);
+      return id !== 0n && ttlSeconds <= LEASE_TTL_MAX;
+    }
+    (kind === Kind.USER ? authpb.User : authpb.Role).fromBinary(value);
+    return kind === Kind.USER || kind === Kind.ROLE;
+  } catch {
+    return false;
+  }
+}
