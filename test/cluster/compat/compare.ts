@@ -1,11 +1,14 @@
 import type { Exchange, Transcript } from "./transcript.ts";
 
 export interface AllowedDifference {
-  readonly script: string;
+  /** Default: all scripts. */
+  readonly script?: string;
   readonly asked: RegExp;
   readonly reason: string;
   /** The parts of both answers to ignore. Default: everything. */
   readonly except?: RegExp;
+  /** Instead of `except`: what Lattice must answer. */
+  readonly answered?: RegExp;
 }
 
 export interface Difference {
@@ -41,9 +44,10 @@ function explains(
   allowed: AllowedDifference,
   { script, theirs, ours }: { script: string; theirs: Exchange | undefined; ours: Exchange | undefined },
 ): boolean {
-  if (allowed.script !== script || theirs === undefined || ours === undefined) return false;
+  if ((allowed.script ?? script) !== script || theirs === undefined || ours === undefined) return false;
   if (theirs.asked !== ours.asked || !allowed.asked.test(ours.asked)) return false;
-  const { except } = allowed;
+  const { except, answered } = allowed;
+  if (answered !== undefined) return answered.test(ours.answered);
   if (except === undefined) return true;
   return theirs.answered.replaceAll(except, "") === ours.answered.replaceAll(except, "");
 }

@@ -18,7 +18,7 @@ const { version, transcripts } = readRecorded();
 it.each(probes)(`$name answers as ${version} does`, async (probe) => {
   const { transcript, failure } = await runScript(probe, lattice(LATTICE));
   expect(failure).toBeUndefined();
-  const comparison = compare(probe.name, transcripts[probe.name]!, transcript, allowedDifferences);
+  const comparison = compare(probe.name, transcripts[probe.name]!, transcript, allowedDifferences["3.5"]);
   const open = comparison.differences.filter(({ allowed }) => allowed === undefined);
   expect(open.length, report([comparison], ["etcd", "lattice"])).toBe(0);
   expect(comparison.exchangeCount).toBeGreaterThan(20);

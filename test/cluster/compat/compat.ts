@@ -2,7 +2,9 @@
  * `pnpm compat`: runs the same scripts against etcd and Lattice, and compares the answers.
  *
  *     pnpm compat [--only NAME …] [--against etcd] [--report FILE]
- *     pnpm compat --record      stores etcd's answers to the probes, for machines without etcd
+ *     pnpm compat --record      stores the answers of etcd 3.5 to the probes, for machines without etcd
+ *
+ * It uses the etcd, etcdctl and etcdutl on the PATH.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +12,7 @@ import { parseArgs } from "node:util";
 import { etcd, lattice, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
 import { allowedDifferences } from "./allowed-differences.ts";
 import { compare, type Comparison } from "./compare.ts";
+import { seriesOf, type EtcdSeries } from "./etcd-series.ts";
 import { probes } from "./probes/all.ts";
 import { writeRecorded } from "./recorded.ts";
 import { report } from "./report.ts";
@@ -33,14 +36,19 @@ const { values } = parseArgs({
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(1));
 
 const missing = missingPrograms();
+const version = versionOf("etcd", "--version") ?? "";
+const installed = seriesOf(version);
 if (missing.length > 0) {
   console.error(`this comparison needs etcd; install ${missing.join(", ")}`);
   process.exitCode = 2;
+} else if (installed === undefined || (values.record && installed !== "3.5")) {
+  console.error(`found ${version}; put etcd ${values.record ? "3.5" : "3.4 or 3.5"} first on the PATH`);
+  process.exitCode = 2;
 } else if (values.record) await record();
-else await compareAll();
+else await compareAll(installed);
 
-async function compareAll(): Promise<void> {
-  const scripts: readonly Script[] = [...commands, ...probes];
+async function compareAll(series: EtcdSeries): Promise<void> {
+  const scripts: readonly Script[] = [...commands, ...probes].filter(({ since = series }) => since <= series);
   const wanted = scripts.filter(({ name }) => values.only?.includes(name) ?? true);
   if (wanted.length === 0) {
     console.error(`unknown script; available: ${scripts.map(({ name }) => name).join(", ")}`);
@@ -59,7 +67,7 @@ async function compareAll(): Promise<void> {
       console.error(`${script.name} failed on ${name}: ${String(failure)}`);
       process.exitCode = 1;
     }
-    comparisons.push(compare(script.name, theirs.transcript, ours.transcript, allowedDifferences));
+    comparisons.push(compare(script.name, theirs.transcript, ours.transcript, allowedDifferences[series]));
     tell(comparisons.at(-1)!);
   }
   const text = report(comparisons, ["etcd", values.against]);
@@ -81,7 +89,7 @@ async function record(): Promise<void> {
     transcripts[probe.name] = transcript;
     console.error(`${probe.name.padEnd(16)} ${transcript.length} answers`);
   }
-  writeRecorded({ version: versionOf("etcd", "--version")!, transcripts });
+  writeRecorded({ version, transcripts });
 }
 
 function missingPrograms(): string[] {

@@ -70,6 +70,8 @@ const MEANINGLESS: readonly (readonly [RegExp, string])[] = [
   [/"ts":"[^"]*"/g, '"ts":"<time>"'],
   [/"ts":[\d.]+/g, '"ts":"<time>"'],
   [/endpoint:\/\/client-[0-9a-f-]+\//g, "endpoint://client/"],
+  [/(?<=etcd-endpoints:\/\/)0x[0-9a-f]+/g, "client"],
+  [/(?<=LocalAddr: '127\.0\.0\.1:)\d+/g, "<port>"],
   [/passthrough:\/\/\/?/g, ""],
   [/("?\b[tT]ook"? *[=:]* *"?)\d[\d.]*(?:[mµn]?s)?/g, "$1<time>"],
   [/(?<=\| (?:true|false) \| )\d[\d.]*[mµn]?s(?= \|)/g, "<time>"],
@@ -81,6 +83,7 @@ const MEANINGLESS: readonly (readonly [RegExp, string])[] = [
   [/("?(?:raft(?:Applied)?Index|Raft(?:Applied)?Index)"? ?: ?"?)\d+/g, "$1<index>"],
   [/("?(?:dbSize(?:InUse)?|DBSize(?:InUse)?)"? ?: ?"?)\d+/g, "$1<size>"],
   [/("?[hH]ash"? ?: ?)\d+/g, "$1<hash>"],
+  [/(?<="TTL":")\d+(?=","grantedTTL")/g, "<some>"],
   [/remaining\(\d+s\)/g, "remaining(<some>s)"],
   [/("?(?:ttl|TTL)"? ?: ?)\d+(,"granted-ttl")/g, "$1<some>$2"],
 ];
@@ -103,8 +106,10 @@ function withoutRepeats(text: string): string {
 }
 
 /** The padding of table cells depends on their content. */
-function toPlainRow(line: string): string {
-  if (/^\+[-+]+\+$/.test(line)) return "+-+";
+function toPlainRow(drawn: string): string {
+  // etcdctl 3.5 draws its tables with box characters.
+  const line = drawn.replaceAll("│", "|");
+  if (/^\+[-+]+\+$|^[┌├└][─┬┼┴]+[┐┤┘]$/.test(line)) return "+-+";
   if (!/^\|.*\|$/.test(line)) return line;
   return `| ${line
     .slice(1, -1)

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Transcript } from "./transcript.ts";
 
-const FILE = join(import.meta.dirname, "recorded/etcd-3.4.json");
+const FILE = join(import.meta.dirname, "recorded/etcd-3.5.json");
 
 export interface Recorded {
   readonly version: string;

@@ -153,6 +153,18 @@ export class Side implements AsyncDisposable {
     return id;
   }
 
+  /** Waits until a member that joins has announced its client address. */
+  async untilStarted(id: bigint): Promise<void> {
+    using client = new EtcdClient(this.leader.address);
+    const giveUpAt = performance.now() + PATIENCE_MS;
+    while (performance.now() < giveUpAt) {
+      const { members } = await client.call(calls.memberList, {});
+      if (members.find((each) => each.id === id)!.clientURLs.length > 0) return;
+      await delay(RETRY_MS);
+    }
+    throw new Error("the new member does not announce its client address");
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const child of this.#running) child.kill("SIGKILL");
     await this.cluster.end();

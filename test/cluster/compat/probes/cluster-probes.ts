@@ -44,7 +44,7 @@ export async function clusterProbes(prober: Prober): Promise<void> {
 }
 
 /** etcd is healthy only after all members have been connected for five seconds. */
-async function untilHealthy(prober: Prober, known: string): Promise<void> {
+export async function untilHealthy(prober: Prober, known: string): Promise<void> {
   for (;;) {
     try {
       await prober.client().call(rpcs.memberAdd, { peerURLs: [known], isLearner: true });

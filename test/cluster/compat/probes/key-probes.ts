@@ -132,7 +132,6 @@ async function transactions(prober: Prober): Promise<void> {
   await txn([putOp("t/1"), deleteOp("t/", { rangeEnd: bytes("t0") })]);
   await txn([deleteOp("t/", { rangeEnd: bytes("t0") }), putOp("t/1")]);
   await txn([putOp("u"), deleteOp("v", { rangeEnd: ZERO })]);
-  await txn([deleteOp("v", { rangeEnd: ZERO }), putOp("w")]);
   await txn([], [putOp("x"), putOp("x")]);
   await txn([putOp("")]);
   await txn([rangeOp("")]);

@@ -25,7 +25,10 @@ export async function leaseProbes(prober: Prober): Promise<void> {
   const known = await prober.ask(rpcs.leaseTimeToLive, { id: 7n, keys: true }, { isSilent: true });
   prober.side.note(
     "time to live of 7",
-    `${known?.grantedTTL} ${known?.keys.map((key) => Buffer.from(key)).join(" ")}`,
+    `${known?.grantedTTL} ${known?.keys
+      .map((key) => Buffer.from(key).toString())
+      .toSorted()
+      .join(" ")}`,
   );
   await keepAlive(prober);
   await prober.ask(rpcs.leaseRevoke, { id: 7n });

@@ -18,6 +18,9 @@ function rpc<Request extends object, Response extends object>(
 export const rpcs = {
   ...calls,
   hash: rpc("/etcdserverpb.Maintenance/Hash", pb.HashRequest, pb.HashResponse),
+  downgrade: rpc("/etcdserverpb.Maintenance/Downgrade", pb.DowngradeRequest, pb.DowngradeResponse),
+  // The probe that calls all methods by name skips it, because etcd 3.4 does not have it.
+  isAuthEnabled: rpc("/etcdserverpb.Auth/AuthStatus", pb.AuthStatusRequest, pb.AuthStatusResponse),
   authEnable: rpc("/etcdserverpb.Auth/AuthEnable", pb.AuthEnableRequest, pb.AuthEnableResponse),
   authDisable: rpc("/etcdserverpb.Auth/AuthDisable", pb.AuthDisableRequest, pb.AuthDisableResponse),
   authenticate: rpc("/etcdserverpb.Auth/Authenticate", pb.AuthenticateRequest, pb.AuthenticateResponse),

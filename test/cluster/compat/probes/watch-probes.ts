@@ -22,7 +22,7 @@ export async function watchProbes(prober: Prober): Promise<void> {
   await compacted(prober);
 }
 
-function create(request: Parameters<typeof pb.WatchCreateRequest.create>[0]): pb.WatchRequest {
+export function create(request: Parameters<typeof pb.WatchCreateRequest.create>[0]): pb.WatchRequest {
   return {
     requestUnion: { oneofKind: "createRequest", createRequest: pb.WatchCreateRequest.create(request ?? {}) },
   };

@@ -1,5 +1,8 @@
 import type { Side } from "../side.ts";
 
+/** etcd lists the keys of a lease in random order. */
+const EITHER_KEY = [/leased\/[12]|bGVhc2VkLz[EI]=/g, "<key>"] as const;
+
 export async function leases(side: Side): Promise<void> {
   const ctl = (...words: string[]) => side.run(words);
   await ctl("lease", "list");
@@ -12,10 +15,10 @@ export async function leases(side: Side): Promise<void> {
   await ctl("get", "leased/1", "-w", "json");
   await ctl("get", "leased/1", "-w", "fields");
   await ctl("lease", "timetolive", id);
-  await ctl("lease", "timetolive", id, "--keys");
+  await side.run(["lease", "timetolive", id, "--keys"], { mask: [EITHER_KEY] });
   for (const format of ["json", "fields", "table"]) {
     await side.run(["lease", "timetolive", id, "--keys", "-w", format], {
-      mask: [[/("?(?:ttl|TTL)"? ?: ?)\d+/g, "$1<some>"]],
+      mask: [[/("?(?:ttl|TTL)"? ?: ?)\d+/g, "$1<some>"], EITHER_KEY],
     });
   }
   await ctl("put", "leased/2", "z", "--ignore-lease");

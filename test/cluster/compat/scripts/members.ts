@@ -46,7 +46,7 @@ async function learner(side: Side): Promise<void> {
   await side.run(["member", "add", "n5", "--learner", "--peer-urls=http://127.0.0.1:2"]);
   await side.run(["member", "promote", id.toString(16)]);
   const member = side.join(seat);
-  await untilStarted(side, id);
+  await side.untilStarted(id);
   await side.run(["put", "while-learning", "1"]);
   await side.run(["get", "while-learning", "--consistency=s"], { at: [member.address], isSilent: true });
   // etcdctl retries until its timeout, and either error can come last.
@@ -61,16 +61,6 @@ async function learner(side: Side): Promise<void> {
   await side.cluster.untilServing(member);
   await side.run(["get", "while-learning"], { at: [member.address] });
   await side.run(["endpoint", "health"], { at: side.addresses, isSorted: true });
-}
-
-async function untilStarted(side: Side, id: bigint): Promise<void> {
-  using client = new EtcdClient(side.leader.address);
-  for (let tries = 0; tries < TRIES; tries++) {
-    const { members: list } = await client.call(calls.memberList, {});
-    if (list.find((each) => each.id === id)!.clientURLs.length > 0) return;
-    await delay(RETRY_MS);
-  }
-  throw new Error("the learner does not announce its client address");
 }
 
 async function promoted(side: Side, id: bigint): Promise<void> {
@@ -95,12 +85,19 @@ async function voter(side: Side): Promise<void> {
   const id = await side.nameMember("n5", url);
   side.note("etcdctl member add n5", sortedCluster(side.mask.apply(added)));
   await side.run(["member", "list"], { isSorted: true });
-  await side.run(["member", "add", "n6", "--peer-urls=http://127.0.0.1:3"]);
+  await addWhileOneIsDown(side);
   await side.run(["member", "update", id.toString(16), "--peer-urls=http://127.0.0.1:4"]);
   await side.run(["member", "list"], { isSorted: true });
   await side.run(["member", "remove", id.toString(16)]);
   await side.run(["member", "remove", id.toString(16)]);
   await side.run(["member", "promote", id.toString(16)]);
+}
+
+/** Whether this is accepted depends on the version, so the member is removed again. */
+async function addWhileOneIsDown(side: Side): Promise<void> {
+  const { out } = await side.run(["member", "add", "n6", "--peer-urls=http://127.0.0.1:3"]);
+  const id = /^Member +([0-9a-f]+) added/.exec(out)?.[1];
+  if (id !== undefined) await side.run(["member", "remove", id], { isSilent: true });
 }
 
 async function addRetried(side: Side, words: readonly string[]): Promise<string> {

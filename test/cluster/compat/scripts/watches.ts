@@ -23,7 +23,7 @@ export async function watches(side: Side): Promise<void> {
   await seen(side, ["watch", "a", "c", "--rev=1"], /\n3\n/);
   await seen(side, ["watch", "a", "--rev=1", "-w", "json"], /"Mw=="/);
   await seen(side, ["watch", "", "--prefix", "--rev=1", "-w", "json"], /bGFzdA==/);
-  await seen(side, ["watch", "a", "--rev=1", "-w", "fields"], /"Value" : "3"/);
+  await seen(side, ["watch", "a", "--rev=1", "-w", "fields"], /"Value" : "3"\n"Lease" : 0\n/);
   await seen(side, ["watch", "a", "--rev=1", "--hex"], /x33/);
   await side.run(["watch"]);
   await side.run(["watch", "a", "b", "c"]);
