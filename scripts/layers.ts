@@ -16,7 +16,7 @@ import { parseSync, Visitor } from "oxc-parser";
 /** From top to bottom. Each package lists the workspace packages that its `src` may import. */
 export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
-    "apps/cli": ["model", "proto", "check", "api", "runtime", "cluster", "etcd-proto"],
+    "apps/cli": ["model", "proto", "check", "api", "net", "runtime", "cluster", "etcd-proto"],
     "apps/web": ["model", "proto", "api", "http-client"],
     "examples/counter-store": ["store"],
     "examples/editor-page": ["browser", "runtime", "yjs"],
@@ -40,8 +40,6 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "api",
       "http",
     ],
-  },
-  {
     cluster: [
       "model",
       "proto",
@@ -55,7 +53,10 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "mvcc",
       "etcd-proto",
       "grpc-front",
+      "http",
     ],
+  },
+  {
     browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
     http: ["model", "proto", "store", "api"],
     "http-client": ["model", "store", "api"],

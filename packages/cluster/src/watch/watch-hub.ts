@@ -35,6 +35,7 @@ export class WatchHub {
   readonly #served = new Set<WatchStream>();
   #isServing = false;
   #revisionsLeft = 0;
+  #watcherCount = 0;
 
   constructor(history: WatchHistory, revision: number) {
     this.#history = history;
@@ -44,6 +45,14 @@ export class WatchHub {
   /** Everything up to this revision has been published. */
   get revision(): number {
     return this.#revision;
+  }
+
+  get watcherCount(): number {
+    return this.#watcherCount;
+  }
+
+  get laggingCount(): number {
+    return this.#watcherCount - [...this.#synced].length;
   }
 
   get firstRevision(): number {
@@ -77,11 +86,13 @@ export class WatchHub {
   }
 
   begin(watcher: Watcher): void {
+    this.#watcherCount += 1;
     if (watcher.next > this.#revision) this.#synced.add(watcher.options.range, watcher);
     else watcher.stream.lags(watcher);
   }
 
   end(watcher: Watcher): void {
+    this.#watcherCount -= 1;
     this.#synced.delete(watcher.options.range, watcher);
   }
 
