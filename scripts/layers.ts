@@ -54,6 +54,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "etcd-proto",
       "grpc-front",
       "http",
+      "bbolt",
     ],
   },
   {
@@ -113,6 +114,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     check: ["model"],
     "grpc-front": ["model"],
     "etcd-proto": ["model"],
+    bbolt: ["model"],
   },
   { model: [], proto: [] },
 ];

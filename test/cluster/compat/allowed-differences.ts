@@ -11,7 +11,7 @@ const FROM_BOTH: readonly AllowedDifference[] = [
   {
     script: "maintenance",
     asked: /^etcdctl snapshot status/,
-    reason: "Lattice has its own backup format; `snapshot status` reads etcd's database file",
+    reason: "the count of keys includes etcd's rows about members, which Lattice leaves out",
   },
   {
     asked: /endpoint status|Maintenance\/Status/,
