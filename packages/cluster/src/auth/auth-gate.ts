@@ -4,10 +4,11 @@
  * A caller is identified by the token in the call, or else by the common name of its client certificate. As
  * in etcd, an unknown token is refused even if authentication is disabled.
  */
-import { EtcdError, GrpcCode } from "@lattice/etcd-proto";
+import { EtcdError } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import type { RequestUser } from "../machine/request.ts";
 import type { AuthState } from "./auth-state.ts";
+import type { JwtTokens } from "./jwt-tokens.ts";
 import { refuseKnown } from "./key-checks.ts";
 import { TOKEN_WAIT_MS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
@@ -17,6 +18,8 @@ type Found = RequestUser | undefined;
 
 export interface AuthGateOptions {
   readonly auth: AuthState;
+  /** If set, only these tokens are accepted. */
+  readonly jwt?: JwtTokens | undefined;
   /** The last log index that this member has applied. */
   readonly appliedIndex: () => number;
   /** Resolves when this member has applied `index`. Rejects when the signal is aborted. */
@@ -35,8 +38,9 @@ export class AuthGate {
    * token at any moment. Throws or rejects with "invalid auth token".
    */
   callerOf(call: Caller): Found | Promise<Found> {
-    const token = call.metadata.get("token") ?? call.metadata.get("authorization");
+    const token = call.metadata.get("token") ?? withoutScheme(call.metadata.get("authorization"));
     if (token === undefined) return this.#named(call.commonName);
+    if (this.#options.jwt !== undefined) return this.#subjectOf(token, this.#options.jwt);
     return this.#holderOf(token) ?? this.#whenKnown(token, call.signal);
   }
 
@@ -46,6 +50,7 @@ export class AuthGate {
    */
   async nameOf(call: Caller): Promise<string | undefined> {
     const user = await this.callerOf(call);
+    if (this.#isOutdated(user)) throw EtcdError.of("authOldRevision");
     return user?.name ?? (call.commonName === "" ? undefined : call.commonName);
   }
 
@@ -58,22 +63,20 @@ export class AuthGate {
     return user === undefined ? attempt(user) : this.#repeat(call, user, attempt);
   }
 
-  /** Rejects if the caller is not an administrator. */
-  async admitAdministrator(call: Caller): Promise<void> {
-    await this.asCaller(call, (user) => throwIf(this.#options.auth.refuseAdministrator(user)));
+  /**
+   * Like `asCaller`, and rejects if the caller is not an administrator. A request that `attempt` proposes
+   * with the user is refused if users or roles change before it is applied, so the check cannot be outdated.
+   */
+  async asAdministrator<T>(call: Caller, attempt: (user: Found) => T | Promise<T>): Promise<T> {
+    return await this.asCaller(call, (user) => {
+      throwIf(this.#options.auth.refuseAdministrator(user));
+      return attempt(user);
+    });
   }
 
-  /**
-   * Like `admitAdministrator`, with the errors of etcd's Maintenance service, which have another code and
-   * prefix.
-   */
-  async admitMaintainer(call: Caller): Promise<void> {
-    try {
-      await this.admitAdministrator(call);
-    } catch (error) {
-      if (!(error instanceof EtcdError)) throw error;
-      throw new EtcdError(GrpcCode.UNKNOWN, error.message.replace(/^etcdserver: /, "auth: "));
-    }
+  /** Rejects if the caller is not an administrator. */
+  admitAdministrator(call: Caller): Promise<void> {
+    return this.asAdministrator(call, () => undefined);
   }
 
   /** Rejects if authentication is enabled and the caller is not a known user. */
@@ -93,6 +96,7 @@ export class AuthGate {
       } catch (error) {
         if (!isOldRevision(error) || call.signal.aborted) throw error;
         user = await this.callerOf(call);
+        if (this.#isOutdated(user)) throw error;
       }
     }
   }
@@ -101,6 +105,22 @@ export class AuthGate {
     const { auth } = this.#options;
     if (commonName === undefined || commonName === "" || !auth.isEnabled) return undefined;
     return { name: commonName, authRevision: auth.revision };
+  }
+
+  /** As in etcd, an invalid token does no harm while authentication is disabled. */
+  #subjectOf(token: string, jwt: JwtTokens): Found {
+    const { auth } = this.#options;
+    const user = jwt.verify(token);
+    if (user === undefined && auth.isEnabled) throw EtcdError.of("invalidAuthToken");
+    // The issuer may be ahead of this member, and permissions are checked at this member's revision.
+    return user && { name: user.name, authRevision: Math.min(user.authRevision, auth.revision) };
+  }
+
+  /** A JSON Web Token cannot be revoked. Instead, every change of users or roles makes its owner log in again. */
+  #isOutdated(user: Found): boolean {
+    const { auth, jwt } = this.#options;
+    if (jwt === undefined || user === undefined || !auth.isEnabled) return false;
+    return user.authRevision < auth.revision;
   }
 
   #holderOf(token: string): Found {
@@ -123,6 +143,11 @@ export class AuthGate {
     if (holder === undefined) throw EtcdError.of("invalidAuthToken");
     return holder;
   }
+}
+
+/** HTTP clients send `Bearer TOKEN`. The name of the scheme is not case-sensitive. */
+function withoutScheme(authorization: string | undefined): string | undefined {
+  return authorization?.replace(/^Bearer +/i, "");
 }
 
 function throwIf(refusal: EtcdError | undefined): void {

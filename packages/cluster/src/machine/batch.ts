@@ -18,6 +18,7 @@ import { applyImportStep } from "../import/target/apply-import-step.ts";
 import { stillImporting } from "../import/target/import-errors.ts";
 import { isUnderWay, readImport } from "../import/target/import-rows.ts";
 import { SWEPT_CHANGES_MAX } from "../limits.ts";
+import { hasPut } from "../services/check-kv-request.ts";
 import type { Sessions } from "../sessions/sessions.ts";
 import { applyStoreRequest, type StoreChange, type StoreTypes } from "../store/apply-store-request.ts";
 import type { StoreRequest } from "../store/store-request.ts";
@@ -57,6 +58,7 @@ export class BatchChanges {
   readonly stores: StoreChange[] = [];
   /** The revision of the keys after the batch. */
   revision = 0;
+  createdKeyCount = 0;
   areMembersNew = false;
   areAlarmsNew = false;
   isVersionNew = false;
@@ -269,12 +271,4 @@ export class Batch {
         return undefined;
     }
   }
-}
-
-function hasPut({ success, failure }: etcdserverpb.TxnRequest): boolean {
-  return [...success, ...failure].some(
-    ({ request }) =>
-      request.oneofKind === "requestPut" ||
-      (request.oneofKind === "requestTxn" && hasPut(request.requestTxn)),
-  );
 }

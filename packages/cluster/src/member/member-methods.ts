@@ -12,6 +12,7 @@ import { lockService } from "../lock-election/lock-service.ts";
 import { clusterService } from "../services/cluster-service.ts";
 import { healthService } from "../services/health-service.ts";
 import type { RequestSession } from "../machine/request.ts";
+import { FIRST_VERSION } from "../machine/version-row.ts";
 import { kvService } from "../services/kv-service.ts";
 import { leaseService } from "../services/lease-service.ts";
 import { maintenanceService } from "../services/maintenance-service.ts";
@@ -37,7 +38,7 @@ const SERVICES = [
 
 export function memberMethods(
   parts: MemberParts,
-  { passwordCost }: Pick<ClusterMemberOptions, "passwordCost"> = {},
+  { passwordCost, requestBytesMax, txnOpsMax, watchProgressMs }: Partial<ClusterMemberOptions> = {},
 ): ReadonlyMap<string, Method> {
   const methods = new Map<string, Method>();
   const add = (service: Iterable<readonly [string, Method]>): void => {
@@ -50,11 +51,14 @@ export function memberMethods(
   const reader = new AuthorizedReader(machine, gate);
   const swept = (): Promise<void> => sweeper.finished();
   const wasDone = (session: RequestSession): boolean => machine.sessions.has(session);
-  add(kvService({ member, gate, reader, header, term, checkRoom, wasDone, swept }));
+  add(
+    kvService({ member, gate, reader, header, term, checkRoom, wasDone, swept, requestBytesMax, txnOpsMax }),
+  );
   add(
     watchService({
       member,
       hub,
+      progressMs: watchProgressMs,
       header,
       term,
       leader,
@@ -68,7 +72,8 @@ export function memberMethods(
       gate,
       leader,
       clock: parts.leases.clock,
-      leases: () => Array.from(machine.keys.leases(), ({ id }) => id),
+      leases: (call) => reader.leases(call),
+      permit: (call) => reader.renewalPermit(call),
       keysOf: (call, id) => reader.leaseKeys(call, id),
       ttlMin: BigInt(Math.ceil((1.5 * parts.electionTimeoutMs) / 1000)),
       freshId: () => readU64be(randomBytes(8)) >> 1n || 1n,
@@ -82,6 +87,7 @@ export function memberMethods(
       member,
       gate,
       status: () => statusOf(parts),
+      isStatusPublic: () => machine.versions.inForce === FIRST_VERSION,
       defragment: () => defragment(parts),
       hash: () => hashState(parts),
       hashKeys: (revision) => hashKeys(parts, revision),
@@ -89,7 +95,15 @@ export function memberMethods(
       moveLeader: (to) => leadership.transfer(to),
     }),
   );
-  add(authService({ auth: machine.auth, gate, member, passwords: new Passwords({ cost: passwordCost }) }));
+  add(
+    authService({
+      auth: machine.auth,
+      gate,
+      member,
+      jwt: parts.jwt,
+      passwords: new Passwords({ cost: passwordCost }),
+    }),
+  );
   add(importService(parts));
   add(lockService(methods));
   add(electionService(methods));

@@ -5,16 +5,14 @@ import type { CallContext } from "@lattice/grpc-front";
 import { crc32 } from "@lattice/model";
 import { NOBODY } from "@lattice/raft";
 import { wantedFormat } from "../restore/snapshot-format.ts";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../services/etcd-version.ts";
 import type { Snapshot } from "../services/maintenance-service.ts";
 import type { MemberParts } from "./member-parts.ts";
-
-/** The version of etcd whose API this is. Clients use it to detect features. */
-const ETCD_VERSION = "3.4.23";
 
 const ALARM_NAMES: Readonly<Record<number, string>> = etcdserverpb.AlarmType;
 
 export function statusOf(parts: MemberParts): Omit<etcdserverpb.StatusResponse, "header"> {
-  const { machine, node, members, release, space } = parts;
+  const { machine, node, members, release, space, quotaBytes } = parts;
   const { size } = space;
   size.measure();
   const { leader, term, commit, applied } = node.status();
@@ -33,6 +31,9 @@ export function statusOf(parts: MemberParts): Omit<etcdserverpb.StatusResponse, 
     raftAppliedIndex: BigInt(applied),
     errors,
     isLearner: members.isLearner,
+    storageVersion: ETCD_CLUSTER_VERSION,
+    dbSizeQuota: BigInt(quotaBytes),
+    downgradeInfo: { enabled: false, targetVersion: "" },
     release: { name: release, supportedVersion, clusterVersion },
   };
 }

@@ -1,4 +1,5 @@
 /** etcd's Watch service: a stream on which a client starts and cancels watches. */
+import { once } from "node:events";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { StreamCall } from "@lattice/grpc-front";
 import { WATCH_PROGRESS_MS } from "../limits.ts";
@@ -19,6 +20,7 @@ export interface WatchServiceOptions {
   readonly header: HeaderWriter;
   readonly term: () => number;
   readonly leader: LeaderWatch;
+  readonly progressMs?: number | undefined;
   /**
    * Identifies the caller and returns its permission for these keys. Throws an `EtcdError` if the caller's
    * token is invalid.
@@ -47,7 +49,7 @@ async function serve(options: WatchServiceOptions, call: StreamCall): Promise<vo
     member.admit(call);
     const fault = Promise.withResolvers<never>();
     const stream = new WatchStream({ hub, sink: call, header, term, failed: fault.reject });
-    const progress = setInterval(() => stream.reportIdle(), WATCH_PROGRESS_MS);
+    const progress = setInterval(() => stream.reportIdle(), options.progressMs ?? WATCH_PROGRESS_MS);
     progress.unref();
     const leavePermissions = options.onPermissionsChanged(() => stream.recheck());
     try {
@@ -63,7 +65,7 @@ async function serve(options: WatchServiceOptions, call: StreamCall): Promise<vo
   }
 }
 
-/** Handles the client's requests until it ends the call. */
+/** Handles the client's requests. The watches continue after the last one, until the call is over. */
 async function obey(options: WatchServiceOptions, call: StreamCall, stream: WatchStream): Promise<void> {
   for await (const bytes of call.requests) {
     const { requestUnion: request } = decodeMessage(etcdserverpb.WatchRequest, bytes);
@@ -80,6 +82,7 @@ async function obey(options: WatchServiceOptions, call: StreamCall, stream: Watc
       case undefined:
     }
   }
+  if (!call.signal.aborted) await once(call.signal, "abort");
 }
 
 interface Creation {
@@ -89,6 +92,10 @@ interface Creation {
 }
 
 async function create(options: WatchServiceOptions, { call, stream, request }: Creation): Promise<void> {
+  if (request.startRevision < 0n) {
+    stream.refuseStart();
+    return;
+  }
   // As in etcd, an empty key means the first possible key.
   const key = request.key.length === 0 ? FIRST_KEY : request.key;
   const { rangeEnd } = request;

@@ -10,7 +10,8 @@
  *  2. All events of a revision are in one response. If the watch accepts fragments, no other response of the
  *     watch comes between them.
  *  3. While it is synced, it has received everything up to the revision of the hub.
- *  4. A progress report names a revision only after everything up to it was sent.
+ *  4. A progress report names a revision only after everything up to it was sent, and none before the
+ *     first revision that the client asked for.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { LAGGING_REVISIONS_MAX, WATCH_RESPONSE_BYTES } from "../limits.ts";
@@ -34,6 +35,7 @@ export class WatchHub {
   readonly #served = new Set<WatchStream>();
   #isServing = false;
   #revisionsLeft = 0;
+  #watcherCount = 0;
 
   constructor(history: WatchHistory, revision: number) {
     this.#history = history;
@@ -43,6 +45,14 @@ export class WatchHub {
   /** Everything up to this revision has been published. */
   get revision(): number {
     return this.#revision;
+  }
+
+  get watcherCount(): number {
+    return this.#watcherCount;
+  }
+
+  get laggingCount(): number {
+    return this.#watcherCount - [...this.#synced].length;
   }
 
   get firstRevision(): number {
@@ -76,11 +86,13 @@ export class WatchHub {
   }
 
   begin(watcher: Watcher): void {
+    this.#watcherCount += 1;
     if (watcher.next > this.#revision) this.#synced.add(watcher.options.range, watcher);
     else watcher.stream.lags(watcher);
   }
 
   end(watcher: Watcher): void {
+    this.#watcherCount -= 1;
     this.#synced.delete(watcher.options.range, watcher);
   }
 
