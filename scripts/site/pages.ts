@@ -46,6 +46,7 @@ export const SECTIONS: readonly Section[] = [
       page("Files", "docs/files.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster.md"),
+      page("Back up a cluster", "docs/cluster-backup.md"),
       page("Security", "docs/security.md"),
       page("Performance", "docs/performance.md"),
     ],

@@ -2,6 +2,7 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import { LatticeError } from "@lattice/model";
+import { stillImporting } from "../import/target/import-errors.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import { TEXT_HEADERS, textReply, type Reply } from "./reply.ts";
 
@@ -118,7 +119,7 @@ async function checkQuorumRead(parts: Parts): Promise<string | undefined> {
   } catch (error) {
     return LatticeError.from(error).message;
   }
-  return checkLocalRead(parts);
+  return parts.machine.isImporting ? stillImporting().message : checkLocalRead(parts);
 }
 
 function checkLocalRead({ machine }: Parts): string | undefined {

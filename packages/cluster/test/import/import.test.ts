@@ -92,6 +92,9 @@ it("the cluster refuses clients until the switch, also after a restart, and then
   await restartTarget();
   for (const call of [put(targets.get("one"), "a", "b"), range(targets.get("one"), "a")].map(refusal))
     expect(await call).toMatch(/^14 lattice: the cluster is importing/);
+  const url = `http://${addressOf(targets).endpoints[0]}`;
+  expect([(await fetch(`${url}/livez`)).status, (await fetch(`${url}/readyz`)).status]).toEqual([200, 503]);
+  expect((await fetch(`${url}/v3/kv/range`, { method: "POST", body: '{"key":"YQ=="}' })).status).toBe(503);
   await importEtcd(optionsOf({ switches: true }));
   expect(kinds()).not.toContain("copied");
   const target = await clientOf(targets);

@@ -16,10 +16,11 @@ export class MemberCounts {
   deletedKeys = 0;
   grantedLeases = 0;
   revokedLeases = 0;
-  /** How often a snapshot from the leader has replaced the state. */
+  /** How often a snapshot from the leader, or an import, has replaced the state. */
   replacedStates = 0;
 
-  applied({ events, createdKeyCount, grantedLeases, revokedLeases }: BatchChanges): void {
+  applied({ events, createdKeyCount, grantedLeases, revokedLeases, isImportNew }: BatchChanges): void {
+    if (isImportNew) this.replacedStates += 1;
     for (const { isDelete } of events) {
       if (isDelete) this.deletedKeys += 1;
       else this.puts += 1;

@@ -9,7 +9,12 @@ import type { ClusterClient } from "../../client/index.ts";
 import { TrailingChecksum } from "../../client/trailing-checksum.ts";
 import { EtcdDatabase } from "../../restore/etcd-database.ts";
 import { HASH_TIMEOUT_MS, LEASES_AT_ONCE } from "../limits.ts";
-import { hashOf, type KeysHash } from "./keys-hash.ts";
+
+export interface KeysHash {
+  readonly hash: number;
+  readonly revision: number;
+  readonly compactRevision: number;
+}
 
 const FIRST_KEY = Uint8Array.of(0);
 
@@ -82,9 +87,17 @@ export class EtcdSource {
   }
 
   async hash(): Promise<KeysHash> {
-    return hashOf(
-      await this.#client.maintenance.hashKV({}, { ...this.#options, timeoutMs: HASH_TIMEOUT_MS }),
+    const options = { ...this.#options, timeoutMs: HASH_TIMEOUT_MS };
+    const { hash, header, hashRevision, compactRevision } = await this.#client.maintenance.hashKV(
+      {},
+      options,
     );
+    // Before 3.6, etcd gives the revision of the hash only in the header.
+    return {
+      hash,
+      revision: Number(hashRevision || header!.revision),
+      compactRevision: Number(compactRevision),
+    };
   }
 
   /** Each has its full TTL left, because clients may renew it at etcd until they move. */

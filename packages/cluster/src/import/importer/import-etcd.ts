@@ -29,6 +29,8 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
   const { target, fence, tell, signal } = parts;
   const source = await connect(parts);
   if (isDone(parts, source)) return { revision: target.revision };
+  if ((await target.untilCapable()) === source)
+    throw new LatticeError("invalid-argument", "--from and --endpoints name the same cluster");
   if (await ofEtcd(() => fence.isRaisedByOther()))
     tell({ kind: "warning", text: `etcd refuses writes because of an unfinished switch: ${HOW_TO_UNFENCE}` });
   await target.begin(source);
@@ -57,7 +59,6 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
 export async function abortImport(options: ImportOptions): Promise<void> {
   await using parts = await openImportParts(options);
   const { source, target, fence, tell } = parts;
-  await target.connect();
   await target.refresh();
   if (!isUnderWay(target.state)) {
     const why = target.state.phase === Phase.DONE ? "the import is finished" : "the cluster is not importing";
@@ -82,8 +83,6 @@ async function connect({ source, target }: ImportParts): Promise<bigint> {
     await source.hasUsersOrRoles();
     return await source.header();
   });
-  if ((await target.connect()) === clusterId)
-    throw new LatticeError("invalid-argument", "--from and --endpoints name the same cluster");
   await target.refresh();
   return clusterId;
 }

@@ -124,9 +124,9 @@ export class ImportRun {
     const { hash, revision, compactRevision } = await source.hash();
     await follower.reach(revision);
     await target.compact(compactRevision);
-    // The compacted revision can be hashed only as the latest one.
-    const own = await target.hash(revision > target.state.compactRevision ? revision : 0);
-    if (own.hash !== hash || own.revision !== revision) return false;
+    // A member of etcd that is behind may have answered.
+    if (compactRevision < target.state.compactRevision || (await target.hash(revision)) !== hash)
+      return false;
     tell({ kind: "verified", revision });
     return true;
   }

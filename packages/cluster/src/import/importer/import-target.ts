@@ -17,7 +17,6 @@ import {
   VERSION_WAIT_MS,
 } from "../limits.ts";
 import { importRefusal } from "../target/import-errors.ts";
-import { hashOf, type KeysHash } from "./keys-hash.ts";
 
 const [GET, ADVANCE] = Import.methods as [MethodInfo, MethodInfo];
 
@@ -44,13 +43,11 @@ export class ImportTarget {
     return this.#ownRuns.has(this.state.run);
   }
 
-  /** Returns the cluster's id once it supports imports. */
-  async connect(): Promise<bigint> {
+  /** Returns the cluster's id once its version allows imports. */
+  async untilCapable(): Promise<bigint> {
     for (const patience = AbortSignal.timeout(VERSION_WAIT_MS); ;) {
       const { release, header } = await this.#client.maintenance.status({}, this.#options);
-      if (release === undefined)
-        throw unsupported("--endpoints must name a cluster of this version of Lattice");
-      if (release.clusterVersion >= IMPORT_VERSION) return header!.clusterId;
+      if (release!.clusterVersion >= IMPORT_VERSION) return header!.clusterId;
       if (patience.aborted)
         throw unsupported(
           `an import needs cluster version ${IMPORT_VERSION}: start or update all members (see: cluster status)`,
@@ -62,7 +59,14 @@ export class ImportTarget {
   async refresh(): Promise<void> {
     await this.#last.catch(() => {});
     this.#last = Promise.resolve();
-    this.state = (await this.#client.call(GET, {}, this.#options)) as ImportState;
+    try {
+      this.state = (await this.#client.call(GET, {}, this.#options)) as ImportState;
+    } catch (error) {
+      if (!(error instanceof EtcdError) || error.code !== GrpcCode.UNIMPLEMENTED) throw error;
+      throw unsupported(
+        "--endpoints names etcd or an older Lattice, which cannot import: name the new cluster",
+      );
+    }
   }
 
   /** An importer that has no changes to send learns only in this way that another has taken over. */
@@ -115,12 +119,11 @@ export class ImportTarget {
       await this.step({ oneofKind: "stage", stage: { rows } });
   }
 
-  /** Revision 0 is the latest. */
-  async hash(revision: number): Promise<KeysHash> {
+  async hash(revision: number): Promise<number> {
     // The member that answers may not be the one that applied the last step.
     await this.#client.call(GET, {}, this.#options);
     const options = { ...this.#options, timeoutMs: HASH_TIMEOUT_MS };
-    return hashOf(await this.#client.maintenance.hashKV({ revision: BigInt(revision) }, options));
+    return (await this.#client.maintenance.hashKV({ revision: BigInt(revision) }, options)).hash;
   }
 
   async isAuthEnabled(): Promise<boolean> {

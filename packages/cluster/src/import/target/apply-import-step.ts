@@ -74,7 +74,7 @@ function perform(parts: Parts, state: ImportState, { action }: ImportStep): Prog
       takeStaged(table(META_TABLE));
       return isUnderWay(state) ? {} : { phase: Phase.COPYING, source: action.begin.source, next: START };
     case "erase":
-      return { phase: Phase.COPYING, next: keys.erase(ERASED_ROWS_MAX) ? undefined : START } as Progress;
+      return { phase: Phase.COPYING, next: keys.erase(ERASED_ROWS_MAX) ? undefined : START };
     case "changes":
       return replay(parts, state, action.changes);
     case "copied":
