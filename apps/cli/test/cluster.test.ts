@@ -223,6 +223,24 @@ describe("members", () => {
   });
 });
 
+test.each([
+  ["snapshot restore f --data-dir d --bump-revision 5", "use --bump-revision and --mark-compacted together"],
+  ["snapshot restore f --data-dir d --data d", "use only one of --data and --data-dir"],
+  [
+    "snapshot restore f --data-dir d --initial-cluster default=a:1 --initial-advertise-peer-urls b:1",
+    "must be this member's entry",
+  ],
+  ["import", "--from is required"],
+  ["import --from 127.0.0.1:1 --switch --abort", "use only one of --switch and --abort"],
+  ["import --from 127.0.0.1:1 --from-cacert missing", '--from-cacert: the file "missing" does not exist'],
+])("cluster %s is a usage error", async (line, text) => {
+  const cluster = await ClusterUnderTest.make("n1");
+  expect(await cluster.run(...line.split(" "))).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(text),
+  });
+});
+
 test("a snapshot can be restored as a new cluster", async () => {
   const cluster = await ClusterUnderTest.start("n1");
   for (let at = 0; at < 50; at++) await cluster.answer("put", `k${at}`, `v${at}`);

@@ -151,6 +151,10 @@ it("an import names the key that exceeds the quota, and continues with a larger 
   await expect(importEtcd(optionsOf())).rejects.toThrow('no room for the key "key" of revision 2');
   await restartTarget();
   expect(await importEtcd(optionsOf({ switches: true }))).toEqual({ revision: 2 });
+  for (const alarm of (await source.maintenance.alarm({})).alarms)
+    await source.maintenance.alarm({ ...alarm, action: etcdserverpb.AlarmRequest_AlarmAction.DEACTIVATE });
+  await source.kv.put({ key: KEY });
+  await expect(importEtcd(optionsOf())).rejects.toThrow("etcd has taken writes since");
 });
 
 it("a cluster with users needs an administrator, and keeps them if the source has none", async () => {

@@ -28,7 +28,7 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
   await using parts = await openImportParts(options);
   const { target, fence, tell, signal } = parts;
   const source = await connect(parts);
-  if (isDone(parts, source)) return { revision: target.revision };
+  if (isDone(parts, source)) return await earlierResult(parts);
   if ((await target.untilCapable()) === source)
     throw new LatticeError("invalid-argument", "--from and --endpoints name the same cluster");
   if (await ofEtcd(() => fence.isRaisedByOther()))
@@ -85,6 +85,14 @@ async function connect({ source, target }: ImportParts): Promise<bigint> {
   });
   await target.refresh();
   return clusterId;
+}
+
+async function earlierResult({ source, target: { revision } }: ImportParts): Promise<ImportResult> {
+  if ((await source.header()).revision <= revision) return { revision };
+  throw new LatticeError(
+    "failed-precondition",
+    `the import ended at revision ${revision}, and etcd has taken writes since: to move them too, import into a new cluster`,
+  );
 }
 
 async function resume(parts: ImportParts, source: bigint): Promise<void> {
