@@ -11,7 +11,8 @@ const FROM_BOTH: readonly AllowedDifference[] = [
   {
     script: "maintenance",
     asked: /^etcdctl snapshot status/,
-    reason: "the count of keys includes etcd's rows about members, which Lattice leaves out",
+    reason: "the total counts etcd's own rows too, and etcd 3.4 shows an older revision after a compaction",
+    answered: /^<hash>, 8, \d+, <size>$/m,
   },
   {
     asked: /endpoint status|Maintenance\/Status/,
@@ -112,8 +113,15 @@ const FROM_3_5: readonly AllowedDifference[] = [
   },
   {
     script: "probe-rights",
-    asked: /^log in as hashed/,
-    reason: "UserAdd accepts a hashed password; etcd ignores it and sets an empty password",
+    asked: /^log in as hashed with "secret"/,
+    reason: "UserAdd accepts a hashed password, which etcd ignores",
+    answered: /a token/,
+  },
+  {
+    script: "probe-rights",
+    asked: /^log in as hashed with ""/,
+    reason: "etcd gives that user an empty password instead",
+    answered: /refused/,
   },
   {
     script: "probe-rights",

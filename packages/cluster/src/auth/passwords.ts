@@ -25,7 +25,7 @@ const SALT_BYTES = 16;
 const HASH_BYTES = 32;
 /** bcrypt takes as long as scrypt if its cost is lower by this much. */
 const BCRYPT_COST_OFFSET = 5;
-const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
+export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z0-9]{53}$/;
 
 interface PasswordHash {
   readonly cost: number;

@@ -17,8 +17,10 @@ function put(at: number, fill: number): Promise<etcdserverpb.PutResponse> {
 }
 
 async function partsOf(request: Partial<etcdserverpb.RangeRequest>): Promise<etcdserverpb.RangeResponse[]> {
-  const messages = await Array.fromAsync(client.kv.rangeStream(RangeRequest.create(request)));
-  return messages.map(({ rangeResponse }) => rangeResponse!);
+  const parts: etcdserverpb.RangeResponse[] = [];
+  for await (const { rangeResponse } of client.kv.rangeStream(RangeRequest.create(request)))
+    parts.push(rangeResponse!);
+  return parts;
 }
 
 /** Protobuf merges messages that follow each other. The result is encoded, which is fast to compare. */
