@@ -1,4 +1,5 @@
 /** The source is a Lattice cluster here, which speaks etcd's API. `test/cluster/backup` uses a real etcd. */
+import { Readable } from "node:stream";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
@@ -86,7 +87,9 @@ it("a switch under load loses no write, and keeps history, leases and users", as
 
 it("the cluster refuses clients until the switch, also after a restart, and then expires leases", async () => {
   const { id } = await source.lease.leaseGrant({ ttl: 1n });
-  const renewing = Array.fromAsync(source.keepAlive(id)).catch(() => []);
+  const renewing = Readable.from(source.keepAlive(id))
+    .toArray()
+    .catch(() => []);
   await source.kv.put({ key: KEY, lease: id });
   await importUntil("caught-up");
   await restartTarget();

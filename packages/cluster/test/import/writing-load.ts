@@ -1,5 +1,5 @@
 /** Clients that write until they are refused, and remember what was acknowledged. */
-import type { etcdserverpb } from "@lattice/etcd-proto";
+import { etcdserverpb } from "@lattice/etcd-proto";
 import type { ClusterClient } from "../../src/client/index.ts";
 
 export class WritingLoad {
@@ -31,7 +31,9 @@ export class WritingLoad {
       const success = [name, `often/${count % 7}`, `leased/${name}`].map(
         (key, at): etcdserverpb.RequestOp => {
           const requestPut = { key: Buffer.from(key), value: Buffer.from(name), lease: at === 2 ? id : 0n };
-          return { request: { oneofKind: "requestPut", requestPut: requestPut as etcdserverpb.PutRequest } };
+          return {
+            request: { oneofKind: "requestPut", requestPut: etcdserverpb.PutRequest.create(requestPut) },
+          };
         },
       );
       this.acknowledged.set(name, (await kv.txn({ success })).header!.revision);

@@ -1,5 +1,5 @@
 /** Fills etcd or Lattice with the same data, and describes everything that must survive a move. */
-import { authpb, type etcdserverpb } from "@lattice/etcd-proto";
+import { authpb, etcdserverpb } from "@lattice/etcd-proto";
 import type { ClusterClient } from "../../src/client/index.ts";
 
 export const ROOT = { name: "root", password: "root's pässword" };
@@ -14,8 +14,8 @@ export async function fillKeys({ kv, lease }: ClusterClient): Promise<void> {
   for (let at = 0; at < 40; at++) {
     const puts = [0, 1, 2].map((each): etcdserverpb.RequestOp => {
       const value = Buffer.alloc(at % 13 === 0 ? 9_000 : 10 * at, at);
-      const requestPut = { key: bytes(`k/${(at * 3 + each) % 50}`), value, lease: [0n, 7n, 9n][at % 3] };
-      return { request: { oneofKind: "requestPut", requestPut: requestPut as etcdserverpb.PutRequest } };
+      const requestPut = { key: bytes(`k/${(at * 3 + each) % 50}`), value, lease: [0n, 7n, 9n][at % 3]! };
+      return { request: { oneofKind: "requestPut", requestPut: etcdserverpb.PutRequest.create(requestPut) } };
     });
     await kv.txn({ success: puts });
     if (at % 10 === 9) await kv.deleteRange({ key: bytes("k/1"), rangeEnd: bytes("k/2") });

@@ -54,8 +54,9 @@ async function startFilled(): Promise<ClusterClient> {
 }
 
 async function save(client: ClusterClient, snapshotFormat: "etcd" | "lattice"): Promise<Buffer> {
-  const parts = await Array.fromAsync(client.maintenance.snapshot({}, { snapshotFormat }));
-  return Buffer.concat(parts.map(({ blob }) => blob));
+  const blobs: Uint8Array[] = [];
+  for await (const { blob } of client.maintenance.snapshot({}, { snapshotFormat })) blobs.push(blob);
+  return Buffer.concat(blobs);
 }
 
 /** A database of etcd without a checksum. */
