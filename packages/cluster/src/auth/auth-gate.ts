@@ -2,7 +2,7 @@
  * Identifies callers for the services of a member, and checks administrators.
  *
  * A caller is identified by the token in the call, or else by the common name of its client certificate. As
- * in etcd, an unknown token is refused even if authentication is disabled.
+ * in etcd, an unknown token is ignored while authentication is disabled.
  */
 import { EtcdError } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
@@ -140,7 +140,7 @@ export class AuthGate {
       await this.#options.waitApplied(index, limit).catch(() => undefined);
     }
     const holder = this.#holderOf(token);
-    if (holder === undefined) throw EtcdError.of("invalidAuthToken");
+    if (holder === undefined && this.#options.auth.isEnabled) throw EtcdError.of("invalidAuthToken");
     return holder;
   }
 }

@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { hasEtcd, startEtcd } from "../etcd/etcd-process.ts";
-import { playTranscript } from "../etcd/transcript.ts";
+import { playTranscript, type TranscriptSubject } from "../etcd/transcript.ts";
 import { startOneMember } from "./one-member.ts";
+import { statusOfCall } from "./status.ts";
 
 /**
  * With distinct first keys: if two ranges start with the same key, etcd sometimes stores one of them twice.
@@ -135,12 +136,22 @@ describe.runIf(hasEtcd)("etcd and a member give the same answers", () => {
     await using etcd = await startEtcd();
     await using one = await startOneMember();
     const [theirs, ours] = await Promise.all([
-      playTranscript(transcript, etcd.client),
+      playTranscript(transcript, ignoringTokens(etcd.client)),
       playTranscript(transcript, one.client),
     ]);
     expect(firstDifference(ours, theirs)).toBeUndefined();
   });
 });
+
+/** Makes etcd 3.4 ignore tokens while authentication is disabled, as later versions do. */
+function ignoringTokens(etcd: TranscriptSubject): TranscriptSubject {
+  return {
+    call: async (path, request, token) => {
+      const anonymous = etcd.call("/etcdserverpb.Auth/UserList", new Uint8Array(), undefined);
+      return etcd.call(path, request, (await statusOfCall(anonymous)) === "ok" ? undefined : token);
+    },
+  };
+}
 
 /** Returns the first difference with the calls before it. Later ones may be consequences. */
 function firstDifference(ours: string, theirs: string) {

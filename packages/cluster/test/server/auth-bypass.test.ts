@@ -327,7 +327,8 @@ describe("a token", () => {
   test("ends when authentication is disabled", async () => {
     await ask(Auth, "AuthDisable", {}, root);
     expect(await status(put("secret"))).toBe("ok");
-    expect(await status(put("secret", ann))).toBe(UNKNOWN);
+    // Clients that still send their token keep working.
+    expect(await status(put("secret", ann))).toBe("ok");
     await ask(Auth, "AuthEnable", {});
     for (const token of [root, ann]) expect(await status(put("ann/1", token))).toBe(UNKNOWN);
     root = await logIn("root");

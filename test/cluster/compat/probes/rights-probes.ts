@@ -28,6 +28,13 @@ export async function rightsProbes(prober: Prober): Promise<void> {
   await prober.ask(rpcs.leases, {}, { metadata: callers.alice, about: "by alice, who may read all keys" });
   await bearer(prober, callers.alice["token"]!);
   await passwords(prober, callers.root);
+  await prober.ask(rpcs.authDisable, {}, { metadata: callers.root });
+  for (const [who, metadata] of Object.entries(callers))
+    await prober.ask(
+      rpcs.put,
+      { key: bytes("hidden") },
+      { metadata, about: `without authentication, by ${who}` },
+    );
 }
 
 async function permissionRanges(prober: Prober): Promise<void> {
