@@ -135,7 +135,8 @@ async function writeMuch({ address }: MemberProcess): Promise<void> {
 
 async function stateHash(address: string): Promise<string> {
   using channel = new GrpcChannel(address);
-  const stream = channel.stream("/etcdserverpb.Maintenance/Snapshot");
+  const metadata = { "lattice-snapshot-format": "lattice" };
+  const stream = channel.stream("/etcdserverpb.Maintenance/Snapshot", { metadata });
   stream.send(new Uint8Array());
   stream.end();
   const hash = createHash("sha256");
