@@ -10,6 +10,8 @@ import { TXN_OPS_MAX } from "../limits.ts";
 type TxnRequest = etcdserverpb.TxnRequest;
 type RequestOp = etcdserverpb.RequestOp;
 
+/** Decoding and applying are recursive, and must not overflow the stack of any member. */
+const TXN_DEPTH_MAX = TXN_OPS_MAX;
 const SORT_ORDER_MAX = etcdserverpb.RangeRequest_SortOrder.DESCEND;
 const SORT_TARGET_MAX = etcdserverpb.RangeRequest_SortTarget.VALUE;
 
@@ -31,7 +33,7 @@ export function checkDeleteRange({ key }: etcdserverpb.DeleteRangeRequest): void
 }
 
 export function checkTxn(request: TxnRequest, opsMax: number = TXN_OPS_MAX): void {
-  checkShape(request, opsMax);
+  checkShape(request, opsMax, 0);
   checkPutOnce(request.success);
   checkPutOnce(request.failure);
 }
@@ -71,15 +73,15 @@ function readsOf({ success, failure }: TxnRequest): etcdserverpb.RangeRequest[] 
 /**
  * Nested transactions share the limit: each may have as many operations as the transactions around it leave.
  */
-function checkShape({ compare, success, failure }: TxnRequest, opsMax: number): void {
+function checkShape({ compare, success, failure }: TxnRequest, opsMax: number, depth: number): void {
   const count = Math.max(compare.length, success.length, failure.length);
-  if (count > opsMax) refuse("tooManyOps");
+  if (count > opsMax || depth > TXN_DEPTH_MAX) refuse("tooManyOps");
   for (const { key } of compare) if (key.length === 0) refuse("emptyKey");
-  for (const op of success) checkOp(op, opsMax - count);
-  for (const op of failure) checkOp(op, opsMax - count);
+  for (const op of success) checkOp(op, opsMax - count, depth);
+  for (const op of failure) checkOp(op, opsMax - count, depth);
 }
 
-function checkOp({ request }: RequestOp, opsLeft: number): void {
+function checkOp({ request }: RequestOp, opsLeft: number, depth: number): void {
   switch (request.oneofKind) {
     case "requestRange":
       checkRange(request.requestRange);
@@ -91,7 +93,7 @@ function checkOp({ request }: RequestOp, opsLeft: number): void {
       checkDeleteRange(request.requestDeleteRange);
       return;
     case "requestTxn":
-      checkShape(request.requestTxn, opsLeft);
+      checkShape(request.requestTxn, opsLeft, depth + 1);
       return;
     case undefined:
       // etcd's error for an empty operation.

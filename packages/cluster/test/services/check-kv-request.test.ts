@@ -105,3 +105,15 @@ function refusal(check: () => void): string | undefined {
     return (error as EtcdError).message;
   }
 }
+
+it("limits the nesting of transactions, however many operations are allowed", () => {
+  const nested = (depth: number): etcdserverpb.TxnRequest => ({
+    compare: [],
+    success: depth === 0 ? [] : [{ request: { oneofKind: "requestTxn", requestTxn: nested(depth - 1) } }],
+    failure: [],
+  });
+  for (const opsMax of [128, 100_000]) {
+    expect(refusal(() => checkTxn(nested(128), opsMax))).toBeUndefined();
+    expect(refusal(() => checkTxn(nested(129), opsMax))).toBe(EtcdErrors.tooManyOps[1]);
+  }
+});

@@ -69,7 +69,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     "max-request-bytes N",
     "size limit of a write, up to 31 MiB; one value stays below 2 MiB (1.5 MiB)",
   ),
-  honoured("max-txn-ops N", "operations in a transaction (128)"),
+  honoured("max-txn-ops N", "operations in a transaction; nesting stays limited to 128 levels (128)"),
   honoured("max-learners N", "learners in the cluster (1)"),
   honoured("watch-progress-notify-interval DURATION", "time between progress reports of idle watches (10m)"),
   honoured("auto-compaction-mode MODE", "periodic or revision (periodic)"),
