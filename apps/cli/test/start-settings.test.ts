@@ -195,3 +195,13 @@ test.each<[string, string, Environment?]>([
 ])("%j is refused: %s", async (line, text, env) => {
   await expect(read(line, env)).rejects.toThrow(text);
 });
+
+test.each([
+  ["--like-etcd", false],
+  ["--like-etcd --client-cert-auth", true],
+  ["--name a --data d --join a:1", true],
+])("with a CA for clients and %s, common names are users: %s", async (line, isCommonNameUser) => {
+  const [cert, key] = [`${CERTIFICATES}/member.crt`, `${CERTIFICATES}/member.key`];
+  const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
+  expect(await read(`${line} ${tls}`)).toMatchObject({ isCommonNameUser });
+});

@@ -20,6 +20,8 @@ export interface AuthGateOptions {
   readonly auth: AuthState;
   /** If set, only these tokens are accepted. */
   readonly jwt?: JwtTokens | undefined;
+  /** Default: true. */
+  readonly isCommonNameUser?: boolean | undefined;
   /** The last log index that this member has applied. */
   readonly appliedIndex: () => number;
   /** Resolves when this member has applied `index`. Rejects when the signal is aborted. */
@@ -39,7 +41,7 @@ export class AuthGate {
    */
   callerOf(call: Caller): Found | Promise<Found> {
     const token = call.metadata.get("token") ?? withoutScheme(call.metadata.get("authorization"));
-    if (token === undefined) return this.#named(call.commonName);
+    if (token === undefined) return this.#named(call);
     if (this.#options.jwt !== undefined) return this.#subjectOf(token, this.#options.jwt);
     return this.#holderOf(token) ?? this.#whenKnown(token, call.signal);
   }
@@ -51,7 +53,12 @@ export class AuthGate {
   async nameOf(call: Caller): Promise<string | undefined> {
     const user = await this.callerOf(call);
     if (this.#isOutdated(user)) throw EtcdError.of("authOldRevision");
-    return user?.name ?? (call.commonName === "" ? undefined : call.commonName);
+    return user?.name ?? this.certifiedName(call);
+  }
+
+  /** Returns the user that the caller's certificate names, if any. */
+  certifiedName({ commonName }: Pick<Caller, "commonName">): string | undefined {
+    return commonName === "" || this.#options.isCommonNameUser === false ? undefined : commonName;
   }
 
   /**
@@ -101,10 +108,10 @@ export class AuthGate {
     }
   }
 
-  #named(commonName: string | undefined): Found {
+  #named(call: Caller): Found {
     const { auth } = this.#options;
-    if (commonName === undefined || commonName === "" || !auth.isEnabled) return undefined;
-    return { name: commonName, authRevision: auth.revision };
+    const name = auth.isEnabled ? this.certifiedName(call) : undefined;
+    return name === undefined ? undefined : { name, authRevision: auth.revision };
   }
 
   /** As in etcd, an invalid token does no harm while authentication is disabled. */

@@ -45,6 +45,7 @@ export interface MemberPartsOptions {
   readonly quotaBytes: number;
   readonly learnersMax?: number | undefined;
   readonly jwt?: JwtTokens | undefined;
+  readonly isCommonNameUser?: boolean | undefined;
   /** The release of the program that runs this member. */
   readonly release: string;
   readonly log: Log;
@@ -92,6 +93,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
   const gate = new AuthGate({
     auth: machine.auth,
     jwt: options.jwt,
+    isCommonNameUser: options.isCommonNameUser,
     appliedIndex: () => machine.applied.index,
     waitApplied: (index, cancelled) => appliedWaiters.wait(index, cancelled),
   });

@@ -81,6 +81,8 @@ export interface ClusterMemberOptions {
   readonly tokenTtlMs?: number | undefined;
   /** Uses JSON Web Tokens instead of simple ones. All members need the same method and key. */
   readonly jwt?: JwtOptions | undefined;
+  /** Whether the common name of a client certificate identifies a user. Default: true. */
+  readonly isCommonNameUser?: boolean | undefined;
   /** Store types that the cluster can hold beside its keys. All members must use the same code for them. */
   readonly storeTypes?: readonly StoreType[] | undefined;
   /** Stores to create if they do not exist: store types by name. */

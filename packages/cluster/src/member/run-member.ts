@@ -151,6 +151,7 @@ function createMember(
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
     jwt: options.jwt && new JwtTokens(options.jwt),
+    isCommonNameUser: options.isCommonNameUser,
     connected: () => peers.connected,
   });
 }

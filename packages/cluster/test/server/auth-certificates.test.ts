@@ -3,6 +3,7 @@ import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { HttpClient } from "../http/http-client.ts";
 import { startOneMember } from "./one-member.ts";
 import { statusOfCall } from "./status.ts";
 import { WatchCall } from "./watch-call.ts";
@@ -53,4 +54,28 @@ test("a client certificate identifies the user by its common name, unless there 
   // Both watches started before authentication was enabled, but with a known certificate.
   expect(await early.ending()).toMatch(/permission denied$/);
   expect(await foreign.ending()).toMatch(/permission denied$/);
+});
+
+test("a certificate can be required without identifying a user", async () => {
+  const tls = { key: read("server.key"), cert: read("server.crt"), clientCa: read("authority.crt") };
+  const options = { isCommonNameUser: false };
+  await using one = await startOneMember({ tls, channel: alicesChannel(), options });
+  const { client } = one;
+  for (const name of ["root", "alice"]) {
+    await client.ask(Auth, "UserAdd", { name, password: name });
+    await client.ask(Auth, "UserGrantRole", { user: name, role: "root" });
+  }
+  using early = new WatchCall(client, undefined);
+  early.create({ key: utf8("k") });
+  await early.created();
+  await client.ask(Auth, "AuthEnable", {});
+  expect(await statusOfCall(client.ask(KV, "Put", { key: utf8("k") }))).toContain("user name is empty");
+  expect(await early.ending()).toContain("user name is empty");
+  const http = new HttpClient(one.member, {
+    ca: tls.clientCa,
+    key: read("alice.key"),
+    cert: read("alice.crt"),
+    servername: "localhost",
+  });
+  expect(await http.call("auth/authenticate", { name: "root", password: "root" })).toHaveProperty("token");
 });

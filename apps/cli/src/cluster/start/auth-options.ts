@@ -1,4 +1,4 @@
-/** How a member issues tokens and hashes passwords. */
+/** How a member identifies users, issues tokens and hashes passwords. */
 import { JWT_METHODS, type ClusterMemberOptions, type JwtOptions } from "@lattice/cluster";
 import { readNamed } from "../client.ts";
 import { Settings } from "./settings.ts";
@@ -10,11 +10,12 @@ const COST_MAX = 20;
 
 export function authOptions(
   settings: Settings,
-): Pick<ClusterMemberOptions, "jwt" | "tokenTtlMs" | "passwordCost"> {
+): Pick<ClusterMemberOptions, "jwt" | "isCommonNameUser" | "tokenTtlMs" | "passwordCost"> {
   const ttlSeconds = settings.integer("auth-token-ttl", { min: 0 }) ?? 0;
   const cost = settings.integer("bcrypt-cost", { min: 4, max: 31 });
   return {
     jwt: jwtOptions(settings),
+    isCommonNameUser: !settings.isLikeEtcd || settings.has("client-cert-auth"),
     tokenTtlMs: ttlSeconds === 0 ? undefined : ttlSeconds * 1000,
     passwordCost: cost === undefined ? undefined : Math.min(cost + COST_ABOVE_BCRYPT, COST_MAX),
   };
