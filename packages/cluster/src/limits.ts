@@ -41,6 +41,11 @@ export const WATCH_FRAGMENT_BYTES = REQUEST_BYTES_MAX + MESSAGE_OVERHEAD_BYTES;
 /** Buffer for a slow watch client. Beyond it, its watches read from the history. */
 export const QUEUED_WATCH_BYTES_MAX = 1 << 20;
 /**
+ * Requests that a full watch stream handles before it waits for its client. More than one, so that a client that is
+ * catching up can still start and cancel watches.
+ */
+export const FULL_WATCH_REQUESTS_MAX = 1_000;
+/**
  * Revisions read from the history per turn of the event loop, for all lagging watches together: a few
  * milliseconds.
  */

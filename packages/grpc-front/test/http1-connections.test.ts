@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { ByteBudget } from "../src/byte-budget.ts";
 import type { HttpHandler } from "../src/index.ts";
-import { ANSWER_TIMEOUT_MS } from "../src/limits.ts";
+import { ANSWER_BYTES_MAX, ANSWER_TIMEOUT_MS } from "../src/limits.ts";
 import { Http1Connections, type Http1ConnectionsOptions } from "../src/plain/http1-connections.ts";
 import { FIRST_REQUEST_TIMEOUT_MS, IDLE_TIMEOUT_MS, PIPELINED_COUNT_MAX } from "../src/plain/limits.ts";
 import { aborted } from "./suite/opened.ts";
@@ -27,6 +28,7 @@ async function listening(
 ): Promise<() => Promise<[Socket, Socket]>> {
   const connections = new Http1Connections({
     handle,
+    budget: new ByteBudget({ bytesMax: Infinity }),
     acceptHttp2: (socket) => socket.pipe(socket),
     ...options,
   });
@@ -109,3 +111,25 @@ test("at the limit, a new connection replaces an idle one, but never a busy one"
   const [, late] = await dial();
   expect([idle.destroyed, busy.destroyed, late.destroyed]).toEqual([true, false, true]);
 });
+
+test.each([
+  { partBytes: 1 << 20, count: 2 * (ANSWER_BYTES_MAX >> 20), isCut: true },
+  { partBytes: ANSWER_BYTES_MAX + 1, count: 1, isCut: false },
+])(
+  "unsent responses are limited, but one part can have any size: %o",
+  async ({ partBytes, count, isCut }) => {
+    const sent = Promise.withResolvers<void>();
+    const dial = await listening({
+      handle: async (exchange) => {
+        exchange.respond({ status: 200, headers: {} });
+        const part = Buffer.alloc(partBytes);
+        for (let at = 0; at < count; at++) exchange.send(part);
+        sent.resolve();
+      },
+    });
+    const [client, accepted] = await dial();
+    client.write(get("/"));
+    await sent.promise;
+    expect(accepted.destroyed).toBe(isCut);
+  },
+);

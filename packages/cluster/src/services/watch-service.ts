@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { StreamCall } from "@lattice/grpc-front";
-import { WATCH_PROGRESS_MS } from "../limits.ts";
+import { FULL_WATCH_REQUESTS_MAX, WATCH_PROGRESS_MS } from "../limits.ts";
 import type { KeyRange } from "../watch/range-index.ts";
 import type { WatchHub } from "../watch/watch-hub.ts";
 import { WatchStream } from "../watch/watch-stream.ts";
@@ -67,7 +67,13 @@ async function serve(options: WatchServiceOptions, call: StreamCall): Promise<vo
 
 /** Handles the client's requests. The watches continue after the last one, until the call is over. */
 async function obey(options: WatchServiceOptions, call: StreamCall, stream: WatchStream): Promise<void> {
+  let countWhileFull = 0;
   for await (const bytes of call.requests) {
+    countWhileFull = stream.isFull ? countWhileFull + 1 : 0;
+    if (countWhileFull > FULL_WATCH_REQUESTS_MAX) {
+      await call.drained();
+      countWhileFull = 0;
+    }
     const { requestUnion: request } = decodeMessage(etcdserverpb.WatchRequest, bytes);
     switch (request.oneofKind) {
       case "createRequest":

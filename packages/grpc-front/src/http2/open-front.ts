@@ -45,7 +45,9 @@ class Front implements GrpcFront {
     this.#options = options;
     const { http: handle } = options;
     this.#plain = plainMethodOf(options);
-    this.#http1 = handle && new Http1Connections({ handle, acceptHttp2: (socket) => this.#accept(socket) });
+    this.#http1 =
+      handle &&
+      new Http1Connections({ handle, budget: this.#budget, acceptHttp2: (socket) => this.#accept(socket) });
     this.#server = this.#createServer();
     this.#server.maxConnections =
       CONNECTION_COUNT_MAX + HANDSHAKE_COUNT_MAX + (handle ? HTTP1_CONNECTION_COUNT_MAX : 0);

@@ -67,7 +67,7 @@ class NativeFront implements GrpcFront {
     this.#options = options;
     const { http: handle } = options;
     const acceptHttp2 = (socket: Socket): void => void this.#http2.emit("connection", socket);
-    const http1 = handle && new Http1Connections({ handle, acceptHttp2 });
+    const http1 = handle && new Http1Connections({ handle, budget: this.#budget, acceptHttp2 });
     this.#plain = plainMethodOf(options);
     this.#http1 = http1;
     this.#server = serverOf(options, (socket) => (http1 ? http1.accept(socket) : acceptHttp2(socket)));

@@ -6,9 +6,11 @@ import type { createServer, IncomingMessage, Server, ServerResponse } from "node
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
+import { ByteBudget } from "../byte-budget.ts";
+import { ANSWER_BYTES_MAX, CONNECTION_BYTES_SHARE } from "../limits.ts";
 import { Peer } from "../peer.ts";
 import type { HttpHandler } from "./exchange.ts";
-import { Http1Exchange } from "./http1-exchange.ts";
+import { Http1Exchange, type ExchangeHost } from "./http1-exchange.ts";
 import {
   FIRST_REQUEST_TIMEOUT_MS,
   HTTP1_CONNECTION_COUNT_MAX,
@@ -22,12 +24,14 @@ export interface Http1ConnectionsOptions {
   readonly handle: HttpHandler;
   /** Takes a connection of HTTP/2, with all its bytes still unread. */
   readonly acceptHttp2: (socket: Socket) => void;
+  /** The buffered bytes of all connections of the server. */
+  readonly budget: ByteBudget;
   readonly countMax?: number;
 }
 
 interface Connection {
   readonly exchanges: Set<Http1Exchange>;
-  peer?: Peer;
+  host?: ExchangeHost;
 }
 
 /** No method of HTTP/1.1 starts like the preface of HTTP/2. */
@@ -106,10 +110,15 @@ export class Http1Connections {
       return;
     }
     this.#wake(socket);
-    const exchange = new Http1Exchange(request, response, (connection.peer ??= new Peer(socket)));
+    const exchange = new Http1Exchange(request, response, (connection.host ??= this.#hostOf(socket)));
     connection.exchanges.add(exchange);
     response.on("finish", () => this.#finished(socket, exchange));
     void exchange.run(this.#options.handle);
+  }
+
+  #hostOf(socket: Socket): ExchangeHost {
+    const share = { whole: this.#options.budget, shareBytes: CONNECTION_BYTES_SHARE };
+    return { peer: new Peer(socket), answerBudget: new ByteBudget({ bytesMax: ANSWER_BYTES_MAX, ...share }) };
   }
 
   #finished(socket: Socket, exchange: Http1Exchange): void {

@@ -1,13 +1,20 @@
 /** A request and its response on `node:http`. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
+import type { ByteBudget } from "../byte-budget.ts";
 import type { Metadata } from "../call.ts";
 import { CANCELLED } from "../grpc-call.ts";
 import { GrpcError } from "../grpc-error.ts";
-import { ANSWER_TIMEOUT_MS, UNREAD_BYTES_MAX } from "../limits.ts";
+import { ANSWER_TIMEOUT_MS, MESSAGE_OVERHEAD_BYTES, UNREAD_BYTES_MAX } from "../limits.ts";
 import type { Peer } from "../peer.ts";
 import { RequestQueue } from "../request-queue.ts";
 import type { HttpExchange, HttpHandler, HttpHead } from "./exchange.ts";
+
+/** What the exchanges of a connection share. */
+export interface ExchangeHost {
+  readonly peer: Peer;
+  readonly answerBudget: ByteBudget;
+}
 
 export class Http1Exchange implements HttpExchange {
   readonly method: string;
@@ -20,12 +27,16 @@ export class Http1Exchange implements HttpExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #abort = new AbortController();
+  readonly #answerBudget: ByteBudget;
+  /** Queued since the buffer became full. */
+  #unsentBytes = 0;
   #isOver = false;
   #drained: PromiseWithResolvers<void> | undefined;
   /** The timeout for the client to receive what was sent. */
   #untaken: NodeJS.Timeout | undefined;
 
-  constructor(request: IncomingMessage, response: ServerResponse, peer: Peer) {
+  constructor(request: IncomingMessage, response: ServerResponse, { peer, answerBudget }: ExchangeHost) {
+    this.#answerBudget = answerBudget;
     this.#request = request;
     this.#response = response;
     this.method = request.method!;
@@ -53,13 +64,21 @@ export class Http1Exchange implements HttpExchange {
 
   send(part: Uint8Array): boolean {
     if (this.#isOver) return false;
+    if (this.#answerBudget.isExceeded) {
+      this.#request.socket.destroy();
+      return false;
+    }
     if (this.#response.write(part)) return true;
+    this.#unsentBytes += MESSAGE_OVERHEAD_BYTES + part.length;
+    this.#answerBudget.change(MESSAGE_OVERHEAD_BYTES + part.length);
     this.#expectTaken();
     return false;
   }
 
   drained(): Promise<void> {
-    if (this.#isOver || !this.#response.writableNeedDrain) return Promise.resolve();
+    // After a cut, senders wait until the socket has closed, which ends the exchange.
+    const isFull = this.#response.writableNeedDrain || this.#request.socket.destroyed;
+    if (this.#isOver || !isFull) return Promise.resolve();
     this.#drained ??= Promise.withResolvers();
     return this.#drained.promise;
   }
@@ -100,6 +119,8 @@ export class Http1Exchange implements HttpExchange {
   }
 
   #room(): void {
+    this.#answerBudget.change(-this.#unsentBytes);
+    this.#unsentBytes = 0;
     clearTimeout(this.#untaken);
     this.#untaken = undefined;
     this.#drained?.resolve();
