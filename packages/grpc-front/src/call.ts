@@ -69,6 +69,11 @@ export interface StreamCall extends CallContext {
   send(message: Uint8Array): boolean;
   /** Resolves when the buffer has space again, or when the call is over. */
   drained(): Promise<void>;
+  /**
+   * Waits for one of the connection's slots for long answers, and keeps it until the stream is closed. The call may be
+   * over by then. To be called at most once.
+   */
+  takePlace(): Promise<void>;
 }
 
 /** The call succeeds when this resolves, and fails with the status of the error when it rejects. */

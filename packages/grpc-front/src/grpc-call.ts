@@ -95,6 +95,12 @@ export abstract class GrpcCall implements StreamCall {
   /** Sends the headers of the response to a plain request. */
   abstract respond(head: HttpHead): void;
 
+  async takePlace(): Promise<void> {
+    await this.longAnswerPlaces.take();
+    this.#hasPlace = true;
+    if (this.#isOver) this.leavePlace();
+  }
+
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -268,12 +274,8 @@ export abstract class GrpcCall implements StreamCall {
   }
 
   async #sendLong(open: LongAnswer): Promise<void> {
-    await this.longAnswerPlaces.take();
-    this.#hasPlace = true;
-    if (this.#isOver) {
-      this.leavePlace();
-      return;
-    }
+    await this.takePlace();
+    if (this.#isOver) return;
     const { length, parts } = await open();
     if (this.#isOver) return;
     let left = length;

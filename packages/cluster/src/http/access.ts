@@ -44,6 +44,7 @@ export function withCors(exchange: HttpExchange, { origins = [] }: HttpAccess): 
     respond: (head) => exchange.respond({ status: head.status, headers: { ...cors, ...head.headers } }),
     send: (part) => exchange.send(part),
     drained: () => exchange.drained(),
+    takePlace: () => exchange.takePlace(),
   };
 }
 

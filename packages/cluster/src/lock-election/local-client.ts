@@ -129,6 +129,7 @@ class LocalWatch implements Disposable {
       requests: requestsOf(create),
       send: (message) => this.#send(message),
       drained: () => this.#drained.promise,
+      takePlace: () => Promise.resolve(),
     };
     this.#handled = handle(stream);
     const end = () => this.#end();

@@ -107,13 +107,15 @@ class KvService {
   }
 
   async rangeStream(call: StreamCall): Promise<void> {
-    const { member, header, term } = this.#options;
+    const { member, gate, header, term } = this.#options;
     const request = decodeMessage(RANGE, await onlyRequest(call));
     member.admit(call, { isServedByLearner: request.serializable });
     checkRange(request);
     checkRangeStream(request);
     if (!request.serializable) await member.readBarrier(call);
-    const result = await this.#readInTurns(request, call, SHORT_RANGE_BYTES);
+    const short = await gate.asCaller(call, (user) => this.#readShort(request, user));
+    if (short === undefined) await call.takePlace();
+    const result = short ?? (await this.#readInTurns(request, call, SHORT_RANGE_BYTES));
     const messages = rangeStreamMessages(header.field(result.revision, term()), result);
     for await (const message of this.#inTurns(messages)) {
       if (!call.send(message)) await call.drained();
@@ -190,9 +192,13 @@ class KvService {
    * free slot.
    */
   #range(request: etcdserverpb.RangeRequest, user: User, call: CallContext): Answer {
+    const short = this.#readShort(request, user);
+    return short === undefined ? () => this.#longRange(request, call) : this.#encodeRange(short);
+  }
+
+  #readShort(request: etcdserverpb.RangeRequest, user: User): RangeResult | undefined {
     const { done, value } = this.#options.reader.range(request, user, SHORT_RANGE_BYTES).next();
-    if (done === true && !(value instanceof LongRange)) return this.#encodeRange(value);
-    return () => this.#longRange(request, call);
+    return done === true && !(value instanceof LongRange) ? value : undefined;
   }
 
   async #longRange(request: etcdserverpb.RangeRequest, call: CallContext): Promise<AnswerParts> {

@@ -105,6 +105,8 @@ async function sendSnapshot(
 ): Promise<void> {
   try {
     member.admit(call, { isServedByLearner: true });
+    await call.takePlace();
+    call.signal.throwIfAborted();
     await gate.admitAdministrator(call);
     await using snapshot = await openSnapshot(call);
     const sender = new SnapshotSender(member, call, snapshot.sizeBytes);

@@ -271,6 +271,7 @@ class Observer {
         return true;
       },
       drained: () => Promise.resolve(),
+      takePlace: () => Promise.resolve(),
     };
     this.ended = method.handle(call).catch(() => undefined);
   }

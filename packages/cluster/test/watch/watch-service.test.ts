@@ -36,6 +36,7 @@ test("requests wait while their client takes no responses", async () => {
     requests: refusedRequests(),
     send: () => ++sentCount < 10,
     drained: () => room.promise,
+    takePlace: () => Promise.resolve(),
   };
   const handled = method.handle(call);
   await settle();

@@ -33,6 +33,8 @@ export interface HttpExchange {
   send(part: Uint8Array): boolean;
   /** Resolves when the buffer has space again, or when the exchange is over. */
   drained(): Promise<void>;
+  /** To be awaited before a long response is produced. See `StreamCall.takePlace`. */
+  takePlace(): Promise<void>;
 }
 
 /** The response ends when this resolves. If it rejects, the client sees that the response is incomplete. */

@@ -83,6 +83,11 @@ export class Http1Exchange implements HttpExchange {
     return this.#drained.promise;
   }
 
+  /** `PIPELINED_COUNT_MAX` is the limit here. Slots could all go to responses that wait for an earlier one. */
+  takePlace(): Promise<void> {
+    return Promise.resolve();
+  }
+
   async run(handle: HttpHandler): Promise<void> {
     try {
       await handle(this);

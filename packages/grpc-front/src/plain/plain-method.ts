@@ -29,5 +29,6 @@ function exchangeOf(call: GrpcCall, isSecure: boolean): HttpExchange {
     respond: (head) => call.respond(head),
     send: (part) => method === "HEAD" || part.length === 0 || call.send(part),
     drained: () => call.drained(),
+    takePlace: () => call.takePlace(),
   };
 }

@@ -3,8 +3,8 @@ import {
   GrpcCode,
   GrpcError,
   statusOf,
-  type AnswerParts,
   type HttpExchange,
+  type LongAnswer,
   type Metadata,
   type Method,
   type Status,
@@ -79,6 +79,10 @@ export class GatewayCall implements StreamCall {
     return this.#isOver ? Promise.resolve() : this.#options.exchange.drained();
   }
 
+  takePlace(): Promise<void> {
+    return this.#options.exchange.takePlace();
+  }
+
   /** Rejects if a long answer fails after it has begun, because its JSON cannot be completed. */
   async run(): Promise<void> {
     const { exchange, method, timeoutMs = Infinity } = this.#options;
@@ -104,14 +108,17 @@ export class GatewayCall implements StreamCall {
     method.counts?.countReceived(request.length);
     const answer = await handle(request, this);
     if (this.#isOver) return;
-    if (typeof answer === "function") return this.#sendLong(await answer());
+    if (typeof answer === "function") return this.#sendLong(answer);
     method.counts?.countSent(answer.length);
     reply(exchange, { ...OK, body: responseJson(info.O, answer) });
     this.#hasHead = true;
   }
 
-  async #sendLong({ length, parts }: AnswerParts): Promise<void> {
+  async #sendLong(open: LongAnswer): Promise<void> {
     const { info, method } = this.#options;
+    await this.takePlace();
+    if (this.#isOver) return;
+    const { length, parts } = await open();
     method.counts?.countSent(length);
     for await (const text of longResponseJson(info.O, parts)) {
       if (this.#isOver) return;
