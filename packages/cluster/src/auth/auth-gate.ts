@@ -37,7 +37,7 @@ export class AuthGate {
 
   /**
    * Returns undefined for an anonymous caller. Answers synchronously, unless this member may learn of the
-   * token at any moment. Throws or rejects with "invalid auth token".
+   * token at any moment. Throws or rejects if the token is invalid or outdated.
    */
   callerOf(call: Caller): Found | Promise<Found> {
     const token = call.metadata.get("token") ?? withoutScheme(call.metadata.get("authorization"));
@@ -52,7 +52,6 @@ export class AuthGate {
    */
   async nameOf(call: Caller): Promise<string | undefined> {
     const user = await this.callerOf(call);
-    if (this.#isOutdated(user)) throw EtcdError.of("authOldRevision");
     return user?.name ?? this.certifiedName(call);
   }
 
@@ -103,7 +102,6 @@ export class AuthGate {
       } catch (error) {
         if (!isOldRevision(error) || call.signal.aborted) throw error;
         user = await this.callerOf(call);
-        if (this.#isOutdated(user)) throw error;
       }
     }
   }
@@ -119,15 +117,11 @@ export class AuthGate {
     const { auth } = this.#options;
     const user = jwt.verify(token);
     if (user === undefined && auth.isEnabled) throw EtcdError.of("invalidAuthToken");
+    // Such a token cannot be revoked. Instead, every change of users or roles makes its owner log in again.
+    if (user !== undefined && auth.isEnabled && user.authRevision < auth.revision)
+      throw EtcdError.of("authOldRevision");
     // The issuer may be ahead of this member, and permissions are checked at this member's revision.
     return user && { name: user.name, authRevision: Math.min(user.authRevision, auth.revision) };
-  }
-
-  /** A JSON Web Token cannot be revoked. Instead, every change of users or roles makes its owner log in again. */
-  #isOutdated(user: Found): boolean {
-    const { auth, jwt } = this.#options;
-    if (jwt === undefined || user === undefined || !auth.isEnabled) return false;
-    return user.authRevision < auth.revision;
   }
 
   #holderOf(token: string): Found {

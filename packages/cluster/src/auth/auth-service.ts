@@ -232,6 +232,8 @@ class AuthService {
   }
 
   async #propose(call: CallContext, kind: RequestKind, body: Uint8Array): Promise<void> {
+    // `apply` does not compare revisions for these requests, and a member that is behind would miss an outdated token.
+    if (this.#jwt !== undefined) await this.#member.readBarrier(call);
     await this.#gate.asCaller(call, (user) => this.#member.propose({ kind, body, user, call }));
   }
 

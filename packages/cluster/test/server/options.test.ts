@@ -9,7 +9,7 @@ import { startOneMember } from "./one-member.ts";
 import { statusOfCall } from "./status.ts";
 import { WatchCall } from "./watch-call.ts";
 
-const { Auth, Cluster, KV, WatchRequest, WatchResponse } = etcdserverpb;
+const { Auth, Cluster, KV, Maintenance, WatchRequest, WatchResponse } = etcdserverpb;
 const key = utf8("k");
 
 async function enableAuth(client: GrpcClient): Promise<void> {
@@ -85,7 +85,7 @@ test("the history is compacted automatically, also with authentication", async (
   expect(await read(3n)).toBe("ok");
 });
 
-test("a JSON Web Token gives access to keys until users or roles change, as in etcd", async () => {
+test("a JSON Web Token is valid until users or roles change", async () => {
   const jwt = { method: "HS256", privateKey: utf8("secret") } as const;
   await using one = await startOneMember({ options: { jwt } });
   const { client } = one;
@@ -105,7 +105,15 @@ test("a JSON Web Token gives access to keys until users or roles change, as in e
   using watch = new WatchCall(client, first.token);
   watch.create({ key });
   expect(await watch.ending()).toContain("revision of auth store is old");
-  expect(await statusOfCall(client.ask(Auth, "UserList", {}, first))).toBe("ok");
+  const managed = [
+    await statusOfCall(client.ask(Auth, "UserList", {}, first)),
+    await statusOfCall(client.ask(Auth, "UserChangePassword", { name: "root", password: "x" }, first)),
+    await statusOfCall(client.ask(Auth, "AuthDisable", {}, first)),
+    await statusOfCall(client.ask(Maintenance, "Defragment", {}, first)),
+    await statusOfCall(client.ask(KV, "Compact", { revision: 2n }, first)),
+    await statusOfCall(client.stream("/etcdserverpb.Maintenance/Snapshot", first).end(Buffer.of()).toArray()),
+  ];
+  expect(managed).toEqual(managed.map(() => "3 etcdserver: revision of auth store is old"));
   expect(await use(await logIn(client))).toEqual(twice("ok"));
 
   const issued = (name: string) => ({ token: new JwtTokens(jwt).sign({ name, authRevision: 2 ** 60 }) });
