@@ -10,7 +10,7 @@ import type { RequestUser } from "../machine/request.ts";
 import type { AuthState } from "./auth-state.ts";
 import type { JwtTokens } from "./jwt-tokens.ts";
 import { refuseKnown } from "./key-checks.ts";
-import { TOKEN_WAIT_MS } from "./limits.ts";
+import { NEEDLESS_TOKEN_WAIT_MS, TOKEN_WAIT_MS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
 
 type Caller = Pick<CallContext, "metadata" | "commonName" | "signal">;
@@ -22,6 +22,8 @@ export interface AuthGateOptions {
   readonly jwt?: JwtTokens | undefined;
   /** Default: true. */
   readonly isCommonNameUser?: boolean | undefined;
+  /** Resolves when this member is up to date. */
+  readonly readBarrier: () => Promise<void>;
   /** The last log index that this member has applied. */
   readonly appliedIndex: () => number;
   /** Resolves when this member has applied `index`. Rejects when the signal is aborted. */
@@ -136,13 +138,18 @@ export class AuthGate {
    */
   async #whenKnown(token: string, signal: AbortSignal): Promise<Found> {
     const index = Number(/^[A-Za-z]+\.([1-9]\d{0,14})$/.exec(token)?.[1] ?? 0);
-    if (index > this.#options.appliedIndex()) {
-      const limit = AbortSignal.any([signal, AbortSignal.timeout(TOKEN_WAIT_MS)]);
-      await this.#options.waitApplied(index, limit).catch(() => undefined);
-    }
+    if (index > this.#options.appliedIndex()) await this.#catchUp(index, signal).catch(() => undefined);
     const holder = this.#holderOf(token);
     if (holder === undefined && this.#options.auth.isEnabled) throw EtcdError.of("invalidAuthToken");
     return holder;
+  }
+
+  /** Without authentication, the token is probably from another cluster, and its index may never be reached. */
+  async #catchUp(index: number, signal: AbortSignal): Promise<void> {
+    const { auth, waitApplied, readBarrier } = this.#options;
+    const waitMs = auth.isEnabled ? TOKEN_WAIT_MS : NEEDLESS_TOKEN_WAIT_MS;
+    const applied = waitApplied(index, AbortSignal.any([signal, AbortSignal.timeout(waitMs)]));
+    await (auth.isEnabled ? applied : Promise.race([applied, readBarrier()]));
   }
 }
 

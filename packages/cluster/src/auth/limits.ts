@@ -24,6 +24,8 @@ export const VERIFIED_TOKENS_MAX = 1_000;
  * client does.
  */
 export const TOKEN_WAIT_MS = 5_000;
+/** The same while authentication is disabled. It passes only if no leader answers. */
+export const NEEDLESS_TOKEN_WAIT_MS = 500;
 
 /** Base-2 logarithm of scrypt's cost. A password takes 32 MiB and about 80 ms, like etcd's bcrypt. */
 export const PASSWORD_COST_DEFAULT = 15;

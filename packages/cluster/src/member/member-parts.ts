@@ -94,6 +94,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
     auth: machine.auth,
     jwt: options.jwt,
     isCommonNameUser: options.isCommonNameUser,
+    readBarrier: () => port.readBarrier(),
     appliedIndex: () => machine.applied.index,
     waitApplied: (index, cancelled) => appliedWaiters.wait(index, cancelled),
   });

@@ -102,6 +102,20 @@ describe("a token", () => {
     expect(pb.AuthUserListResponse.fromBinary(await answer).users).toEqual(["ann", "root"]);
   });
 
+  test("of another cluster does not delay calls while authentication is disabled", async () => {
+    const answer = new AuthWorld().call("UserList", new Uint8Array(0), { token: "abc.5000000" });
+    const late = new Promise((resolve) => setImmediate(resolve, "waits"));
+    expect(await Promise.race([statusOf(answer), late])).toBe("ok");
+  });
+
+  test("is valid at a member that has not yet learned that authentication is enabled", async () => {
+    const other = new AuthWorld();
+    other.member.readBarrier = async () => {
+      for (const bytes of world.log) other.replay(bytes);
+    };
+    expect(await other.gate.callerOf(callContext({ token: root }))).toMatchObject({ name: "root" });
+  });
+
   test("that was never issued is waited for only as long as the client waits", async () => {
     const signal = AbortSignal.timeout(1);
     expect(await statusOf(listUsers({ token: "AAAAAAAAAAAAAAAA.999999", signal }))).toBe(

@@ -34,6 +34,7 @@ export class AuthWorld {
   beforeApply: (() => void) | undefined;
   readonly gate = new AuthGate({
     auth: this.auth,
+    readBarrier: () => this.member.readBarrier(),
     appliedIndex: () => this.index,
     waitApplied: (index, signal) => this.#waitApplied(index, signal),
   });
