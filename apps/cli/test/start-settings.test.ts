@@ -205,3 +205,11 @@ test.each([
   const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
   expect(await read(`${line} ${tls}`)).toMatchObject({ isCommonNameUser });
 });
+
+test("a high --bcrypt-cost is lowered, because it also sets the memory of a login", async () => {
+  expect(await read("--bcrypt-cost 12")).toMatchObject({ passwordCost: 17, warnings: [] });
+  expect(await read("--bcrypt-cost 31")).toMatchObject({
+    passwordCost: 17,
+    warnings: ["--bcrypt-cost: using 12, because more would take too much memory for each login"],
+  });
+});

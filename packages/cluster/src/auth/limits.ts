@@ -34,6 +34,8 @@ export const PASSWORD_COST_MAX = 20;
 /** Bounds for the cost of the bcrypt hashes that a member creates. By default it is 10, as in etcd. */
 export const BCRYPT_COST_MIN = 4;
 export const BCRYPT_COST_MAX = 12;
+/** For hashes from clients. A login then takes seconds, during which others wait for the same thread. */
+export const GIVEN_BCRYPT_COST_MAX = 15;
 /** The thread for bcrypt ends after this time without work, which frees about 15 MB. */
 export const BCRYPT_IDLE_MS = 5_000;
 /**

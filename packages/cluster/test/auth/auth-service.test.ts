@@ -57,6 +57,9 @@ test("a password hash from a client is stored only if it is a bcrypt hash", asyn
   expect(await statusOf(add("$scrypt$forged"))).toBe(
     "3 auth: hashedPassword must be a bcrypt hash in base64",
   );
+  expect(await statusOf(add(`$2a$16$${"x".repeat(53)}`))).toBe(
+    "3 auth: the cost of hashedPassword is too high; use at most 15",
+  );
   const hash = `$2a$04$${"x".repeat(53)}`;
   await add(hash);
   expect(Buffer.from(world.auth.user("eve")!.password).toString()).toBe(hash);

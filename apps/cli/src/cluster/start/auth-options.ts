@@ -6,19 +6,30 @@ import { Settings } from "./settings.ts";
 const TOKEN_OPTIONS = ["sign-method", "priv-key", "pub-key", "ttl"];
 /** Our default cost of 15 takes as long as bcrypt's 10. */
 const COST_ABOVE_BCRYPT = 5;
-const COST_MAX = 20;
+/** A login takes 128 MiB. */
+const BCRYPT_COST_MAX = 12;
 
 export function authOptions(
   settings: Settings,
 ): Pick<ClusterMemberOptions, "jwt" | "isCommonNameUser" | "tokenTtlMs" | "passwordCost"> {
   const ttlSeconds = settings.integer("auth-token-ttl", { min: 0 }) ?? 0;
-  const cost = settings.integer("bcrypt-cost", { min: 4, max: 31 });
   return {
     jwt: jwtOptions(settings),
     isCommonNameUser: !settings.isLikeEtcd || settings.has("client-cert-auth"),
     tokenTtlMs: ttlSeconds === 0 ? undefined : ttlSeconds * 1000,
-    passwordCost: cost === undefined ? undefined : Math.min(cost + COST_ABOVE_BCRYPT, COST_MAX),
+    passwordCost: passwordCost(settings),
   };
+}
+
+function passwordCost(settings: Settings): number | undefined {
+  const cost = settings.integer("bcrypt-cost", { min: 4, max: 31 });
+  if (cost === undefined) return undefined;
+  if (cost > BCRYPT_COST_MAX) {
+    settings.warnings.push(
+      `${settings.origin("bcrypt-cost")}: using ${BCRYPT_COST_MAX}, because more would take too much memory for each login`,
+    );
+  }
+  return Math.min(cost, BCRYPT_COST_MAX) + COST_ABOVE_BCRYPT;
 }
 
 function jwtOptions(settings: Settings): JwtOptions | undefined {

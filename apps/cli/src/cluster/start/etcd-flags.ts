@@ -76,7 +76,10 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("auto-compaction-retention AMOUNT", "history to keep: hours, a duration or revisions (0: all)"),
   honoured("auth-token KIND", "simple, or jwt,sign-method=…,priv-key=…,pub-key=…,ttl=… (simple)"),
   honoured("auth-token-ttl SECONDS", "lifetime of a simple token after its last use (300)"),
-  honoured("bcrypt-cost N", "effort of hashing a new password; each step doubles it (10)"),
+  honoured(
+    "bcrypt-cost N",
+    "effort of hashing a new password; each step up to 12 doubles time and memory (10)",
+  ),
   honoured("cert-file FILE", "server certificate for clients"),
   honoured("key-file FILE", "private key of that certificate"),
   honoured("trusted-ca-file FILE", "CA of client certificates, which are then required"),
