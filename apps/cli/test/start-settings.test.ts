@@ -213,3 +213,10 @@ test("a high --bcrypt-cost is lowered, because it also sets the memory of a logi
     warnings: ["--bcrypt-cost: using 12, because more would take too much memory for each login"],
   });
 });
+
+test("the gateway is on unless a flag or a file turns it off", async () => {
+  const file = `--config-file ${configFile("enable-grpc-gateway: false")}`;
+  const lines = ["--like-etcd", "--enable-grpc-gateway", "--enable-grpc-gateway=false", file];
+  const options = await Promise.all(lines.map((line) => read(line)));
+  expect(options.map(({ httpAccess }) => httpAccess!.hasGateway)).toEqual([true, true, false, false]);
+});

@@ -1,8 +1,9 @@
 /** TLS credentials, and how members connect. */
-import type { X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { connect, isIP, type Socket } from "node:net";
 import {
+  checkServerIdentity,
   connect as connectTls,
   createServer,
   type ConnectionOptions as TlsOptions,
@@ -21,7 +22,7 @@ export interface PeerCredentials extends Pick<TlsOptions, "ciphers" | "minVersio
   readonly ca?: string | Buffer | undefined;
   /** Returns the key and certificate for a new connection. They must match. */
   readonly renewed?: (() => { readonly key: string; readonly cert: string }) | undefined;
-  /** Decides about a member that connects, after the handshake. Default: all are admitted. */
+  /** Decides about the other member of a connection, whichever side opened it. Default: all are admitted. */
   readonly admits?: ((certificate: X509Certificate | undefined) => boolean) | undefined;
   /** Overrides for the connections that this member opens: another certificate, or no check of the other side. */
   readonly dialing?:
@@ -71,5 +72,12 @@ export function dial(
   const own = { ...credentials, ...credentials?.dialing };
   const options: TlsOptions = { host, port, ...own, ...own.renewed?.() };
   if (isIP(host) === 0) options.servername = host;
+  const { admits } = own;
+  if (admits !== undefined) {
+    options.checkServerIdentity = (name, certificate) =>
+      admits(new X509Certificate(certificate.raw))
+        ? checkServerIdentity(name, certificate)
+        : new Error("its certificate has none of the allowed names");
+  }
   return { socket: connectTls(options), isConnectedBy: "secureConnect" };
 }

@@ -249,6 +249,21 @@ describe("connections", () => {
 });
 
 describe("with TLS", () => {
+  it("a member connects only to certificates that it admits", async () => {
+    await using network = new TcpNetwork(credentials("member"));
+    const { bob } = await pair(network);
+    bob.handle("open", () => Buffer.from("yes"), { isOpen: true });
+    const call = { method: "open", request: Buffer.from([]), ...NOW() };
+    const ask = (subject: string) =>
+      introduce(
+        bob.addresses[0]!,
+        { ...credentials("member"), admits: (other) => other?.subject === subject },
+        call,
+      );
+    expect(Buffer.from((await ask("CN=member")).answer).toString()).toBe("yes");
+    await expect(ask("CN=another")).rejects.toThrow("its certificate has none of the allowed names");
+  });
+
   it("only members with a certificate of the same authority can connect", async () => {
     await using network = new TcpNetwork(credentials("member"));
     const { ann, bob, bobs } = await pair(network);

@@ -7,6 +7,8 @@ export interface HttpAccess {
   readonly hosts?: readonly string[] | undefined;
   /** The origins of web pages that may send requests, or `*`, like etcd's `--cors`. Default: none. */
   readonly origins?: readonly string[] | undefined;
+  /** Whether the JSON gateway is served. Default: true. */
+  readonly hasGateway?: boolean | undefined;
 }
 
 /** Returns undefined if the request is accepted. */

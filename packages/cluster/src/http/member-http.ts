@@ -60,7 +60,7 @@ export class MemberHttp {
     const exchange = withCors(given, access);
     const route = /^\/v3(?:beta)?\/([^?]*)/.exec(exchange.target)?.[1];
     if (exchange.method === "OPTIONS") return reply(exchange, { status: 200, headers: {}, body: "" });
-    if (route === undefined) return servePage(exchange, this.#clientPages);
+    if (route === undefined || access.hasGateway === false) return servePage(exchange, this.#clientPages);
     if (parts.machine.auth.isEnabled && parts.gate.certifiedName(exchange) !== undefined)
       return reply(exchange, NAMED_CERTIFICATE);
     return this.#gateway.serve(exchange, route);

@@ -178,3 +178,11 @@ test("with users, the gateway refuses a client certificate that has a common nam
   expect(await http.line("/v3/kv/range", { key: base64("a") })).toMatch(/^400 CommonName of client/);
   expect((await http.ask("/health")).status).toBe(200);
 });
+
+test("the gateway can be turned off", async () => {
+  await using one = await startOneMember({ options: { httpAccess: { hasGateway: false } } });
+  const http = new HttpClient(one.member);
+  for (const prefix of ["v3", "v3beta"])
+    expect((await http.ask(`/${prefix}/kv/range`, { key: base64("a") })).status).toBe(404);
+  expect((await http.ask("/health")).status).toBe(200);
+});

@@ -30,7 +30,11 @@ export async function clientOptions(
     client: { ...first!, advertise: advertised(settings, main) },
     moreClients,
     metrics: boundUrls(urlsOf(settings, "listen-metrics-urls")).map(addressOf),
-    httpAccess: { hosts: settings.list("host-whitelist"), origins: settings.list("cors") },
+    httpAccess: {
+      hosts: settings.list("host-whitelist"),
+      origins: settings.list("cors"),
+      hasGateway: settings.value("enable-grpc-gateway") === undefined || settings.has("enable-grpc-gateway"),
+    },
   };
 }
 

@@ -69,6 +69,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     "max-request-bytes N",
     "size limit of a write, up to 31 MiB; one value stays below 2 MiB (1.5 MiB)",
   ),
+  honoured("enable-grpc-gateway", "serve the JSON gateway; =false turns it off (true)"),
   honoured("max-txn-ops N", "operations in a transaction; nesting stays limited to 128 levels (128)"),
   honoured("max-learners N", "learners in the cluster (1)"),
   honoured("watch-progress-notify-interval DURATION", "time between progress reports of idle watches (10m)"),
@@ -132,7 +133,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   ),
   ignored(
     "these are always on",
-    ...["pre-vote", "strict-reconfig-check", "enable-grpc-gateway"],
+    ...["pre-vote", "strict-reconfig-check"],
     ...["experimental-enable-lease-checkpoint", "experimental-enable-lease-checkpoint-persist"],
   ),
   ignored(
