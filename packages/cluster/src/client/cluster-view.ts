@@ -4,7 +4,8 @@
  * Rules
  *  1. Configured members report the others, which are asked too.
  *  2. The password is sent only to configured members. The others get the token of a configured member of
- *     their cluster, and never without TLS if that member uses TLS.
+ *     their cluster, and never without TLS if that member uses TLS. A local address gets it only from a local
+ *     member.
  *  3. Concurrent calls share one round of requests.
  */
 import type * as Grpc from "@grpc/grpc-js";
@@ -13,8 +14,9 @@ import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { AskedMember, type MemberAnswer } from "./asked-member.ts";
 import type { AuthToken, UserPassword } from "./auth-token.ts";
-import { isTls, type ClientTls } from "./connection.ts";
+import type { ClientTls } from "./connection.ts";
 import { endpointText, parseEndpoint, type Endpoint } from "./endpoint.ts";
+import { mayLendToken } from "./lend-token.ts";
 import { FOUND_MEMBER_COUNT_MAX } from "./limits.ts";
 import { clientEndpoints, memberLists, memberReports } from "./member-reports.ts";
 
@@ -103,8 +105,10 @@ class AskingView implements OpenClusterView {
     const text = endpointText(endpoint);
     const isKnown = this.#found.has(text) || this.#named.some((member) => member.endpoint === text);
     if (isKnown || this.#found.size >= FOUND_MEMBER_COUNT_MAX) return [];
-    const isSafe = host?.isTls === false || isTls(endpoint, this.#options.tls);
-    const member = this.#member(endpoint, { isNamed: false, token: isSafe ? host?.token : undefined });
+    const isSafe =
+      host !== undefined &&
+      mayLendToken({ ...parseEndpoint(host.endpoint), isTls: host.isTls }, endpoint, this.#options.tls);
+    const member = this.#member(endpoint, { isNamed: false, token: isSafe ? host.token : undefined });
     this.#found.set(text, member);
     return [member];
   }
