@@ -195,3 +195,28 @@ test.each<[string, string, Environment?]>([
 ])("%j is refused: %s", async (line, text, env) => {
   await expect(read(line, env)).rejects.toThrow(text);
 });
+
+test.each([
+  ["--like-etcd", false],
+  ["--like-etcd --client-cert-auth", true],
+  ["--name a --data d --join a:1", true],
+])("with a CA for clients and %s, common names are users: %s", async (line, isCommonNameUser) => {
+  const [cert, key] = [`${CERTIFICATES}/member.crt`, `${CERTIFICATES}/member.key`];
+  const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
+  expect(await read(`${line} ${tls}`)).toMatchObject({ isCommonNameUser });
+});
+
+test("a high --bcrypt-cost is lowered, because it also sets the memory of a login", async () => {
+  expect(await read("--bcrypt-cost 12")).toMatchObject({ passwordCost: 17, warnings: [] });
+  expect(await read("--bcrypt-cost 31")).toMatchObject({
+    passwordCost: 17,
+    warnings: ["--bcrypt-cost: using 12, because more would take too much memory for each login"],
+  });
+});
+
+test("the gateway is on unless a flag or a file turns it off", async () => {
+  const file = `--config-file ${configFile("enable-grpc-gateway: false")}`;
+  const lines = ["--like-etcd", "--enable-grpc-gateway", "--enable-grpc-gateway=false", file];
+  const options = await Promise.all(lines.map((line) => read(line)));
+  expect(options.map(({ httpAccess }) => httpAccess!.hasGateway)).toEqual([true, true, false, false]);
+});

@@ -10,7 +10,7 @@ import type { RequestUser } from "../machine/request.ts";
 import type { AuthState } from "./auth-state.ts";
 import type { JwtTokens } from "./jwt-tokens.ts";
 import { refuseKnown } from "./key-checks.ts";
-import { TOKEN_WAIT_MS } from "./limits.ts";
+import { NEEDLESS_TOKEN_WAIT_MS, TOKEN_WAIT_MS } from "./limits.ts";
 import { isOldRevision } from "./old-revision.ts";
 
 type Caller = Pick<CallContext, "metadata" | "commonName" | "signal">;
@@ -20,6 +20,10 @@ export interface AuthGateOptions {
   readonly auth: AuthState;
   /** If set, only these tokens are accepted. */
   readonly jwt?: JwtTokens | undefined;
+  /** Default: true. */
+  readonly isCommonNameUser?: boolean | undefined;
+  /** Resolves when this member is up to date. */
+  readonly readBarrier: () => Promise<void>;
   /** The last log index that this member has applied. */
   readonly appliedIndex: () => number;
   /** Resolves when this member has applied `index`. Rejects when the signal is aborted. */
@@ -35,11 +39,11 @@ export class AuthGate {
 
   /**
    * Returns undefined for an anonymous caller. Answers synchronously, unless this member may learn of the
-   * token at any moment. Throws or rejects with "invalid auth token".
+   * token at any moment. Throws or rejects if the token is invalid or outdated.
    */
   callerOf(call: Caller): Found | Promise<Found> {
     const token = call.metadata.get("token") ?? withoutScheme(call.metadata.get("authorization"));
-    if (token === undefined) return this.#named(call.commonName);
+    if (token === undefined) return this.#named(call);
     if (this.#options.jwt !== undefined) return this.#subjectOf(token, this.#options.jwt);
     return this.#holderOf(token) ?? this.#whenKnown(token, call.signal);
   }
@@ -50,8 +54,12 @@ export class AuthGate {
    */
   async nameOf(call: Caller): Promise<string | undefined> {
     const user = await this.callerOf(call);
-    if (this.#isOutdated(user)) throw EtcdError.of("authOldRevision");
-    return user?.name ?? (call.commonName === "" ? undefined : call.commonName);
+    return user?.name ?? this.certifiedName(call);
+  }
+
+  /** Returns the user that the caller's certificate names, if any. */
+  certifiedName({ commonName }: Pick<Caller, "commonName">): string | undefined {
+    return commonName === "" || this.#options.isCommonNameUser === false ? undefined : commonName;
   }
 
   /**
@@ -96,15 +104,14 @@ export class AuthGate {
       } catch (error) {
         if (!isOldRevision(error) || call.signal.aborted) throw error;
         user = await this.callerOf(call);
-        if (this.#isOutdated(user)) throw error;
       }
     }
   }
 
-  #named(commonName: string | undefined): Found {
+  #named(call: Caller): Found {
     const { auth } = this.#options;
-    if (commonName === undefined || commonName === "" || !auth.isEnabled) return undefined;
-    return { name: commonName, authRevision: auth.revision };
+    const name = auth.isEnabled ? this.certifiedName(call) : undefined;
+    return name === undefined ? undefined : { name, authRevision: auth.revision };
   }
 
   /** As in etcd, an invalid token does no harm while authentication is disabled. */
@@ -112,15 +119,11 @@ export class AuthGate {
     const { auth } = this.#options;
     const user = jwt.verify(token);
     if (user === undefined && auth.isEnabled) throw EtcdError.of("invalidAuthToken");
+    // Such a token cannot be revoked. Instead, every change of users or roles makes its owner log in again.
+    if (user !== undefined && auth.isEnabled && user.authRevision < auth.revision)
+      throw EtcdError.of("authOldRevision");
     // The issuer may be ahead of this member, and permissions are checked at this member's revision.
     return user && { name: user.name, authRevision: Math.min(user.authRevision, auth.revision) };
-  }
-
-  /** A JSON Web Token cannot be revoked. Instead, every change of users or roles makes its owner log in again. */
-  #isOutdated(user: Found): boolean {
-    const { auth, jwt } = this.#options;
-    if (jwt === undefined || user === undefined || !auth.isEnabled) return false;
-    return user.authRevision < auth.revision;
   }
 
   #holderOf(token: string): Found {
@@ -135,13 +138,18 @@ export class AuthGate {
    */
   async #whenKnown(token: string, signal: AbortSignal): Promise<Found> {
     const index = Number(/^[A-Za-z]+\.([1-9]\d{0,14})$/.exec(token)?.[1] ?? 0);
-    if (index > this.#options.appliedIndex()) {
-      const limit = AbortSignal.any([signal, AbortSignal.timeout(TOKEN_WAIT_MS)]);
-      await this.#options.waitApplied(index, limit).catch(() => undefined);
-    }
+    if (index > this.#options.appliedIndex()) await this.#catchUp(index, signal).catch(() => undefined);
     const holder = this.#holderOf(token);
     if (holder === undefined && this.#options.auth.isEnabled) throw EtcdError.of("invalidAuthToken");
     return holder;
+  }
+
+  /** Without authentication, the token is probably from another cluster, and its index may never be reached. */
+  async #catchUp(index: number, signal: AbortSignal): Promise<void> {
+    const { auth, waitApplied, readBarrier } = this.#options;
+    const waitMs = auth.isEnabled ? TOKEN_WAIT_MS : NEEDLESS_TOKEN_WAIT_MS;
+    const applied = waitApplied(index, AbortSignal.any([signal, AbortSignal.timeout(waitMs)]));
+    await (auth.isEnabled ? applied : Promise.race([applied, readBarrier()]));
   }
 }
 

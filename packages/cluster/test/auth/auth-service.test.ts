@@ -57,6 +57,9 @@ test("a password hash from a client is stored only if it is a bcrypt hash", asyn
   expect(await statusOf(add("$scrypt$forged"))).toBe(
     "3 auth: hashedPassword must be a bcrypt hash in base64",
   );
+  expect(await statusOf(add(`$2a$16$${"x".repeat(53)}`))).toBe(
+    "3 auth: the cost of hashedPassword is too high; use at most 15",
+  );
   const hash = `$2a$04$${"x".repeat(53)}`;
   await add(hash);
   expect(Buffer.from(world.auth.user("eve")!.password).toString()).toBe(hash);
@@ -100,6 +103,20 @@ describe("a token", () => {
     expect(early).toBe("waits");
     other.replay(missing!);
     expect(pb.AuthUserListResponse.fromBinary(await answer).users).toEqual(["ann", "root"]);
+  });
+
+  test("of another cluster does not delay calls while authentication is disabled", async () => {
+    const answer = new AuthWorld().call("UserList", new Uint8Array(0), { token: "abc.5000000" });
+    const late = new Promise((resolve) => setImmediate(resolve, "waits"));
+    expect(await Promise.race([statusOf(answer), late])).toBe("ok");
+  });
+
+  test("is valid at a member that has not yet learned that authentication is enabled", async () => {
+    const other = new AuthWorld();
+    other.member.readBarrier = async () => {
+      for (const bytes of world.log) other.replay(bytes);
+    };
+    expect(await other.gate.callerOf(callContext({ token: root }))).toMatchObject({ name: "root" });
   });
 
   test("that was never issued is waited for only as long as the client waits", async () => {
