@@ -102,8 +102,10 @@ function* metaRows({ compactRevision: main }: KeySpace): Generator<Row> {
   yield [SCHEDULED_COMPACTION, revision];
 }
 
+/** By default etcd never clears a checkpoint, so it would shorten the lease after every renewal. */
 function* leaseRows(keys: KeySpace): Generator<Row> {
-  for (const lease of keys.leases()) yield [u64be(BigInt.asUintN(64, lease.id)), encodeLease(lease)];
+  for (const lease of keys.leases())
+    yield [u64be(BigInt.asUintN(64, lease.id)), encodeLease({ ...lease, remainingSeconds: 0 })];
 }
 
 function* authRows(table: ReadTable): Generator<Row> {
