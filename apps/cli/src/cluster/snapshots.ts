@@ -25,7 +25,15 @@ export function save(context: Context, args: CommandArguments): Promise<void> {
       await rm(part, { force: true });
       throw writeError(path, error);
     }
+    await warnIfLeaderless(context, call);
   });
+}
+
+async function warnIfLeaderless({ output }: Context, { client, options }: ClusterCall): Promise<void> {
+  // The file is complete, so a failure here must not fail the command.
+  const status = await client.maintenance.status({}, options).catch(() => undefined);
+  if (status?.leader === 0n)
+    output.warn("the member has no leader, so the snapshot may lack the latest writes");
 }
 
 async function receive(

@@ -53,6 +53,8 @@ export interface ClusterCallOptions {
   readonly timeoutMs?: number;
   /** For `maintenance.snapshot`. Default: `lattice`. etcd and the first release send only their own format. */
   readonly snapshotFormat?: SnapshotFormat;
+  /** For streams: fail at a member without a leader. Default: true, except for `maintenance.snapshot`. */
+  readonly needsLeader?: boolean;
 }
 
 export type ClusterMethods<Client> = {
@@ -168,8 +170,7 @@ class FailoverClient implements ClusterClient {
   ): AsyncGenerator<object> {
     const message = method.I.toBinary(method.I.create(request));
     const { signal } = this.#bounds(options);
-    const format = method.name === "Snapshot" && { [FORMAT_HEADER]: options.snapshotFormat ?? "lattice" };
-    const metadata = { ...NEEDS_LEADER, ...format, ...(await this.#token.metadata()) };
+    const metadata = { ...streamMetadata(method, options), ...(await this.#token.metadata()) };
     const connection = this.#endpoints.current;
     try {
       const replies = connection.serverStream(pathOf(method), message, { metadata, signal });
@@ -332,6 +333,13 @@ interface Delivery {
 function isRead({ name, service }: MethodInfo): boolean {
   if (!service.typeName.startsWith("lattice.")) return READ_METHODS.has(name);
   return NODE_READS.has(`${service.typeName.slice(service.typeName.lastIndexOf(".") + 1)}/${name}`);
+}
+
+/** A snapshot is the way out for a cluster that has lost its majority, so it needs no leader. */
+function streamMetadata({ name }: MethodInfo, options: ClusterCallOptions): MetadataFields {
+  const isSnapshot = name === "Snapshot";
+  const { needsLeader = !isSnapshot, snapshotFormat = "lattice" } = options;
+  return { ...(needsLeader && NEEDS_LEADER), ...(isSnapshot && { [FORMAT_HEADER]: snapshotFormat }) };
 }
 
 function pathOf(method: MethodInfo): string {

@@ -1,8 +1,11 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { LatticeError } from "@lattice/model";
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
+import { openClusterClient } from "../../src/client/index.ts";
+import { restoreSnapshot } from "../../src/index.ts";
 import { askCluster, Members, put, until, valueOf } from "./members.ts";
 
 async function failure(start: Promise<unknown>): Promise<string> {
@@ -121,7 +124,7 @@ test("a member that lost its directory cannot continue, but can join as a new on
   await until(() => put(back, "k", "1").catch(() => undefined));
 });
 
-test("if one of two members lost its directory, the error names a restore, since nobody can remove it", async () => {
+test("if one of two members lost its directory, the error names a restore, which works without a leader", async () => {
   await using members = await Members.start(2);
   await until(async () => {
     const { members: all } = await askCluster<etcdserverpb.MemberListResponse>(
@@ -130,9 +133,27 @@ test("if one of two members lost its directory, the error names a restore, since
     );
     return all.every(({ clientURLs }) => clientURLs.length > 0);
   });
+  await put(members.get("m1"), "k", "1");
   await members.stop("m2");
   rmSync(members.directoryOf("m2"), { recursive: true });
   expect(await failure(members.start("m2"))).toMatch(
     'not a majority, so run "lattice cluster snapshot save"',
   );
+
+  const { member } = members.get("m1");
+  await until(() => !member.status().leader);
+  await using client = await openClusterClient({ endpoints: [`127.0.0.1:${member.ports.client}`] });
+  const file = join(members.directory, "saved");
+  for await (const { blob } of client.maintenance.snapshot({})) appendFileSync(file, blob);
+  await expect(
+    Readable.from(client.maintenance.snapshot({}, { needsLeader: true })).toArray(),
+  ).rejects.toThrow("no leader");
+  await members.stop("m1");
+  rmSync(members.directoryOf("m1"), { recursive: true });
+  const initial = { members: { m1: await members.addressOf("m1"), m2: await members.addressOf("m2") } };
+  for (const name of ["m1", "m2"])
+    await restoreSnapshot({ file, name, dataDirectory: members.directoryOf(name), initial });
+  await Promise.all(["m1", "m2"].map((name) => members.start(name)));
+  await members.leader();
+  expect(await valueOf(members.get("m2"), "k")).toBe("1");
 });

@@ -72,7 +72,9 @@ export class EtcdSource {
     const descriptor = openNamelessFile();
     try {
       const checksum = new TrailingChecksum();
-      const parts = this.#client.maintenance.snapshot({}, { ...this.#options, snapshotFormat: "etcd" });
+      // A member without a leader may have outdated users.
+      const options = { ...this.#options, snapshotFormat: "etcd", needsLeader: true } as const;
+      const parts = this.#client.maintenance.snapshot({}, options);
       for await (const { blob } of parts) {
         append(descriptor, blob);
         checksum.add(blob);
