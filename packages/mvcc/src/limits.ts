@@ -13,6 +13,9 @@ export const BLOCK_BYTES = 4_080;
 /** A block stores revisions relative to its first, in 32 bits. Restored histories can have larger gaps. */
 export const BLOCK_REVISIONS_MAX = 0xffff_ffff;
 
+/** For revisions and versions from outside. It leaves them room to grow and remain safe integers. */
+export const REVISION_MAX = 3 * 2 ** 51;
+
 /** Like in etcd. */
 export const LEASE_TTL_MAX_S = 9_000_000_000n;
 

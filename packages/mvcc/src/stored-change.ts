@@ -1,6 +1,6 @@
 /** A change with its revision, as it moves between key spaces: in etcd's snapshots, and in an import. */
 import { decodeKeyValue, type KeyValue } from "./key-value.ts";
-import { CHANGE_BYTES_MAX, KEY_BYTES_MAX } from "./limits.ts";
+import { CHANGE_BYTES_MAX, KEY_BYTES_MAX, REVISION_MAX } from "./limits.ts";
 
 export interface StoredChange {
   readonly main: number;
@@ -37,7 +37,12 @@ function decoded(bytes: Uint8Array): KeyValue | undefined {
 
 function isConsistent({ main, sub, isDelete }: StoredChange, keyValue: KeyValue): boolean {
   const { key, createRevision, modRevision, version, value, lease } = keyValue;
-  if (key.length === 0 || !Number.isSafeInteger(main) || main < 1 || sub > SUB_MAX) return false;
-  if (isDelete) return version === 0 && value.length === 0 && lease === 0n;
-  return modRevision === main && createRevision <= main && Number.isSafeInteger(version) && version > 0;
+  if (key.length === 0 || !isCount(main) || sub > SUB_MAX) return false;
+  if (isDelete)
+    return createRevision === 0 && modRevision === 0 && version === 0 && value.length === 0 && lease === 0n;
+  return modRevision === main && createRevision <= main && isCount(version);
+}
+
+function isCount(value: number): boolean {
+  return Number.isInteger(value) && value >= 1 && value <= REVISION_MAX;
 }

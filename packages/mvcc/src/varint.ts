@@ -1,4 +1,5 @@
 /** Protobuf's variable-length integers. */
+import { damaged } from "./damaged.ts";
 
 const U32_COUNT = 2 ** 32;
 
@@ -41,7 +42,7 @@ export function varintBytes(value: number): number {
   return length;
 }
 
-/** Reads data that this package wrote, without checks. */
+/** Reads data that this package wrote, with few checks. */
 export class VarintReader {
   readonly bytes: Uint8Array;
   at: number;
@@ -70,6 +71,8 @@ export class VarintReader {
     let byte: number;
     let shift = 0n;
     do {
+      // The time for a longer one grows with the square of its length.
+      if (shift > 63n) throw damaged("a number");
       byte = this.bytes[this.at++]!;
       value |= BigInt(byte & 0x7f) << shift;
       shift += 7n;

@@ -10,7 +10,7 @@
  *   lattice    table ‖ 00 ‖ key                                → a row that only Lattice has; etcd ignores it
  */
 import { readU64be, utf8, writeU64be } from "@lattice/model";
-import type { LeaseRow, StoredChange } from "@lattice/mvcc";
+import { REVISION_MAX, type LeaseRow, type StoredChange } from "@lattice/mvcc";
 import { MessageType, ScalarType } from "@protobuf-ts/runtime";
 import { SESSION_TABLES } from "../sessions/sessions.ts";
 import { STORE_TABLES } from "../store/store-rows.ts";
@@ -56,7 +56,7 @@ export function decodeRevisionKey(key: Uint8Array): RevisionKey | undefined {
   const isDelete = key[REVISION_BYTES] === TOMBSTONE;
   if (key.length !== REVISION_BYTES + Number(isDelete) || key[8] !== UNDERSCORE) return undefined;
   const [main, sub] = [Number(readU64be(key, 0)), Number(readU64be(key, 9))];
-  return Number.isSafeInteger(main) ? { main, sub, isDelete } : undefined;
+  return main <= REVISION_MAX ? { main, sub, isDelete } : undefined;
 }
 
 const INT64 = { kind: "scalar", T: ScalarType.INT64, L: 0 } as const;

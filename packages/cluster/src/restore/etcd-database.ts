@@ -2,7 +2,7 @@
 import { BoltFile, type Row } from "@lattice/bbolt";
 import { authpb } from "@lattice/etcd-proto";
 import { equalBytes, LatticeError, readU64be } from "@lattice/model";
-import { verifyChange, type LeaseRow, type StoredChange } from "@lattice/mvcc";
+import { REVISION_MAX, verifyChange, type LeaseRow, type StoredChange } from "@lattice/mvcc";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "@lattice/storage";
 import { NAME_BYTES_MAX, ROW_BYTES_MAX } from "../auth/limits.ts";
 import { LEASE_TTL_MAX } from "../limits.ts";
@@ -58,8 +58,8 @@ export class EtcdDatabase implements Disposable {
   get authRevision(): number {
     const row = this.#get(EtcdBucket.AUTH, AUTH_REVISION);
     if (row === undefined) return 1;
-    const revision = row.length === 8 ? Number(readU64be(row)) : Number.NaN;
-    if (!Number.isSafeInteger(revision)) throw this.#damaged("the revision of its users");
+    const revision = row.length === 8 ? Number(readU64be(row)) : Infinity;
+    if (revision > REVISION_MAX) throw this.#damaged("the revision of its users");
     return Math.max(1, revision);
   }
 

@@ -158,6 +158,11 @@ describe("a restore fails, and leaves nothing behind", () => {
       databaseOf([2, 3, 4].map((main) => putRow(main, Buffer.from(`k${main}`), large))),
       { ...skip, quotaBytes: 1_500_000 },
     ],
+    [
+      "the revision after 0 is invalid",
+      databaseOf([[putRow(2 ** 53 - 1, large)[0], new Uint8Array()]]),
+      skip,
+    ],
     ["can be raised to at most", FIXTURE, { bumpRevision: 2 ** 53 }],
   ])("with: %s", async (text, content, options) => {
     await expect(restore(content, options)).rejects.toThrow(text);

@@ -8,7 +8,8 @@
  *  4. Leases, users and roles take effect with the last step. So no lease can expire before clients renew it here.
  */
 import { authpb, type EtcdError } from "@lattice/etcd-proto";
-import { verifyChange } from "@lattice/mvcc";
+import { equalBytes, u64be } from "@lattice/model";
+import { REVISION_MAX, verifyChange } from "@lattice/mvcc";
 import type { Table } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../../auth/auth-rows.ts";
 import { NAME_BYTES_MAX, ROW_BYTES_MAX } from "../../auth/limits.ts";
@@ -78,8 +79,8 @@ function perform(parts: Parts, state: ImportState, { action }: ImportStep): Prog
     case "changes":
       return replay(parts, state, action.changes);
     case "copied":
-      if (state.phase !== Phase.COPYING || state.next === undefined || action.copied < keys.revision)
-        return undefined;
+      if (state.phase !== Phase.COPYING || state.next === undefined) return undefined;
+      if (action.copied < keys.revision || action.copied > REVISION_MAX) return undefined;
       keys.skipTo(action.copied);
       return { phase: Phase.FOLLOWING, next: { main: action.copied + 1, sub: 0 } };
     case "compact":
@@ -121,6 +122,7 @@ function replay({ keys }: Parts, state: ImportState, { changes, endsRevision }: 
 
 function finish(parts: Parts, { phase, next }: ImportState, { revision, auth }: Finish): Progress {
   if (phase !== Phase.FOLLOWING || next?.main !== revision + 1 || next.sub > 0) return undefined;
+  if (auth !== undefined && auth.revision > REVISION_MAX) return undefined;
   const { keys, table, changes } = parts;
   const rows = takeStaged(table(META_TABLE));
   for (const { kind, value } of rows) {
@@ -162,7 +164,8 @@ function isValidRow({ kind, key, value }: StagedRow): boolean {
   try {
     if (kind === Kind.LEASE) {
       const { id, ttlSeconds } = decodeLease(value);
-      return id !== 0n && ttlSeconds <= LEASE_TTL_MAX;
+      const isOwnKey = equalBytes(key, u64be(BigInt.asUintN(64, id)));
+      return isOwnKey && id !== 0n && ttlSeconds >= 0 && ttlSeconds <= LEASE_TTL_MAX;
     }
     (kind === Kind.USER ? authpb.User : authpb.Role).fromBinary(value);
     return kind === Kind.USER || kind === Kind.ROLE;
