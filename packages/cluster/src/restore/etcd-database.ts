@@ -17,6 +17,7 @@ import {
   SCHEDULED_COMPACTION,
 } from "./etcd-buckets.ts";
 import { keyText, unfitChange } from "./unfit-change.ts";
+import { nameFault } from "./unfit-name.ts";
 
 export interface OwnRow {
   readonly table: string;
@@ -85,7 +86,7 @@ export class EtcdDatabase implements Disposable {
     }
   }
 
-  /** Names with their encoded `authpb.User`. */
+  /** Names with their encoded `authpb.User`. Read the roles first: a user with an invalid role counts as damaged. */
   users(): Iterable<Row> {
     return this.#named(EtcdBucket.USERS, "user", authpb.User);
   }
@@ -126,9 +127,16 @@ export class EtcdDatabase implements Disposable {
     throw unfitChange(verdict.keyValue);
   }
 
-  *#named(bucket: string, noun: string, type: { fromBinary(bytes: Uint8Array): object }): Generator<Row> {
+  *#named(
+    bucket: string,
+    noun: string,
+    type: { fromBinary(bytes: Uint8Array): { name: Uint8Array } },
+  ): Generator<Row> {
     for (const [name, row] of this.#rows(bucket)) {
-      this.#decoded(`the ${noun} ${keyText(name)}`, () => type.fromBinary(row));
+      const record = this.#decoded(`the ${noun} ${keyText(name)}`, () => type.fromBinary(row));
+      const fault = nameFault(noun, name, record.name);
+      if (fault !== undefined)
+        throw new LatticeError("failed-precondition", `${fault}: delete the ${noun} in etcd, then try again`);
       if (name.length > NAME_BYTES_MAX || row.length > ROW_BYTES_MAX) {
         throw new LatticeError(
           "too-large",

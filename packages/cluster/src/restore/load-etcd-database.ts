@@ -56,8 +56,8 @@ async function loadRows(database: EtcdDatabase, storage: CheckpointedStorage): P
 }
 
 function* plainRows(database: EtcdDatabase): Generator<OwnRow> {
-  for (const [key, value] of database.users()) yield { table: USER_TABLE, key, value };
   for (const [key, value] of database.roles()) yield { table: ROLE_TABLE, key, value };
+  for (const [key, value] of database.users()) yield { table: USER_TABLE, key, value };
   yield* database.ownRows();
 }
 

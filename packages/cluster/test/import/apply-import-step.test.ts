@@ -1,4 +1,5 @@
-import { u64be } from "@lattice/model";
+import { authpb } from "@lattice/etcd-proto";
+import { u64be, utf8 } from "@lattice/model";
 import { expect, it } from "vitest";
 import { StagedRow_Kind as Kind, type StagedRow } from "../../src/gen/lattice/cluster/v1/import.ts";
 import { encodeLease } from "../../src/restore/etcd-buckets.ts";
@@ -33,4 +34,20 @@ it.each<[string, Action[]]>([
   const bench = new StepBench();
   for (const action of [BEGIN, ...actions.slice(0, -1)]) expect(bench.apply(action)).toBe("applied");
   expect(bench.apply(actions.at(-1)!)).toContain("does not fit");
+});
+
+it.each([
+  ["user", Kind.USER],
+  ["role", Kind.ROLE],
+])("a %s needs a name in UTF-8 that equals its key", (noun, kind) => {
+  const bench = new StepBench();
+  bench.apply(BEGIN);
+  // A user and a role that have only a name are encoded alike.
+  const send = (key: Uint8Array, name: Uint8Array): string =>
+    bench.apply(stage({ kind, key, value: authpb.Role.toBinary({ name, keyPermission: [] }) }));
+  expect(send(utf8("é"), utf8("é"))).toBe("applied");
+  expect(send(Uint8Array.of(97, 255), Uint8Array.of(97, 255))).toContain(
+    `the ${noun} "a\uFFFD" has a name that is not UTF-8`,
+  );
+  expect(send(utf8("a"), utf8("b"))).toContain(`the ${noun} "a" has a different name in its record`);
 });

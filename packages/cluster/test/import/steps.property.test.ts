@@ -86,7 +86,7 @@ it("any steps leave a state that can be read and written", () => {
 });
 
 function use(bench: StepBench): void {
-  for (const user of bench.auth.userNames()) bench.auth.permissionsOf(user);
+  for (const user of bench.auth.userNames()) expect(bench.auth.permissionsOf(user)).toBeDefined();
   bench.keys.range(etcdserverpb.RangeRequest.create(ALL_KEYS));
   bench.keys.hash(0);
   bench.write((keys) => {

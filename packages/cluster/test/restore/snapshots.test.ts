@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { encodeBolt, measureBolt, type Row } from "@lattice/bbolt";
-import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
+import { encodeBolt, measureBolt, type BucketSource, type Row } from "@lattice/bbolt";
+import { authpb, etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openClusterClient, type ClusterClient, type UserPassword } from "../../src/client/index.ts";
 import { restoreSnapshot, type RestoreOptions } from "../../src/index.ts";
@@ -61,7 +61,18 @@ async function save(client: ClusterClient, snapshotFormat: "etcd" | "lattice"): 
 
 /** A database of etcd without a checksum. */
 function databaseOf(rows: readonly Row[], name = "key"): Buffer {
-  const buckets = [{ name, rows: () => rows }];
+  return boltOf([{ name, rows: () => rows }]);
+}
+
+function databaseWithUser(key: Uint8Array, name: Uint8Array): Buffer {
+  const row: Row = [key, authpb.User.toBinary(authpb.User.create({ name }))];
+  return boltOf([
+    { name: "authUsers", rows: () => [row] },
+    { name: "key", rows: () => [] },
+  ]);
+}
+
+function boltOf(buckets: readonly BucketSource[]): Buffer {
   for (const steps = measureBolt(buckets); ;) {
     const { done, value } = steps.next();
     if (done === true) return Buffer.concat([...encodeBolt(buckets, value)]);
@@ -163,6 +174,12 @@ describe("a restore fails, and leaves nothing behind", () => {
       databaseOf([[putRow(2 ** 53 - 1, large)[0], new Uint8Array()]]),
       skip,
     ],
+    [
+      'the user "a\uFFFD" has a name that is not UTF-8',
+      databaseWithUser(Buffer.of(97, 255), Buffer.of(97, 255)),
+      skip,
+    ],
+    ['the user "a" has a different name', databaseWithUser(Buffer.from("a"), Buffer.from("b")), skip],
     ["can be raised to at most", FIXTURE, { bumpRevision: 2 ** 53 }],
   ])("with: %s", async (text, content, options) => {
     await expect(restore(content, options)).rejects.toThrow(text);

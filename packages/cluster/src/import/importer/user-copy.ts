@@ -19,8 +19,8 @@ export class UserCopy {
 
   takeFrom(database: EtcdDatabase): Users {
     const rows = [
-      ...Array.from(database.users(), ([key, value]) => ({ kind: Kind.USER, key, value })),
       ...Array.from(database.roles(), ([key, value]) => ({ kind: Kind.ROLE, key, value })),
+      ...Array.from(database.users(), ([key, value]) => ({ kind: Kind.USER, key, value })),
     ];
     this.#users = { rows, isEnabled: database.isAuthEnabled, revision: database.authRevision };
     return this.#users;

@@ -7,7 +7,7 @@
  *  3. A step is applied whole, or refused before it has changed anything.
  *  4. Leases, users and roles take effect with the last step. So no lease can expire before clients renew it here.
  */
-import { authpb, type EtcdError } from "@lattice/etcd-proto";
+import { authpb, EtcdError, GrpcCode } from "@lattice/etcd-proto";
 import { equalBytes, u64be } from "@lattice/model";
 import { REVISION_MAX, verifyChange } from "@lattice/mvcc";
 import type { Table } from "@lattice/storage";
@@ -29,13 +29,14 @@ import { LEASE_TTL_MAX } from "../../limits.ts";
 import type { BatchParts } from "../../machine/batch.ts";
 import { META_TABLE } from "../../machine/meta-rows.ts";
 import { decodeLease } from "../../restore/etcd-buckets.ts";
+import { nameFault } from "../../restore/unfit-name.ts";
 import { ERASED_ROWS_MAX } from "../limits.ts";
 import { importRefusal } from "./import-errors.ts";
 import { isUnderWay, readImport, stageRow, takeStaged, writeImport } from "./import-rows.ts";
 
 type Parts = Pick<BatchParts, "table" | "keys" | "auth" | "changes">;
-/** What a step changes in the state of the import. Undefined if the step is invalid. */
-type Progress = Partial<ImportState> | undefined;
+/** What a step changes in the state of the import. Undefined if the step is invalid and no error says more. */
+type Progress = Partial<ImportState> | EtcdError | undefined;
 
 const START: Position = { main: 2, sub: 0 };
 /** No position follows it. */
@@ -51,6 +52,7 @@ export function applyImportStep(parts: Parts, step: ImportStep): ImportState | E
   if (refusal !== undefined) return refusal;
   const progress = perform(parts, state, step);
   if (progress === undefined) return importRefusal("invalidStep");
+  if (progress instanceof EtcdError) return progress;
   const after = { ...state, ...progress, run, seq, compactRevision: parts.keys.compactRevision };
   writeImport(meta, after);
   parts.changes.isImportNew ||= isUnderWay(after) !== isUnderWay(state);
@@ -89,9 +91,7 @@ function perform(parts: Parts, state: ImportState, { action }: ImportStep): Prog
       parts.changes.hasCompacted = true;
       return {};
     case "stage":
-      if (!action.stage.rows.every(isValidRow)) return undefined;
-      for (const row of action.stage.rows) stageRow(table(META_TABLE), row);
-      return {};
+      return stage(table(META_TABLE), action.stage.rows);
     case "finish":
       return finish(parts, state, action.finish);
     case "cancel":
@@ -118,6 +118,14 @@ function replay({ keys }: Parts, state: ImportState, { changes, endsRevision }: 
   }
   for (const change of changes) keys.replay(change);
   return { next: endsRevision && next.sub > 0 ? { main: next.main + 1, sub: 0 } : next };
+}
+
+function stage(meta: Table, rows: readonly StagedRow[]): Progress {
+  if (!rows.every(isValidRow)) return undefined;
+  const fault = rows.map(nameFaultOf).find((each) => each !== undefined);
+  if (fault !== undefined) return new EtcdError(GrpcCode.FAILED_PRECONDITION, `lattice: ${fault}`);
+  for (const row of rows) stageRow(meta, row);
+  return {};
 }
 
 function finish(parts: Parts, { phase, next }: ImportState, { revision, auth }: Finish): Progress {
@@ -172,4 +180,9 @@ function isValidRow({ kind, key, value }: StagedRow): boolean {
   } catch {
     return false;
   }
+}
+
+function nameFaultOf({ kind, key, value }: StagedRow): string | undefined {
+  if (kind === Kind.USER) return nameFault("user", key, authpb.User.fromBinary(value).name);
+  return kind === Kind.ROLE ? nameFault("role", key, authpb.Role.fromBinary(value).name) : undefined;
 }
