@@ -1,6 +1,7 @@
 /** The source is a Lattice cluster here, which speaks etcd's API. `test/cluster/backup` uses a real etcd. */
 import { Readable } from "node:stream";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
 import { Import, type ImportState, type ImportStep } from "../../src/gen/lattice/cluster/v1/import.ts";
@@ -59,6 +60,16 @@ async function restartTarget(overrides: Overrides = {}): Promise<void> {
   await targets.start("one", { client: { host: "127.0.0.1", port }, ...overrides });
 }
 
+/** Raises the fence of an importer that was killed. */
+async function leaveFence(): Promise<void> {
+  await source.maintenance.alarm({
+    action: etcdserverpb.AlarmRequest_AlarmAction.ACTIVATE,
+    alarm: etcdserverpb.AlarmType.CORRUPT,
+    memberID: 0x6c617474_00000001n,
+  });
+}
+
+const warnings = (): string[] => events.flatMap((event) => (event.kind === "warning" ? [event.text] : []));
 const kinds = (): string[] => events.map(({ kind }) => kind);
 
 it("a switch under load loses no write, and keeps history, leases and users", async () => {
@@ -132,13 +143,7 @@ it("an interrupted switch lets the source write again, and an abort empties the 
   await source.kv.put({ key: KEY });
   await importUntil("fenced", { switches: true });
   await source.kv.put({ key: KEY });
-  // The fence of an importer that was killed.
-  const action = etcdserverpb.AlarmRequest_AlarmAction.ACTIVATE;
-  await source.maintenance.alarm({
-    action,
-    alarm: etcdserverpb.AlarmType.CORRUPT,
-    memberID: 0x6c617474_00000001n,
-  });
+  await leaveFence();
   await abortImport(optionsOf());
   await source.kv.put({ key: KEY });
   const { kv } = await clientOf(targets);
@@ -201,4 +206,17 @@ it("members apply a step once, and refuse one that does not fit", async () => {
   await expect(importEtcd(optionsOf({ switches: true }))).rejects.toThrow(
     "the hashes of etcd and the cluster differ",
   );
+});
+
+it("if the cluster is new or down, a warning says how to let the source write again", async () => {
+  await expect(abortImport(optionsOf())).rejects.toThrow("nothing to abort");
+  expect(warnings()).toEqual([]);
+  await leaveFence();
+  await expect(abortImport(optionsOf())).rejects.toThrow("nothing to abort");
+  const options = optionsOf({ target: { ...addressOf(targets), timeoutMs: 100 } });
+  await targets.stop("one");
+  for (const run of [abortImport, importEtcd]) await expect(run(options)).rejects.toThrow(LatticeError);
+  const advice: unknown = expect.stringMatching(/^etcd still refuses writes.*"etcdctl alarm disarm"/);
+  expect(warnings()).toEqual([advice, advice, advice]);
+  await expect(source.kv.put({ key: KEY })).rejects.toThrow("corrupt cluster");
 });

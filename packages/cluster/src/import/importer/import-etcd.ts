@@ -19,6 +19,8 @@ import { openImportParts, type ImportParts } from "./import-parts.ts";
 import { ImportRun } from "./import-run.ts";
 
 const HOW_TO_UNFENCE = "run the import again with --switch, or with --abort to go back to etcd";
+const STILL_FENCED =
+  'etcd still refuses writes because of a switch: to go back to etcd, make sure that no client uses the cluster, then run "etcdctl alarm disarm"';
 
 /**
  * Resolves when the cluster has taken over, be it through another importer. Once the import has begun, it
@@ -59,12 +61,7 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
 export async function abortImport(options: ImportOptions): Promise<void> {
   await using parts = await openImportParts(options);
   const { source, target, fence, tell } = parts;
-  await target.refresh();
-  if (!isUnderWay(target.state)) {
-    const why = target.state.phase === Phase.DONE ? "the import is finished" : "the cluster is not importing";
-    throw new LatticeError("failed-precondition", `${why}, so there is nothing to abort`);
-  }
-  await target.begin(target.state.source);
+  await warningOfFence(parts, () => takeOver(parts));
   try {
     if ((await source.header()).clusterId !== target.state.source)
       throw new Error("--from names another etcd");
@@ -76,14 +73,38 @@ export async function abortImport(options: ImportOptions): Promise<void> {
   await target.step({ oneofKind: "cancel", cancel: {} });
 }
 
+async function takeOver({ target }: ImportParts): Promise<void> {
+  await target.refresh();
+  if (!isUnderWay(target.state)) {
+    const why = target.state.phase === Phase.DONE ? "the import is finished" : "the cluster is not importing";
+    throw new LatticeError("failed-precondition", `${why}, so there is nothing to abort`);
+  }
+  await target.begin(target.state.source);
+}
+
+/** If `work` fails, the fence must stay: only the administrator can know that no cluster has taken over. */
+async function warningOfFence(
+  { fence, tell, signal }: ImportParts,
+  work: () => Promise<void>,
+): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (!signal.aborted && (await fence.isRaisedByAny().catch(() => false)))
+      tell({ kind: "warning", text: STILL_FENCED });
+    throw error;
+  }
+}
+
 /** Returns the cluster id of etcd. */
-async function connect({ source, target }: ImportParts): Promise<bigint> {
+async function connect(parts: ImportParts): Promise<bigint> {
+  const { source, target } = parts;
   const { clusterId } = await ofEtcd(async () => {
     // Like a snapshot, this needs the role root.
     await source.hasUsersOrRoles();
     return await source.header();
   });
-  await target.refresh();
+  await warningOfFence(parts, () => target.refresh());
   return clusterId;
 }
 

@@ -39,6 +39,10 @@ export class WriteFence {
     return (await this.#raisedBy()).includes(this.#id);
   }
 
+  async isRaisedByAny(): Promise<boolean> {
+    return (await this.#raisedBy()).some(isOfImporter);
+  }
+
   /** Returns whether another importer has raised its fence. Throws if etcd has found real corruption. */
   async isRaisedByOther(): Promise<boolean> {
     const ids = await this.#raisedBy();
