@@ -2,9 +2,10 @@
 import { Readable } from "node:stream";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
 import { Import, type ImportState, type ImportStep } from "../../src/gen/lattice/cluster/v1/import.ts";
+import { ImportTarget } from "../../src/import/importer/import-target.ts";
 import { abortImport, importEtcd, type ImportEvent, type ImportOptions } from "../../src/index.ts";
 import { Members, put, range, refusal, until, type Overrides } from "../member/members.ts";
 import { ALL_KEYS, fillKeys, fillUsers, pictureOf, READER, ROOT } from "../restore/sample-data.ts";
@@ -219,4 +220,42 @@ it("if the cluster is new or down, a warning says how to let the source write ag
   const advice: unknown = expect.stringMatching(/^etcd still refuses writes.*"etcdctl alarm disarm"/);
   expect(warnings()).toEqual([advice, advice, advice]);
   await expect(source.kv.put({ key: KEY })).rejects.toThrow("corrupt cluster");
+});
+
+it("a switch that is repeated warns if the source accepts writes again", async () => {
+  await importEtcd(optionsOf({ switches: true }));
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([]);
+  for (const alarm of (await source.maintenance.alarm({})).alarms)
+    await source.maintenance.alarm({ ...alarm, action: etcdserverpb.AlarmRequest_AlarmAction.DEACTIVATE });
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([expect.stringContaining("etcd accepts writes again")]);
+});
+
+/** Adds a role at the source just before the importer sends its first step of this kind. */
+function addRoleBefore(kind: ImportStep["action"]["oneofKind"]): void {
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its own `this`.
+  const { step } = ImportTarget.prototype;
+  const spy = vi.spyOn(ImportTarget.prototype, "step");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: ImportTarget, action) {
+    if (action.oneofKind === kind) {
+      spy.mockRestore();
+      await source.auth.roleAdd({ name: "late" });
+    }
+    await step.call(this, action);
+  });
+}
+
+it("a switch starts again if roles change after they were copied", async () => {
+  await source.auth.roleAdd({ name: "early" });
+  addRoleBefore("stage");
+  await importEtcd(optionsOf({ switches: true }));
+  expect((await (await clientOf(targets)).auth.roleList({})).roles).toEqual(["early", "late"]);
+});
+
+it("a switch warns if roles change during its last step", async () => {
+  addRoleBefore("finish");
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([expect.stringContaining("repeat that change in the cluster")]);
 });

@@ -126,6 +126,15 @@ export class EtcdSource {
     return users.length + roles.length > 0;
   }
 
+  /** A text that changes with users and roles. With etcd 3.4, it changes only with their names. */
+  async authFingerprint(): Promise<string> {
+    const status = await this.authStatus();
+    if (status !== undefined) return `${status.enabled} ${status.authRevision}`;
+    const { users } = await this.#client.auth.userList({}, this.#options);
+    const { roles } = await this.#client.auth.roleList({}, this.#options);
+    return JSON.stringify([users, roles]);
+  }
+
   /** Returns undefined for etcd 3.4, which cannot tell whether users have changed. */
   async authStatus(): Promise<etcdserverpb.AuthStatusResponse | undefined> {
     try {

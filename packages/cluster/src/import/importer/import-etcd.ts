@@ -54,6 +54,7 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
       tell({ kind: "warning", text: `${(error as Error).message}; trying again` });
     }
   }
+  await warnIfUnfenced(parts);
   return { revision: target.revision };
 }
 
@@ -108,12 +109,25 @@ async function connect(parts: ImportParts): Promise<bigint> {
   return clusterId;
 }
 
-async function earlierResult({ source, target: { revision } }: ImportParts): Promise<ImportResult> {
-  if ((await source.header()).revision <= revision) return { revision };
-  throw new LatticeError(
-    "failed-precondition",
-    `the import ended at revision ${revision}, and etcd has taken writes since: to move them too, import into a new cluster`,
-  );
+/** The cluster serves now, so a failure to ask must not fail the import. */
+async function warnIfUnfenced({ fence, tell }: ImportParts): Promise<void> {
+  if (await fence.isRaisedByAny().catch(() => true)) return;
+  const text =
+    "etcd accepts writes again because its alarm was disarmed, and they are not copied: stop etcd now";
+  tell({ kind: "warning", text });
+}
+
+async function earlierResult(parts: ImportParts): Promise<ImportResult> {
+  const { source, target } = parts;
+  const { revision } = target;
+  if ((await source.header()).revision > revision) {
+    throw new LatticeError(
+      "failed-precondition",
+      `the import ended at revision ${revision}, and etcd has taken writes since: to move them too, import into a new cluster`,
+    );
+  }
+  await warnIfUnfenced(parts);
+  return { revision };
 }
 
 async function resume(parts: ImportParts, source: bigint): Promise<void> {

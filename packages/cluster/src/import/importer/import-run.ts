@@ -102,11 +102,25 @@ export class ImportRun {
     if (hashMs < QUICK_HASH_MS || target.state.compactRevision > verifiedRevision)
       await this.#verify(follower);
     await this.#stageLeases();
+    // The fence does not stop changes of users and roles.
+    const fingerprint = await source.authFingerprint();
     const auth = await this.#stageUsers();
     if (!(await fence.isRaised()) || (await source.header()).revision !== revision)
       throw new LatticeError("unavailable", "the alarm that stops writes to etcd was disarmed");
+    if ((await source.authFingerprint()) !== fingerprint)
+      throw new LatticeError("unavailable", "the users or roles of etcd changed during the switch");
     this.hasSentFinish = true;
     await target.step({ oneofKind: "finish", finish: { revision, ...(auth && { auth }) } });
+    await this.#warnOfLateUsers(fingerprint);
+  }
+
+  /** The cluster serves now, so a failure to ask must not fail the import. */
+  async #warnOfLateUsers(fingerprint: string): Promise<void> {
+    const { source, tell } = this.#parts;
+    if ((await source.authFingerprint().catch(() => fingerprint)) === fingerprint) return;
+    const text =
+      "the users or roles of etcd changed after they were copied: repeat that change in the cluster";
+    tell({ kind: "warning", text });
   }
 
   async #verify(follower: Follower): Promise<void> {
