@@ -1,8 +1,9 @@
 import { authpb } from "@lattice/etcd-proto";
-import { u64be, utf8 } from "@lattice/model";
+import { u64be, utf8, type Hlc } from "@lattice/model";
 import { expect, it } from "vitest";
 import { StagedRow_Kind as Kind, type StagedRow } from "../../src/gen/lattice/cluster/v1/import.ts";
 import { encodeLease } from "../../src/restore/etcd-buckets.ts";
+import { encodeStoreRow, STORES_TABLE } from "../../src/store/store-rows.ts";
 import { BEGIN, StepBench, type Action } from "./step-bench.ts";
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
@@ -50,4 +51,17 @@ it.each([
     `the ${noun} "a\uFFFD" has a name that is not UTF-8`,
   );
   expect(send(utf8("a"), utf8("b"))).toContain(`the ${noun} "a" has a different name in its record`);
+});
+
+it.each([
+  [0, "applied"],
+  [1, "the cluster has data in typed stores"],
+])("an import into a cluster whose store has %i ops: %s", (seq, outcome) => {
+  const bench = new StepBench();
+  const row = encodeStoreRow({
+    ...{ name: "notes", id: new Uint8Array(16), type: "test:tally", number: 1 },
+    ...{ schema: 1, seq, firstSeq: 1, timestamp: 0n as Hlc, layout: 1 },
+  });
+  bench.write((_, table) => table(STORES_TABLE).put(utf8("notes"), row));
+  expect(bench.apply(BEGIN)).toContain(outcome);
 });

@@ -3,7 +3,7 @@ import type { ClusterClientOptions } from "../../client/index.ts";
 export interface ImportOptions {
   /** The etcd. If it has users, this one needs the role root. */
   readonly source: ClusterClientOptions;
-  /** A Lattice cluster that never had a key, or that is importing from this etcd. */
+  /** A Lattice cluster that never had a key or an op of a store, or that is importing from this etcd. */
   readonly target: ClusterClientOptions;
   /** Once the cluster has caught up, stop writes to etcd and let the cluster serve. Otherwise, follow until aborted. */
   readonly switches?: boolean | undefined;

@@ -2,7 +2,7 @@
  * Applies the steps of an import.
  *
  * Rules
- *  1. An import begins only in a key space that never had a key. From then on, only its steps change keys.
+ *  1. An import begins only in a cluster that never had a key or an op. From then on, only its steps change keys.
  *  2. Only the steps of the latest run count, each once and in order.
  *  3. A step is applied whole, or refused before it has changed anything.
  *  4. Leases, users and roles take effect with the last step. So no lease can expire before clients renew it here.
@@ -30,6 +30,7 @@ import type { BatchParts } from "../../machine/batch.ts";
 import { META_TABLE } from "../../machine/meta-rows.ts";
 import { decodeLease } from "../../restore/etcd-buckets.ts";
 import { nameFault } from "../../restore/unfit-name.ts";
+import { readStores, STORES_TABLE } from "../../store/store-rows.ts";
 import { ERASED_ROWS_MAX } from "../limits.ts";
 import { importRefusal } from "./import-errors.ts";
 import { isUnderWay, readImport, stageRow, takeStaged, writeImport } from "./import-rows.ts";
@@ -59,10 +60,11 @@ export function applyImportStep(parts: Parts, step: ImportStep): ImportState | E
   return after;
 }
 
-function refuseBegin({ keys }: Parts, state: ImportState, begin: Begin): EtcdError | undefined {
+function refuseBegin({ keys, table }: Parts, state: ImportState, begin: Begin): EtcdError | undefined {
   if (begin.previousRun !== state.run) return importRefusal("takenOver");
   if (isUnderWay(state)) return begin.source === state.source ? undefined : importRefusal("otherSource");
-  return keys.isUnused ? undefined : importRefusal("notEmpty");
+  if (!keys.isUnused) return importRefusal("notEmpty");
+  return readStores(table(STORES_TABLE)).some(({ seq }) => seq > 0) ? importRefusal("hasStores") : undefined;
 }
 
 function refuseNext(state: ImportState, { run, seq }: ImportStep): EtcdError | undefined {

@@ -4,6 +4,7 @@ import { EtcdError, GrpcCode } from "@lattice/etcd-proto";
 const TEXTS = {
   notEmpty:
     "the cluster has had keys or has leases, so the revisions of etcd cannot be kept: import into a new cluster",
+  hasStores: "the cluster has data in typed stores, so it is in use: import into a new cluster",
   otherSource: "the cluster is importing from another etcd: continue that import, or end it with --abort",
   takenOver: "another command has taken over the import",
   invalidStep: "the step does not fit the state of the import",
