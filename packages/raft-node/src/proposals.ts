@@ -9,6 +9,7 @@
  *  1. A request is proposed in one term at a time. In the log, all entries of a term precede those of later terms. So if an
  *     entry of a later term is applied and the request was not, it never will be, and it is safe to propose it again.
  *  2. A request whose outcome is unknown is never proposed again. It fails with an error that says so.
+ *  3. The queue is in the order in which the requests were added, also after refusals.
  */
 import { LatticeError } from "@lattice/model";
 import { NO_TERM, NOBODY, type MemberId, type Raft, type Term } from "@lattice/raft";
@@ -32,6 +33,8 @@ export interface ProposalsOptions {
 
 interface Pending<Result> {
   readonly request: Uint8Array;
+  /** Counts the added requests. Unlike the number in a batch, it stays the same in a retry. */
+  readonly order: number;
   readonly sinceMs: number;
   /** The end of retries; undefined until the first refusal. */
   patientUntilMs: number | undefined;
@@ -64,6 +67,7 @@ export class Proposals<Result> {
   /** By number. */
   readonly #proposed = new Map<number, Pending<Result>>();
   #nextNumber = 0;
+  #nextOrder = 0;
   #termApplied: Term = NO_TERM;
   /** Nothing is proposed until then, or until the leader changes. */
   #pausedUntilMs = -Infinity;
@@ -89,6 +93,7 @@ export class Proposals<Result> {
       const sinceMs = this.#options.nowMs();
       const pending: Pending<Result> = {
         request,
+        order: this.#nextOrder++,
         sinceMs,
         patientUntilMs: undefined,
         term: NO_TERM,
@@ -284,7 +289,7 @@ export class Proposals<Result> {
     this.#enqueue(queue.filter(({ isSettled }) => !isSettled));
   }
 
-  /** Puts requests back at the front of the queue, or rejects them if they were retried for too long. */
+  /** Puts requests back in the queue, or rejects them if they were retried for too long. */
   #requeue(numbers: readonly number[], refusal: LatticeError): void {
     const now = this.#options.nowMs();
     const pendings: Pending<Result>[] = [];
@@ -299,7 +304,7 @@ export class Proposals<Result> {
     }
     if (pendings.length === 0) return;
     const waiting = this.#takeQueue();
-    this.#enqueue([...pendings, ...waiting]);
+    this.#enqueue([...pendings, ...waiting].sort((a, b) => a.order - b.order));
     this.#options.wake();
   }
 

@@ -99,6 +99,21 @@ describe("on the leader", () => {
     expect(bench.raft.proposed.flatMap((entry) => decodeGroups(entry)).length).toBeGreaterThanOrEqual(3);
   });
 
+  it("refused requests keep their order, also across entries", async () => {
+    const bench = new Bench();
+    bench.lead(3);
+    bench.raft.refusal = { reason: "transferring" };
+    for (const letter of "abc") void bench.add(letter.repeat(ENTRY_BYTES_MAX * 0.75));
+    await bench.turn();
+    void bench.add("d");
+    bench.raft.refusal = undefined;
+    await bench.turn(30);
+    const requests = bench.raft.proposed
+      .flatMap((entry) => decodeGroups(entry))
+      .flatMap((group) => group.requests);
+    expect(String.fromCodePoint(...requests.map((request) => request[0]!))).toBe("abcd");
+  });
+
   it("requests forwarded to the leader of another term are refused", async () => {
     const bench = new Bench();
     bench.lead(4);
