@@ -2,7 +2,7 @@
 import { BoltFile, type Row } from "@lattice/bbolt";
 import { authpb } from "@lattice/etcd-proto";
 import { equalBytes, LatticeError, readU64be } from "@lattice/model";
-import { verifyChange, type LeaseRow, type StoredChange } from "@lattice/mvcc";
+import { REVISION_MAX, verifyChange, type LeaseRow, type StoredChange } from "@lattice/mvcc";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "@lattice/storage";
 import { NAME_BYTES_MAX, ROW_BYTES_MAX } from "../auth/limits.ts";
 import { LEASE_TTL_MAX } from "../limits.ts";
@@ -17,6 +17,7 @@ import {
   SCHEDULED_COMPACTION,
 } from "./etcd-buckets.ts";
 import { keyText, unfitChange } from "./unfit-change.ts";
+import { nameFault } from "./unfit-name.ts";
 
 export interface OwnRow {
   readonly table: string;
@@ -58,8 +59,8 @@ export class EtcdDatabase implements Disposable {
   get authRevision(): number {
     const row = this.#get(EtcdBucket.AUTH, AUTH_REVISION);
     if (row === undefined) return 1;
-    const revision = row.length === 8 ? Number(readU64be(row)) : Number.NaN;
-    if (!Number.isSafeInteger(revision)) throw this.#damaged("the revision of its users");
+    const revision = row.length === 8 ? Number(readU64be(row)) : Infinity;
+    if (revision > REVISION_MAX) throw this.#damaged("the revision of its users");
     return Math.max(1, revision);
   }
 
@@ -85,7 +86,7 @@ export class EtcdDatabase implements Disposable {
     }
   }
 
-  /** Names with their encoded `authpb.User`. */
+  /** Names with their encoded `authpb.User`. Read the roles first: a user with an invalid role counts as damaged. */
   users(): Iterable<Row> {
     return this.#named(EtcdBucket.USERS, "user", authpb.User);
   }
@@ -126,9 +127,16 @@ export class EtcdDatabase implements Disposable {
     throw unfitChange(verdict.keyValue);
   }
 
-  *#named(bucket: string, noun: string, type: { fromBinary(bytes: Uint8Array): object }): Generator<Row> {
+  *#named(
+    bucket: string,
+    noun: string,
+    type: { fromBinary(bytes: Uint8Array): { name: Uint8Array } },
+  ): Generator<Row> {
     for (const [name, row] of this.#rows(bucket)) {
-      this.#decoded(`the ${noun} ${keyText(name)}`, () => type.fromBinary(row));
+      const record = this.#decoded(`the ${noun} ${keyText(name)}`, () => type.fromBinary(row));
+      const fault = nameFault(noun, name, record.name);
+      if (fault !== undefined)
+        throw new LatticeError("failed-precondition", `${fault}: delete the ${noun} in etcd, then try again`);
       if (name.length > NAME_BYTES_MAX || row.length > ROW_BYTES_MAX) {
         throw new LatticeError(
           "too-large",

@@ -1,9 +1,11 @@
 /** The source is a Lattice cluster here, which speaks etcd's API. `test/cluster/backup` uses a real etcd. */
 import { Readable } from "node:stream";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { LatticeError } from "@lattice/model";
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
 import { Import, type ImportState, type ImportStep } from "../../src/gen/lattice/cluster/v1/import.ts";
+import { ImportTarget } from "../../src/import/importer/import-target.ts";
 import { abortImport, importEtcd, type ImportEvent, type ImportOptions } from "../../src/index.ts";
 import { Members, put, range, refusal, until, type Overrides } from "../member/members.ts";
 import { ALL_KEYS, fillKeys, fillUsers, pictureOf, READER, ROOT } from "../restore/sample-data.ts";
@@ -59,6 +61,16 @@ async function restartTarget(overrides: Overrides = {}): Promise<void> {
   await targets.start("one", { client: { host: "127.0.0.1", port }, ...overrides });
 }
 
+/** Raises the fence of an importer that was killed. */
+async function leaveFence(): Promise<void> {
+  await source.maintenance.alarm({
+    action: etcdserverpb.AlarmRequest_AlarmAction.ACTIVATE,
+    alarm: etcdserverpb.AlarmType.CORRUPT,
+    memberID: 0x6c617474_00000001n,
+  });
+}
+
+const warnings = (): string[] => events.flatMap((event) => (event.kind === "warning" ? [event.text] : []));
 const kinds = (): string[] => events.map(({ kind }) => kind);
 
 it("a switch under load loses no write, and keeps history, leases and users", async () => {
@@ -132,13 +144,7 @@ it("an interrupted switch lets the source write again, and an abort empties the 
   await source.kv.put({ key: KEY });
   await importUntil("fenced", { switches: true });
   await source.kv.put({ key: KEY });
-  // The fence of an importer that was killed.
-  const action = etcdserverpb.AlarmRequest_AlarmAction.ACTIVATE;
-  await source.maintenance.alarm({
-    action,
-    alarm: etcdserverpb.AlarmType.CORRUPT,
-    memberID: 0x6c617474_00000001n,
-  });
+  await leaveFence();
   await abortImport(optionsOf());
   await source.kv.put({ key: KEY });
   const { kv } = await clientOf(targets);
@@ -201,4 +207,55 @@ it("members apply a step once, and refuse one that does not fit", async () => {
   await expect(importEtcd(optionsOf({ switches: true }))).rejects.toThrow(
     "the hashes of etcd and the cluster differ",
   );
+});
+
+it("if the cluster is new or down, a warning says how to let the source write again", async () => {
+  await expect(abortImport(optionsOf())).rejects.toThrow("nothing to abort");
+  expect(warnings()).toEqual([]);
+  await leaveFence();
+  await expect(abortImport(optionsOf())).rejects.toThrow("nothing to abort");
+  const options = optionsOf({ target: { ...addressOf(targets), timeoutMs: 100 } });
+  await targets.stop("one");
+  for (const run of [abortImport, importEtcd]) await expect(run(options)).rejects.toThrow(LatticeError);
+  const advice: unknown = expect.stringMatching(/^etcd still refuses writes.*"etcdctl alarm disarm"/);
+  expect(warnings()).toEqual([advice, advice, advice]);
+  await expect(source.kv.put({ key: KEY })).rejects.toThrow("corrupt cluster");
+});
+
+it("a switch that is repeated warns if the source accepts writes again", async () => {
+  await importEtcd(optionsOf({ switches: true }));
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([]);
+  for (const alarm of (await source.maintenance.alarm({})).alarms)
+    await source.maintenance.alarm({ ...alarm, action: etcdserverpb.AlarmRequest_AlarmAction.DEACTIVATE });
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([expect.stringContaining("etcd accepts writes again")]);
+});
+
+/** Adds a role at the source just before the importer sends its first step of this kind. */
+function addRoleBefore(kind: ImportStep["action"]["oneofKind"]): void {
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its own `this`.
+  const { step } = ImportTarget.prototype;
+  const spy = vi.spyOn(ImportTarget.prototype, "step");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: ImportTarget, action) {
+    if (action.oneofKind === kind) {
+      spy.mockRestore();
+      await source.auth.roleAdd({ name: "late" });
+    }
+    await step.call(this, action);
+  });
+}
+
+it("a switch starts again if roles change after they were copied", async () => {
+  await source.auth.roleAdd({ name: "early" });
+  addRoleBefore("stage");
+  await importEtcd(optionsOf({ switches: true }));
+  expect((await (await clientOf(targets)).auth.roleList({})).roles).toEqual(["early", "late"]);
+});
+
+it("a switch warns if roles change during its last step", async () => {
+  addRoleBefore("finish");
+  await importEtcd(optionsOf({ switches: true }));
+  expect(warnings()).toEqual([expect.stringContaining("repeat that change in the cluster")]);
 });

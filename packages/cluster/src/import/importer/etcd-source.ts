@@ -72,7 +72,9 @@ export class EtcdSource {
     const descriptor = openNamelessFile();
     try {
       const checksum = new TrailingChecksum();
-      const parts = this.#client.maintenance.snapshot({}, { ...this.#options, snapshotFormat: "etcd" });
+      // A member without a leader may have outdated users.
+      const options = { ...this.#options, snapshotFormat: "etcd", needsLeader: true } as const;
+      const parts = this.#client.maintenance.snapshot({}, options);
       for await (const { blob } of parts) {
         append(descriptor, blob);
         checksum.add(blob);
@@ -122,6 +124,15 @@ export class EtcdSource {
       await auth.roleList({}, this.#options),
     ];
     return users.length + roles.length > 0;
+  }
+
+  /** A text that changes with users and roles. With etcd 3.4, it changes only with their names. */
+  async authFingerprint(): Promise<string> {
+    const status = await this.authStatus();
+    if (status !== undefined) return `${status.enabled} ${status.authRevision}`;
+    const { users } = await this.#client.auth.userList({}, this.#options);
+    const { roles } = await this.#client.auth.roleList({}, this.#options);
+    return JSON.stringify([users, roles]);
   }
 
   /** Returns undefined for etcd 3.4, which cannot tell whether users have changed. */

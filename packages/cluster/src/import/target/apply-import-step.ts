@@ -2,13 +2,14 @@
  * Applies the steps of an import.
  *
  * Rules
- *  1. An import begins only in a key space that never had a key. From then on, only its steps change keys.
+ *  1. An import begins only in a cluster that never had a key or an op. From then on, only its steps change keys.
  *  2. Only the steps of the latest run count, each once and in order.
  *  3. A step is applied whole, or refused before it has changed anything.
  *  4. Leases, users and roles take effect with the last step. So no lease can expire before clients renew it here.
  */
-import { authpb, type EtcdError } from "@lattice/etcd-proto";
-import { verifyChange } from "@lattice/mvcc";
+import { authpb, EtcdError, GrpcCode } from "@lattice/etcd-proto";
+import { equalBytes, u64be } from "@lattice/model";
+import { REVISION_MAX, verifyChange } from "@lattice/mvcc";
 import type { Table } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../../auth/auth-rows.ts";
 import { NAME_BYTES_MAX, ROW_BYTES_MAX } from "../../auth/limits.ts";
@@ -28,13 +29,15 @@ import { LEASE_TTL_MAX } from "../../limits.ts";
 import type { BatchParts } from "../../machine/batch.ts";
 import { META_TABLE } from "../../machine/meta-rows.ts";
 import { decodeLease } from "../../restore/etcd-buckets.ts";
+import { nameFault } from "../../restore/unfit-name.ts";
+import { readStores, STORES_TABLE } from "../../store/store-rows.ts";
 import { ERASED_ROWS_MAX } from "../limits.ts";
 import { importRefusal } from "./import-errors.ts";
 import { isUnderWay, readImport, stageRow, takeStaged, writeImport } from "./import-rows.ts";
 
 type Parts = Pick<BatchParts, "table" | "keys" | "auth" | "changes">;
-/** What a step changes in the state of the import. Undefined if the step is invalid. */
-type Progress = Partial<ImportState> | undefined;
+/** What a step changes in the state of the import. Undefined if the step is invalid and no error says more. */
+type Progress = Partial<ImportState> | EtcdError | undefined;
 
 const START: Position = { main: 2, sub: 0 };
 /** No position follows it. */
@@ -50,16 +53,18 @@ export function applyImportStep(parts: Parts, step: ImportStep): ImportState | E
   if (refusal !== undefined) return refusal;
   const progress = perform(parts, state, step);
   if (progress === undefined) return importRefusal("invalidStep");
+  if (progress instanceof EtcdError) return progress;
   const after = { ...state, ...progress, run, seq, compactRevision: parts.keys.compactRevision };
   writeImport(meta, after);
   parts.changes.isImportNew ||= isUnderWay(after) !== isUnderWay(state);
   return after;
 }
 
-function refuseBegin({ keys }: Parts, state: ImportState, begin: Begin): EtcdError | undefined {
+function refuseBegin({ keys, table }: Parts, state: ImportState, begin: Begin): EtcdError | undefined {
   if (begin.previousRun !== state.run) return importRefusal("takenOver");
   if (isUnderWay(state)) return begin.source === state.source ? undefined : importRefusal("otherSource");
-  return keys.isUnused ? undefined : importRefusal("notEmpty");
+  if (!keys.isUnused) return importRefusal("notEmpty");
+  return readStores(table(STORES_TABLE)).some(({ seq }) => seq > 0) ? importRefusal("hasStores") : undefined;
 }
 
 function refuseNext(state: ImportState, { run, seq }: ImportStep): EtcdError | undefined {
@@ -78,8 +83,8 @@ function perform(parts: Parts, state: ImportState, { action }: ImportStep): Prog
     case "changes":
       return replay(parts, state, action.changes);
     case "copied":
-      if (state.phase !== Phase.COPYING || state.next === undefined || action.copied < keys.revision)
-        return undefined;
+      if (state.phase !== Phase.COPYING || state.next === undefined) return undefined;
+      if (action.copied < keys.revision || action.copied > REVISION_MAX) return undefined;
       keys.skipTo(action.copied);
       return { phase: Phase.FOLLOWING, next: { main: action.copied + 1, sub: 0 } };
     case "compact":
@@ -88,9 +93,7 @@ function perform(parts: Parts, state: ImportState, { action }: ImportStep): Prog
       parts.changes.hasCompacted = true;
       return {};
     case "stage":
-      if (!action.stage.rows.every(isValidRow)) return undefined;
-      for (const row of action.stage.rows) stageRow(table(META_TABLE), row);
-      return {};
+      return stage(table(META_TABLE), action.stage.rows);
     case "finish":
       return finish(parts, state, action.finish);
     case "cancel":
@@ -119,8 +122,17 @@ function replay({ keys }: Parts, state: ImportState, { changes, endsRevision }: 
   return { next: endsRevision && next.sub > 0 ? { main: next.main + 1, sub: 0 } : next };
 }
 
+function stage(meta: Table, rows: readonly StagedRow[]): Progress {
+  if (!rows.every(isValidRow)) return undefined;
+  const fault = rows.map(nameFaultOf).find((each) => each !== undefined);
+  if (fault !== undefined) return new EtcdError(GrpcCode.FAILED_PRECONDITION, `lattice: ${fault}`);
+  for (const row of rows) stageRow(meta, row);
+  return {};
+}
+
 function finish(parts: Parts, { phase, next }: ImportState, { revision, auth }: Finish): Progress {
   if (phase !== Phase.FOLLOWING || next?.main !== revision + 1 || next.sub > 0) return undefined;
+  if (auth !== undefined && auth.revision > REVISION_MAX) return undefined;
   const { keys, table, changes } = parts;
   const rows = takeStaged(table(META_TABLE));
   for (const { kind, value } of rows) {
@@ -162,11 +174,17 @@ function isValidRow({ kind, key, value }: StagedRow): boolean {
   try {
     if (kind === Kind.LEASE) {
       const { id, ttlSeconds } = decodeLease(value);
-      return id !== 0n && ttlSeconds <= LEASE_TTL_MAX;
+      const isOwnKey = equalBytes(key, u64be(BigInt.asUintN(64, id)));
+      return isOwnKey && id !== 0n && ttlSeconds >= 0 && ttlSeconds <= LEASE_TTL_MAX;
     }
     (kind === Kind.USER ? authpb.User : authpb.Role).fromBinary(value);
     return kind === Kind.USER || kind === Kind.ROLE;
   } catch {
     return false;
   }
+}
+
+function nameFaultOf({ kind, key, value }: StagedRow): string | undefined {
+  if (kind === Kind.USER) return nameFault("user", key, authpb.User.fromBinary(value).name);
+  return kind === Kind.ROLE ? nameFault("role", key, authpb.Role.fromBinary(value).name) : undefined;
 }
