@@ -34,7 +34,7 @@ class World {
   restart(at: number) {
     this.members[at]!.leases.close();
     this.members[at] = this.#member(at, this.members[at]!.disk);
-    this.members[at]!.leases.leaderChanged(true);
+    this.members[at].leases.leaderChanged(true);
   }
 
   append(change: LeaseChange) {
