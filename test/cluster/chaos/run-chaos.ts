@@ -24,6 +24,7 @@ import { wholeHistory } from "./checks/whole-history.ts";
 import type { Fault } from "./faults/fault.ts";
 import type { RecordedOperation } from "./history.ts";
 import { LeaseKeeper } from "./load/lease-keeper.ts";
+import { readInPlace } from "./load/read-in-place.ts";
 import { StoreClient } from "./load/store-client.ts";
 import { TYPED_STORE_FLAGS, TypedStore } from "./load/typed-store.ts";
 import { Watcher } from "./load/watcher.ts";
@@ -111,11 +112,11 @@ class Load {
     this.#world = world;
     const { signal } = this.#stop;
     const { nextAddress } = world;
-    const newClient = (number: number): StoreClient => {
+    const newClient = (number: number, addressOf = nextAddress): StoreClient => {
       const client = new StoreClient({
         number,
         history: world.history,
-        nextAddress,
+        nextAddress: addressOf,
         deadlineMs: DEADLINE_MS,
       });
       this.#clients.push(client);
@@ -124,6 +125,11 @@ class Load {
     const workloads = Array.from({ length: clients }, (_, at) => {
       const below = seededNumbers(seed + at + 1);
       return runWorkload({ client: newClient(at), name: `c${at}`, below, signal, pauseMsMax });
+    });
+    const readers = world.members.map((_, at) => {
+      const address = (): string =>
+        world.network.clientAddress(world.members[at % world.members.length]!.name);
+      return readInPlace(newClient(40 + at, address), signal);
     });
     this.keepers = Array.from({ length: LEASE_KEEPERS }, (_, at) => {
       const below = seededNumbers(seed + 1000 + at);
@@ -144,6 +150,7 @@ class Load {
     }
     this.#working = [
       ...workloads,
+      ...readers,
       ...this.keepers.map((keeper) => keeper.run()),
       ...(this.typed === undefined ? [] : [this.typed.run()]),
     ];
