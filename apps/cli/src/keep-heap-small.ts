@@ -22,3 +22,8 @@ export function keepHeapSmall(): void {
 export function stopYoungGrowth(): void {
   setFlagsFromString("--semi-space-growth-factor=1");
 }
+
+/** The space for young objects that the process was started with is meant for its main thread only. */
+export function keepThreadsSmall(): void {
+  setFlagsFromString("--min-semi-space-size=0");
+}

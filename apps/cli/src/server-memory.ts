@@ -14,12 +14,18 @@ const SETTINGS: Readonly<Record<string, string>> = {
   MALLOC_TRIM_THRESHOLD_: "262144",
 };
 
+/**
+ * A single put leaves about 30 kB of garbage. With V8's own settings, more than one in a hundred would wait for a collection,
+ * which doubles the 99th percentile.
+ */
+const V8_FLAGS = ["--min-semi-space-size=8", "--minor-gc-task-trigger=98"];
+
 /** Does not return if the process re-executes itself. Existing glibc settings of the user take precedence. */
 export function settleServerMemory(argv: readonly string[]): void {
   const isServer = argv[0] === "cluster" && argv[1] === "start";
   if (!isServer || process.platform !== "linux" || typeof process.execve !== "function") return;
   if (Object.keys(SETTINGS).some((name) => process.env[name] !== undefined)) return;
-  const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const words = [process.execPath, ...V8_FLAGS, ...process.execArgv, ...process.argv.slice(1)];
   try {
     process.execve(process.execPath, words, { ...process.env, ...SETTINGS, ...ownCompileCache() });
   } catch {

@@ -4,7 +4,7 @@ import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { ToldError, UsageError } from "../errors.ts";
-import { stopYoungGrowth } from "../keep-heap-small.ts";
+import { keepThreadsSmall, stopYoungGrowth } from "../keep-heap-small.ts";
 import { oneLine } from "../print/text.ts";
 import { aborted } from "../signals.ts";
 import { packageVersion } from "../version.ts";
@@ -52,6 +52,7 @@ async function optionsOf(
 ): Promise<ClusterMemberOptions> {
   const ignored = checkUnsupported(settings);
   stopYoungGrowth();
+  keepThreadsSmall();
   const [{ memberOptions }, { timingOf }] = await Promise.all([
     import("./start/member-options.ts"),
     import("@lattice/cluster"),
