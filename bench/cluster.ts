@@ -88,6 +88,8 @@ function mayRun(names: readonly string[]): boolean {
 /** Runs the rows whose names contain `chosen`. */
 async function reportLoad(pair: Pair, { rounds, share, chosen }: Extent & { chosen: string }): Promise<void> {
   const rows = allRows.filter(({ name }) => name.includes(chosen));
+  // Reads need the key.
+  for (const contestant of pair) await measure(contestant, { ...allRows[0]!, requests: 1 });
   const results = new Map<string, Measured[]>();
   for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
     for (const row of rows) {
