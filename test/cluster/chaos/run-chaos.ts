@@ -24,7 +24,7 @@ import { wholeHistory } from "./checks/whole-history.ts";
 import type { Fault } from "./faults/fault.ts";
 import type { RecordedOperation } from "./history.ts";
 import { LeaseKeeper } from "./load/lease-keeper.ts";
-import { readInPlace } from "./load/read-in-place.ts";
+import { stayInPlace } from "./load/stay-in-place.ts";
 import { StoreClient } from "./load/store-client.ts";
 import { TYPED_STORE_FLAGS, TypedStore } from "./load/typed-store.ts";
 import { Watcher } from "./load/watcher.ts";
@@ -126,10 +126,11 @@ class Load {
       const below = seededNumbers(seed + at + 1);
       return runWorkload({ client: newClient(at), name: `c${at}`, below, signal, pauseMsMax });
     });
-    const readers = world.members.map((_, at) => {
+    const staying = world.members.map((_, at) => {
       const address = (): string =>
         world.network.clientAddress(world.members[at % world.members.length]!.name);
-      return readInPlace(newClient(40 + at, address), signal);
+      const [reader, writer] = [newClient(30 + at, address), newClient(40 + at, address)];
+      return stayInPlace({ reader, writer, name: `s${at}`, signal });
     });
     this.keepers = Array.from({ length: LEASE_KEEPERS }, (_, at) => {
       const below = seededNumbers(seed + 1000 + at);
@@ -150,7 +151,7 @@ class Load {
     }
     this.#working = [
       ...workloads,
-      ...readers,
+      ...staying,
       ...this.keepers.map((keeper) => keeper.run()),
       ...(this.typed === undefined ? [] : [this.typed.run()]),
     ];

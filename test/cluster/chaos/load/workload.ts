@@ -16,7 +16,7 @@ export interface WorkloadOptions {
   readonly pauseMsMax: number;
 }
 
-export const KEY_COUNT = 10;
+const KEY_COUNT = 10;
 /** Otherwise a client without a member would fill the history with failures. */
 const PAUSE_AFTER_FAILURE_MS = 30;
 
