@@ -54,7 +54,7 @@ export const START_FLAGS: readonly Flag[] = [
   {
     name: "clock-drift",
     value: "PERCENT",
-    help: "how much faster one clock may run, with --lease-reads (10)",
+    help: "how much slower one clock may run, with --lease-reads (10)",
   },
   { name: "front", value: "KIND", help: "HTTP/2 implementation: own or native (Node's)" },
   { name: "cert-file", value: "FILE", help: "server certificate for clients" },
