@@ -1,10 +1,9 @@
 /** Measures revocations in a long history, and a large team with many stores beside a small one. */
-import { existsSync } from "node:fs";
-import { watch } from "node:fs/promises";
 import { join } from "node:path";
-import { connect, type LatticeClient } from "@lattice/api";
+import { methodsOfStore, type LatticeClient } from "@lattice/api";
 import { admit, type Store } from "@lattice/kernel";
-import { hlcToMs, signerFromSeed, systemRandom, toHex } from "@lattice/model";
+import { KvStoreClient } from "@lattice/kvstore";
+import { hlcToMs, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { authorKeyOf, writeHistory } from "./authors.ts";
 import { median, report } from "./report.ts";
@@ -12,7 +11,7 @@ import { withScratch } from "./scratch.ts";
 import { runLattice, WatchedDaemon } from "./watched-daemon.ts";
 
 const COUNT = Number(process.env["BENCH_SCALE_COUNT"] ?? 1_000_000);
-const ROUNDS = 5;
+const ROUNDS = 9;
 const STORE = "team";
 
 export async function benchMembers(): Promise<void> {
@@ -107,39 +106,39 @@ async function createTeam(
 }
 
 async function measureTeam(directory: string, lastStore: string): Promise<Times> {
-  const openAndRead = await timed(() =>
-    runLattice(join(directory, "host"), "--embedded", "--store", STORE, "get", "key"),
-  );
-  const startMs = performance.now();
-  const [started, firstRead] = await Promise.all([
-    WatchedDaemon.start(join(directory, "host"), { hasWatcher: false }),
-    timed(() => readAtOnce(join(directory, "host"), lastStore)),
-  ]);
-  await using host = started;
-  const open = performance.now() - startMs;
+  const alone = (...words: string[]): Promise<number> =>
+    timed(() => runLattice(join(directory, "host"), "--embedded", ...words));
+  const withoutDaemon = {
+    "open and get, no daemon": await alone("get", "key"),
+    "open and put in the last store, no daemon": await alone("--store", lastStore, "put", "key", "value"),
+  };
+  const guestStartMs = performance.now();
   await using guest = await WatchedDaemon.start(join(directory, "guest"), { hasWatcher: false });
+  const ready = performance.now() - guestStartMs;
+  await guest.client.store.list({});
+  const allOpen = performance.now() - guestStartMs;
+  const startMs = performance.now();
+  await using host = await WatchedDaemon.start(join(directory, "host"), { hasWatcher: false });
+  const kv = methodsOfStore(host.client, { store: lastStore, service: KvStoreClient });
+  await kv.put({ key: utf8("key"), value: utf8(`${startMs}`) });
+  const written = performance.now() - startMs;
+  await host.client.store.wait({ store: lastStore, members: ["2"] });
+  const synced = performance.now() - startMs;
   await guest.client.node.connectPeer({ address: (await host.client.node.getStatus({})).addresses[0]! });
   const { stores } = await guest.client.store.list({});
   for (const { id } of stores) await syncWithHost(guest.client, toHex(id));
   const command = (...words: string[]): Promise<number> => timed(() => host.run("--store", STORE, ...words));
   return {
-    "open and get, no daemon": openAndRead,
-    "start a daemon, read the last store": firstRead,
-    "start a daemon, all stores open": open,
+    ...withoutDaemon,
+    "start a daemon": ready,
+    "  and write to the last store": written,
+    "  until another member has that write": synced,
+    "  until the other stores are open too": allOpen,
     "store list": await command("store", "list"),
     "peer list": await command("peer", "list"),
     "put --wait 2": await command("put", "key", `${startMs}`, "--wait", "2"),
     "store sync": await command("store", "sync"),
   };
-}
-
-/** Asks as soon as the daemon has its socket. */
-async function readAtOnce(directory: string, store: string): Promise<void> {
-  const socket = join(directory, "lattice.sock");
-  for await (const _change of watch(directory)) if (existsSync(socket)) break;
-  const client = await connect(socket);
-  await client.store.status({ store });
-  await client.close();
 }
 
 async function syncWithHost(client: LatticeClient, store: string): Promise<void> {

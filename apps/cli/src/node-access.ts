@@ -23,6 +23,7 @@ export interface Reflection {
 
 export interface RunningNode {
   readonly client: LatticeClient;
+  readonly publicKey: Uint8Array;
   readonly dataDirectory: string;
   /** Problems found at startup, one line each. */
   readonly warnings: readonly string[];
@@ -84,6 +85,7 @@ export const systemNodeAccess: NodeAccess = {
     };
     return {
       client: node.client,
+      publicKey: node.node.self,
       dataDirectory: node.dataDirectory,
       warnings: node.warnings,
       web: node.web,

@@ -147,9 +147,9 @@ export class Session {
     const { store: query, mode, files } = this.options;
     const client = await this.client();
     if (query !== undefined) return client.store.resolve({ store: query }, { signal });
-    const { stores } = await client.store.list({}, { signal });
     // Only the prompt shows the selected store, so only there the last one is selected again.
     const last = mode === "repl" ? files.readLastStore() : undefined;
+    const { stores } = await client.store.list({ rootsOnly: last === undefined }, { signal });
     const roots = stores.filter((store) => store.parentId.length === 0);
     const remembered = stores.find((store) => storeHex(store) === last && isInUse(store));
     if (remembered !== undefined || roots.length === 1) return remembered ?? roots[0];

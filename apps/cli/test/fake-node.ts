@@ -65,6 +65,7 @@ export class FakeNode {
         const { dataDirectory, web } = options;
         return Promise.resolve({
           client: this.newClient(),
+          publicKey: NODE_KEY,
           dataDirectory,
           warnings: this.warnings,
           web: web && { link: () => `http://localhost:${web.port}/?token=code` },

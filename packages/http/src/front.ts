@@ -36,6 +36,7 @@ export interface FrontOptions {
   readonly handlers: LatticeHandlers;
   readonly types: readonly StoreType[];
   readonly health?: Health | undefined;
+  readonly whenStarted?: (() => Promise<void> | undefined) | undefined;
   readonly problems?: (() => readonly string[]) | undefined;
   readonly metrics?: (() => Iterable<Metric>) | undefined;
   readonly pageDirectory?: string | undefined;
@@ -153,10 +154,12 @@ export class Front implements Disposable {
     const { path, query } = exchange;
     if (path === "/healthz") {
       asking.route = "healthz";
+      await this.#options.whenStarted?.();
       this.#sendHealth(exchange);
     } else if (path === "/metrics") {
       asking.route = "metrics";
       this.#guard.checkCaller(exchange.request);
+      await this.#options.whenStarted?.();
       this.#sendMetrics(exchange);
     } else if (path.startsWith(API_PATH)) {
       asking.route = "api";

@@ -44,6 +44,8 @@ export interface ServeHttpOptions {
   readonly problems?: () => readonly string[];
   /** Metrics of the node. Those of HTTP and the process are added. */
   readonly metrics?: () => Iterable<Metric>;
+  /** Health checks and metrics wait for what it returns. */
+  readonly whenStarted?: () => Promise<void> | undefined;
   /** Directory of the built web page. */
   readonly pageDirectory?: string | undefined;
   readonly tracing?: Tracing | undefined;

@@ -20,6 +20,8 @@ export interface ClockRepairOptions {
   readonly clocks: RootClocks;
   readonly inventory: Inventory;
   readonly sessions: (store: Store) => readonly SyncSession[];
+  /** A plan needs all stores of a root. */
+  readonly startup: () => { readonly isDone: boolean; whenDone(): Promise<void> | undefined };
 }
 
 export class ClockRepair {
@@ -83,7 +85,10 @@ export class ClockRepair {
   }
 
   async #repair(root: Store): Promise<void> {
-    const { check } = this.#clockOf(root);
+    const { check, hlc } = this.#clockOf(root);
+    const startup = this.#options.startup();
+    if (!startup.isDone && hlc.last > latestAccepted(this.#options.clock.now())) await startup.whenDone();
+    if (!startup.isDone) return;
     if (check.isRight === undefined) await this.#ask(root);
     if (check.isRight !== true) return;
     this.#setBack(root);

@@ -11,6 +11,7 @@ import {
   compareBytes,
   equalBytes,
   LatticeError,
+  type Hash,
   type PubKey,
   type Random,
   steadyNow,
@@ -66,6 +67,10 @@ export interface ConnectorOptions extends LinksOptions {
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
   /** See `AcceptOptions.whyRemoved`. */
   readonly whyRemoved?: (store: Store, peer: PubKey) => string;
+  /** Returns a promise if the peer's session should wait for a store that is opening. */
+  readonly whenOpen?: (genesisHash: Hash, peer: PubKey) => Promise<void> | undefined;
+  /** When this node last had a session with a peer; 0 if never. */
+  readonly seenMs?: (peer: PubKey) => number;
   readonly onLeave?: (store: Store, peer: PubKey, notice: sync.Leave) => void;
   /** Opens a channel for a session. */
   readonly dial: (peer: PubKey, options: { signal: AbortSignal; isDirect: boolean }) => Promise<Channel>;
@@ -174,8 +179,19 @@ export class Connector {
 
   /** Dials all missing peers of a store now, without the usual delay. */
   retryNow(store: Store): void {
+    this.#retry(store, this.#options.peersOf(store));
+  }
+
+  /** Like `retryNow`, for a caller that needs only some peers. In a large team, those seen last come first and the others in turns. */
+  retrySoon(store: Store): void {
+    const peers = this.#options.peersOf(store).toSorted((a, b) => this.#seenMs(b) - this.#seenMs(a));
+    for (const peer of peers.slice(DIALS_AT_ONCE_MAX)) this.#links.hurry(store, peer);
+    this.#retry(store, peers.slice(0, DIALS_AT_ONCE_MAX));
+  }
+
+  #retry(store: Store, peers: readonly PubKey[]): void {
     if (this.#isClosed || !this.#options.stores().includes(store)) return;
-    for (const peer of this.#options.peersOf(store)) {
+    for (const peer of peers) {
       const link = this.#links.ensure(store, peer);
       link.notBeforeMs = 0;
       this.#maybeDial(link);
@@ -215,9 +231,13 @@ export class Connector {
     this.#links.update();
     void this.#hearings.end((store, peer) => this.#isPeer(store, peer));
     const due = this.#links.all().filter((link) => this.#links.needsDial(link) && this.#waitMs(link) <= 0);
-    for (const link of due.sort((a, b) => a.dialedMs - b.dialedMs).slice(0, DIALS_AT_ONCE_MAX))
-      this.#maybeDial(link);
+    due.sort((a, b) => a.dialedMs - b.dialedMs || this.#seenMs(b.peer) - this.#seenMs(a.peer));
+    for (const link of due.slice(0, DIALS_AT_ONCE_MAX)) this.#maybeDial(link);
     this.#schedule();
+  }
+
+  #seenMs(peer: PubKey): number {
+    return this.#options.seenMs?.(peer) ?? 0;
   }
 
   /** Closes the sessions of a store and waits until they have ended. */
@@ -269,6 +289,7 @@ export class Connector {
       this.#options.stores().find(({ genesisHash }) => equalBytes(genesisHash, hello.genesisHash));
     return acceptSession(channel, {
       clock: this.#options.clock,
+      whenReady: (hello) => this.#options.whenOpen?.(hello.genesisHash as Hash, channel.peer),
       whyRemoved: (hello) => {
         const store = storeOf(hello);
         return (store && this.#options.whyRemoved?.(store, channel.peer)) ?? "";

@@ -92,6 +92,7 @@ export class Inventory {
         const gte = utf8(receiptsKey(id));
         for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
         settings.put(utf8(deletedKey(id)), new Uint8Array(0));
+        settings.delete(utf8(nameKey(id)));
         table("stores").delete(id);
       }
     });
@@ -100,6 +101,16 @@ export class Inventory {
 
   wasDeleted(id: StoreId): boolean {
     return this.setting(deletedKey(id)) !== undefined;
+  }
+
+  /** The name that a child store had when it was last open; undefined if it is not known. */
+  storeName(id: StoreId): string | undefined {
+    return this.setting(nameKey(id));
+  }
+
+  /** Returns before the write is durable, because the store itself knows its name. */
+  putStoreName(id: StoreId, name: string): void {
+    if (name !== this.storeName(id)) this.putSetting(nameKey(id), name).catch(() => undefined);
   }
 
   addresses(peer: PubKey): string[] {
@@ -194,6 +205,10 @@ function receiptsKey(store: StoreId): string {
 
 function deletedKey(store: StoreId): string {
   return `deleted/${toHex(store)}`;
+}
+
+function nameKey(store: StoreId): string {
+  return `store-name/${toHex(store)}`;
 }
 
 function redatingKey(root: Hash): string {

@@ -82,3 +82,5 @@ export const REVOCATION_WAIT_MS = 5 * 60_000;
 export const HEARING_MS = 20_000;
 /** The writes of a copied store that share one flush. */
 export const RECREATE_STEP_COUNT = 256;
+/** For this long after a start, only the child stores that calls need are opened. */
+export const START_REST_MS = 400;

@@ -57,6 +57,12 @@ export class Links {
       : this.get(store, peer);
   }
 
+  /** Ends the pause of a link, and of the root's link that it waits for. */
+  hurry(store: Store, peer: PubKey): void {
+    for (const link of [this.get(store, peer), this.#inRoot(store, peer)])
+      if (link !== undefined) link.notBeforeMs = 0;
+  }
+
   /** The link that knows the last attempt. While a child waits for its root, that is the root's. */
   latest(store: Store, peer: PubKey): Link | undefined {
     const [link, inRoot] = [this.get(store, peer), this.#inRoot(store, peer)];

@@ -5,6 +5,8 @@
  */
 import {
   type Clock,
+  equalBytes,
+  type Hash,
   LatticeError,
   type PubKey,
   type Random,
@@ -69,7 +71,7 @@ export interface NodeOptions {
   readonly relayQuotaBytes?: number | undefined;
   /** How long receipts of others may stay unsaved. Default: `RECEIPTS_SAVE_MS`. */
   readonly receiptsSaveMs?: number | undefined;
-  /** Whether `start` resolves once the roots are open. Until `whenStarted`, the caller may only read. Default: false. */
+  /** Whether `start` resolves once the roots are open. See `Startup` for what must wait then. Default: false. */
   readonly opensChildrenLater?: boolean | undefined;
   /** Creates the part that keeps the content of files. Default: this node has only the references to them. */
   readonly openFiles?: ((host: FilesHost) => Files) | undefined;
@@ -157,16 +159,18 @@ export class NodeParts {
     this.connector = new Connector({
       ...options,
       receiptsOf: (store) => this.receipts.exchangeOf(store),
-      // A redating that a crash has interrupted must end before anything is sent.
-      stores: () => (this.startup.isDone ? this.catalog.open() : []),
+      stores: () => (this.startup.isServing ? this.catalog.open() : []),
+      whenOpen: (genesisHash, peer) => this.#whenOpenFor(peer, genesisHash),
       rootOf: (store) => store.parent && this.catalog.rootOf(store)?.store,
       peersOf: (store) => this.#peersToDial(store),
+      seenMs: (peer) => this.lastSeen.ms(peer),
       isPage: (peer) => this.reach.book.isPage(peer),
       mayRead: (store, peer) => this.membership.mayRead(store, peer),
       whyRemoved: (store, peer) => this.membership.whyRemoved(store, peer),
       onLeave: (store, peer, notice) => void this.departures.noteLeave(store, peer, notice),
       dial: (peer, how) => this.reach.dialler.open(peer, SYNC_PROTOCOL, how),
-      addressBook: (store) => this.reach.addressList(store),
+      // A child has the members of its root, whose session tells their addresses.
+      addressBook: (store) => (store.parent === undefined ? this.reach.addressList(store) : []),
       onAddresses: (store, peers, from) => this.reach.learn(store, peers, sourceOf(from)),
       onReach: (session, route, send) => this.reach.directory.add(session, route, send),
       onSession: (session, change) => this.#onSession(session, change),
@@ -208,7 +212,11 @@ export class NodeParts {
     });
     this.departures = new Departures({ ...parts, holdings: this.holdings, lifecycle: this.lifecycle });
     this.returns = new Returns({ ...parts, name: this.name });
-    this.clockRepair = new ClockRepair({ ...parts, sessions: (store) => this.connector.sessions(store) });
+    this.clockRepair = new ClockRepair({
+      ...parts,
+      sessions: (store) => this.connector.sessions(store),
+      startup: () => this.startup,
+    });
     this.warnings = new Warnings({
       ...parts,
       returns: this.returns,
@@ -228,9 +236,13 @@ export class NodeParts {
     this.startup = new Startup({
       ...parts,
       clockRepair: this.clockRepair,
+      onServing: () => this.reach.evaluate(),
       onStarted: () => {
         this.#scheduleReconsider();
         this.reach.evaluate();
+        for (const store of this.catalog.open()) this.#followMembers(store);
+        // Members may have told their time meanwhile.
+        if (this.connector.sessions().length > 0) void this.clockRepair.lookAgain();
       },
     });
   }
@@ -279,9 +291,19 @@ export class NodeParts {
 
   /** Does what changes of membership have left open in a store. */
   #followMembers(store: Store): void {
+    if (!this.startup.isDone) return;
     if (store.parent === undefined) void completeAdmissions(store);
     void this.childCuts.follow(store);
     void this.departures.advance(store);
+  }
+
+  /** Only members wait for a store that is opening, or strangers could tell from the delay that it exists. */
+  #whenOpenFor(peer: PubKey, genesisHash: Hash): Promise<void> | undefined {
+    const entry = this.startup.isDone ? undefined : this.catalog.byGenesis(genesisHash);
+    const root = entry && this.catalog.rootAbove(entry.row)?.store;
+    if (root === undefined || !this.#peersToDial(root).some((each) => equalBytes(each, peer)))
+      return undefined;
+    return this.startup.whenItsTurnCame(entry!.row);
   }
 
   /** Closes a store if its members are unreadable, because it is damaged. Other stores are not affected. */

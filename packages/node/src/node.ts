@@ -75,14 +75,19 @@ export class Node implements AsyncDisposable {
     return node;
   }
 
-  /** Resolves when all stores are open. Undefined if they are. */
-  whenStarted(): Promise<void> | undefined {
-    return this.#parts.startup.background;
+  /** Whether some stores are still opening. */
+  get isStarting(): boolean {
+    return !this.#parts.startup.isDone;
   }
 
-  /** See `Startup.whenReadable`. */
-  whenReadable(text: string): Promise<void> | undefined {
-    return this.#parts.startup.whenReadable(text);
+  /** Opens all stores now, and resolves when they are open. Undefined if they are. */
+  whenStarted(): Promise<void> | undefined {
+    return this.#parts.startup.whenDone();
+  }
+
+  /** See `Startup.whenOpen`. */
+  whenOpen(text: string): Promise<void> | undefined {
+    return this.#parts.startup.whenOpen(text);
   }
 
   get self(): PubKey {
@@ -320,7 +325,7 @@ export class Node implements AsyncDisposable {
    * that depends on it. Never rejects.
    */
   noticeClock(): Promise<void> {
-    return this.#parts.startup.isDone ? this.#parts.clockRepair.notice() : Promise.resolve();
+    return this.#parts.clockRepair.notice();
   }
 
   /** Problems that need attention, one line each. */

@@ -1,12 +1,18 @@
 /**
  * Opens the stores of the inventory when a node starts: roots first, then children. Service.
  *
- * An open store can be read while others still open. Writes and sync must wait for all, because a root and its children
- * share one clock and one list of members.
+ * With its roots open, a node can work. A child opens when a call needs it. The others open in the background after a short
+ * rest, in which the first calls have the processor to themselves and a single command can end.
+ *
+ * Invariants
+ *  1. A parent opens before its children.
+ *  2. A name finds the same store as it will when all are open, because the inventory remembers the names.
+ *  3. Whatever concerns a root and all its children waits for `isDone`, since they share one clock and one list of members.
  */
 import { bytesKey, type Clock } from "@lattice/model";
 import type { ClockRepair } from "./clock-repair.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
+import { START_REST_MS } from "./limits.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
 
@@ -16,16 +22,27 @@ export interface StartupOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly clockRepair: ClockRepair;
+  /** Called once if the open stores may sync before the others are open. */
+  readonly onServing: () => void;
   readonly onStarted: () => void;
+}
+
+interface Waiter {
+  /** Returns undefined if it waits for all stores. */
+  readonly find: () => StoreRow | undefined;
+  readonly isUrgent: boolean;
+  readonly wake: () => void;
 }
 
 export class Startup {
   readonly #options: StartupOptions;
-  /** The child stores that are not open yet. Parents come first, because they know the names of their children. */
+  /** The child stores that are not open yet. */
   readonly #unopened = new Map<string, StoreRow>();
-  /** Calls that wait for a store, with the text that names it. */
-  readonly #readers = new Map<() => void, string>();
+  readonly #waiters = new Set<Waiter>();
   #background: Promise<void> | undefined;
+  #isResting = true;
+  /** Set while the background waits for the end of its rest, or for a call. */
+  #resume: (() => void) | undefined;
   #isDone = false;
   #isStopped = false;
 
@@ -37,9 +54,9 @@ export class Startup {
     return this.#isDone;
   }
 
-  /** Resolves when the work in the background has ended. Undefined if there is none. */
-  get background(): Promise<void> | undefined {
-    return this.#background;
+  /** Whether the open stores may sync. */
+  get isServing(): boolean {
+    return this.#isDone || this.#background !== undefined;
   }
 
   async run({ opensChildrenLater }: { opensChildrenLater: boolean }): Promise<void> {
@@ -49,33 +66,66 @@ export class Startup {
     const children = rows.filter(({ parentHash }) => parentHash !== undefined);
     // Listing all of them first keeps a parent from creating a child that exists.
     for (const row of [...roots, ...children])
-      catalog.put({ row, store: undefined, problem: "it is opening" });
-    const parents = new Set(children.map(({ parentHash }) => bytesKey(parentHash!)));
-    const isLeaf = ({ genesisHash }: StoreRow): number => Number(!parents.has(bytesKey(genesisHash)));
-    for (const row of children.toSorted((a, b) => isLeaf(a) - isLeaf(b)))
-      this.#unopened.set(bytesKey(row.id), row);
+      catalog.put({ row, store: undefined, problem: "it is opening", name: inventory.storeName(row.id) });
+    for (const row of children) this.#unopened.set(bytesKey(row.id), row);
+    const isLater = opensChildrenLater && children.length > 0 && !rows.some((row) => this.#needsAll(row));
     for (const row of roots) await stores.open(row);
-    // If a redating cannot be finished, the start must fail.
-    const isRedating = roots.some(({ genesisHash }) => inventory.redating(genesisHash) !== undefined);
-    if (!opensChildrenLater || children.length === 0 || isRedating) return await this.#finish();
-    this.#background = this.#finish(() => this.#pause())
+    if (!isLater) return await this.#finish();
+    this.#background = this.#finishInBackground()
       .catch(() => this.#markDone())
       .finally(() => {
         this.#background = undefined;
-        this.#wakeReaders();
+        this.#wake();
       });
   }
 
+  /** Opens all stores now. Resolves when that is done or stopped. Undefined if there is no need to wait. */
+  whenDone(): Promise<void> | undefined {
+    this.#endRest();
+    return this.#background;
+  }
+
   /** Resolves when the store with this name or id is open, which then comes first. Undefined if there is no need to wait. */
-  whenReadable(text: string): Promise<void> | undefined {
-    if (!this.#mustWait(text)) return undefined;
-    return new Promise((resolve) => this.#readers.set(resolve, text));
+  whenOpen(text: string): Promise<void> | undefined {
+    return this.#wait({ find: () => this.#resolve(text), isUrgent: true });
+  }
+
+  /** Like `whenOpen`, but keeps the order. */
+  whenItsTurnCame(row: StoreRow): Promise<void> | undefined {
+    return this.#wait({ find: () => row, isUrgent: false });
   }
 
   /** Opens no further stores. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#background;
+    await this.whenDone();
+  }
+
+  /** A return goes from each store to its children, and an interrupted redating must end before anything is sent. */
+  #needsAll({ id, genesisHash, parentHash, isReturning }: StoreRow): boolean {
+    const { inventory } = this.#options;
+    if (isReturning === true) return true;
+    return parentHash === undefined
+      ? inventory.redating(genesisHash) !== undefined
+      : inventory.storeName(id) === undefined;
+  }
+
+  async #finishInBackground(): Promise<void> {
+    const { clock, onServing } = this.#options;
+    const turn = (): Promise<void> => new Promise((resolve) => clock.after(0, resolve));
+    const cancel = clock.after(START_REST_MS, () => this.#endRest());
+    await turn();
+    if (!this.#isStopped) onServing();
+    await this.#finish(async () => {
+      if (this.#isResting && !this.#waiters.values().some(({ isUrgent }) => isUrgent))
+        await new Promise<void>((resolve) => (this.#resume = resolve));
+      await turn();
+    }).finally(cancel);
+  }
+
+  #endRest(): void {
+    this.#isResting = false;
+    this.#resume?.();
   }
 
   async #finish(pause?: () => Promise<void>): Promise<void> {
@@ -86,7 +136,7 @@ export class Startup {
       const row = this.#next();
       await stores.open(row);
       this.#unopened.delete(bytesKey(row.id));
-      this.#wakeReaders();
+      this.#wake();
     }
     await clockRepair.resume();
     for (const store of catalog.open()) await stores.adoptChildren(store);
@@ -99,34 +149,45 @@ export class Startup {
   }
 
   #next(): StoreRow {
-    const wanted = [...this.#readers.values()].map((text) => this.#unopened.get(this.#keyOf(text) ?? ""));
-    return wanted.find((row) => row !== undefined) ?? this.#unopened.values().next().value!;
-  }
-
-  #wakeReaders(): void {
-    for (const [wake, text] of this.#readers) {
-      if (this.#mustWait(text)) continue;
-      this.#readers.delete(wake);
-      wake();
+    const wanted = [...this.#waiters].flatMap(({ find, isUrgent }) => (isUrgent && find()) || []);
+    let next = wanted.find((row) => this.#isUnopened(row)) ?? this.#unopened.values().next().value!;
+    for (;;) {
+      const parent = this.#options.catalog.parentOf(next)?.row;
+      if (parent === undefined || !this.#isUnopened(parent)) return next;
+      next = parent;
     }
   }
 
-  #mustWait(text: string): boolean {
-    if (this.#background === undefined) return false;
-    const key = this.#keyOf(text);
-    return key === undefined || this.#unopened.has(key);
+  #wait(wish: Omit<Waiter, "wake">): Promise<void> | undefined {
+    if (!this.#mustWait(wish)) return undefined;
+    if (wish.isUrgent) this.#resume?.();
+    return new Promise((wake) => this.#waiters.add({ ...wish, wake }));
   }
 
-  /** Undefined if no store has this name yet, since a child's name is in its parent or in itself. */
-  #keyOf(text: string): string | undefined {
+  #wake(): void {
+    for (const waiter of this.#waiters) {
+      if (this.#mustWait(waiter)) continue;
+      this.#waiters.delete(waiter);
+      waiter.wake();
+    }
+  }
+
+  #mustWait({ find }: Pick<Waiter, "find">): boolean {
+    if (this.#background === undefined) return false;
+    const row = find();
+    return row === undefined || this.#isUnopened(row);
+  }
+
+  #isUnopened({ id }: StoreRow): boolean {
+    return this.#unopened.has(bytesKey(id));
+  }
+
+  /** Undefined unless exactly one store fits. The error comes when all are open. */
+  #resolve(text: string): StoreRow | undefined {
     try {
-      return bytesKey(this.#options.catalog.resolve(text).row.id);
+      return this.#options.catalog.resolve(text).row;
     } catch {
       return undefined;
     }
-  }
-
-  #pause(): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.after(0, resolve));
   }
 }

@@ -20,8 +20,8 @@ export interface Entry {
   readonly store: Store | undefined;
   /** Why the store is not open; empty if it is. */
   readonly problem: string;
-  /** The name that the store had before a rebuild closed it. */
-  readonly name?: string;
+  /** The name that the store had, while it is opening or a rebuild has closed it. */
+  readonly name?: string | undefined;
 }
 
 export class StoreCatalog {
@@ -119,6 +119,10 @@ export class StoreCatalog {
   /** A store and all below it, parents before their children. */
   subtree(top: Entry): Entry[] {
     return this.#descendants(bytesKey(top.row.genesisHash), [top]);
+  }
+
+  directlyBelow({ row }: Entry): Entry[] {
+    return [...(this.#byParent.get(bytesKey(row.genesisHash))?.values() ?? [])];
   }
 
   /** The open stores below a store, at any depth. */

@@ -350,6 +350,20 @@ export class Stores {
       if (retry) this.#toReopen.set(key, row);
       emit("store-failed", message, { storeId: row.id });
     }
+    this.#rememberNames(row.id);
+  }
+
+  /** Lets the next start find a child, and those that it names, before it opens them. */
+  #rememberNames(id: StoreId): void {
+    const top = this.#catalog.get(id);
+    if (top === undefined) return;
+    try {
+      for (const entry of [top, ...this.#catalog.directlyBelow(top)])
+        if (entry.row.parentHash !== undefined)
+          this.#inventory.putStoreName(entry.row.id, this.#catalog.nameOf(entry));
+    } catch {
+      // The store is damaged, and reports that itself.
+    }
   }
 
   async #reopen(row: StoreRow): Promise<void> {
@@ -428,7 +442,10 @@ export class Stores {
     const { emit, onSystemChanged, onTakenBack } = this.#options;
     const about = { storeId: store.id };
     store.listen({
-      systemChanged: () => void onSystemChanged(store).catch(() => undefined),
+      systemChanged: () => {
+        this.#rememberNames(store.id);
+        void onSystemChanged(store).catch(() => undefined);
+      },
       takenBack: () => void onTakenBack(store).catch(() => undefined),
       forked: (peer) => emit("fork", `${toHex(peer).slice(0, 8)} has forked its log`, { ...about, peer }),
       projectionPaused: (reason) => reason !== "" && emit("projection-paused", reason, about),

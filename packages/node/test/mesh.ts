@@ -37,6 +37,7 @@ export class Mesh implements AsyncDisposable {
     options: {
       clock?: Clock;
       types?: readonly StoreType[];
+      opensChildrenLater?: boolean;
       /** Wraps each storage of the node. */
       watch?: (storage: Storage) => Storage;
     } = {},
@@ -54,6 +55,7 @@ export class Mesh implements AsyncDisposable {
       types: options.types ?? [kvstore],
       clock: options.clock ?? this.#clock,
       random: systemRandom,
+      opensChildrenLater: options.opensChildrenLater,
     });
     this.#nodes.add(node);
     return node;

@@ -53,8 +53,8 @@ export interface RuntimeOptions extends NetworkOptions {
   /** Whether other processes can use the node through its socket. Default: true. */
   readonly serve?: boolean;
   /**
-   * Whether to resolve once the root stores are open. Calls of `client` wait for what they need, but `node` may only be
-   * read until `node.whenStarted()`. Default: false.
+   * Whether to resolve once the root stores are open. Calls of `client` wait for what they need, but users of `node` must
+   * wait for `node.whenOpen(store)` or `node.whenStarted()`. Default: false.
    */
   readonly opensChildrenLater?: boolean;
   /** Serves the web page and the API over HTTP, on loopback only. Default: off. */

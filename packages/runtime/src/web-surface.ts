@@ -32,6 +32,7 @@ export class WebSurface {
       ...options,
       version: VERSION,
       token: loadWebToken(tokenPath),
+      whenStarted: () => node.whenStarted(),
       problems: () => nodeProblems(node),
       metrics: () => nodeMetrics(node, { version: VERSION, flushes: this.#flushes }),
     });

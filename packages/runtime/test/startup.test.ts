@@ -1,7 +1,7 @@
 import { methodsOfStore } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
 import { toHex, utf8 } from "@lattice/model";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
@@ -33,6 +33,28 @@ async function nodeWithChildren(): Promise<string> {
 }
 
 describe("a node that opens its child stores later", () => {
+  it("answers a write, a stream and a list of the roots before all stores are open", async () => {
+    const directory = await nodeWithChildren();
+    const calls = [
+      (runtime: Runtime) => kv(runtime, "child 6").put({ key, value: key }),
+      (runtime: Runtime) => runtime.client.store.sync({ store: "root" }),
+      async (runtime: Runtime) => {
+        for await (const event of kv(runtime, "child 0").watch({})) return event;
+        throw new Error("the stream has ended");
+      },
+      async ({ client }: Runtime) =>
+        expect((await client.store.list({ rootsOnly: true })).stores).toMatchObject([{ name: "root" }]),
+    ];
+    for (const call of calls) {
+      await using runtime = await open(directory);
+      // A call that waited for all stores would never end.
+      vi.spyOn(runtime.node, "whenStarted").mockReturnValue(new Promise(() => {}));
+      await call(runtime);
+    }
+    await using runtime = await open(directory);
+    expect((await kv(runtime, "child 6").get({ key })).value).toEqual(key);
+  });
+
   it("answers a read as soon as that store is open, by name or id", async () => {
     await using runtime = await open(await nodeWithChildren());
     expect((await kv(runtime, "child 5").get({ key })).value).toEqual(utf8("value 5"));
@@ -42,16 +64,13 @@ describe("a node that opens its child stores later", () => {
     await expect(kv(runtime, "child 99").get({ key })).rejects.toMatchObject({ code: "not-found" });
   });
 
-  it("makes writes, lists and streams wait for all stores", async () => {
+  it("makes lists and changes of a whole family wait for all stores", async () => {
     const directory = await nodeWithChildren();
     const calls = [
-      (runtime: Runtime) => kv(runtime, "root").put({ key, value: key }),
+      (runtime: Runtime) => runtime.client.store.invite({ store: "root" }),
+      (runtime: Runtime) => runtime.client.store.setName({ store: "root", name: "root" }),
       (runtime: Runtime) => runtime.client.store.list({}),
       (runtime: Runtime) => runtime.client.node.getStatus({}),
-      async (runtime: Runtime) => {
-        for await (const event of kv(runtime, "child 0").watch({})) return event;
-        throw new Error("the stream has ended");
-      },
     ];
     for (const call of calls) {
       await using runtime = await open(directory);

@@ -10,6 +10,8 @@ export const REMOVED = "removed";
 
 export interface AcceptOptions {
   readonly clock: Clock;
+  /** Returns a promise if the answer must wait. */
+  readonly whenReady?: (hello: sync.Hello) => Promise<void> | undefined;
   /**
    * Takes over the session. Returns false if this node does not have the store or the peer is not a member.
    * The peer gets the same answer in both cases, so that strangers cannot probe for stores.
@@ -30,6 +32,8 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
     const first = decodeFrame(next.value);
     if (first.oneofKind !== "hello")
       throw new LatticeError("invalid-argument", "the peer did not start with a hello");
+    const waiting = options.whenReady?.(first.hello);
+    if (waiting !== undefined) await waiting;
     if (!options.admit(first.hello, { frames, first }))
       await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
   } catch {

@@ -12,7 +12,7 @@ export async function runDaemon(world: World, invocation: Invocation): Promise<n
   using stopping = stopOnSignal(world, { isServer: true });
   const node = await openNode(world, invocation);
   try {
-    const { publicKey } = await node.client.node.getStatus({});
+    const { publicKey } = node;
     const name = toHex(publicKey).slice(0, SHORT_KEY_DIGITS);
     const link = node.web?.link();
     const lines = invocation.json

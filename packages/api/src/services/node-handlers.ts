@@ -1,14 +1,24 @@
 import type { Node } from "@lattice/node";
 import type { LatticeHandlers } from "../in-process-client.ts";
-import { dynamicStoreService, methodOf } from "./dynamic-service.ts";
+import { dynamicStoreService } from "./dynamic-service.ts";
 import { nodeService, type ProcessFacts } from "./node-service.ts";
 import { storeService } from "./store-service.ts";
 import { waiting, type Call } from "./waiting.ts";
 
+/** The calls that concern no store below the one that they name. */
+const NEEDS_ONE_STORE = new Set(
+  [
+    ["resolve", "status", "describe", "call", "subscribe", "pipeline"],
+    ["sync", "wait", "receipts", "listPeers"],
+    ["history", "log", "floating", "tips", "intention", "forks", "digest", "explain"],
+    ["putChunk", "putFile", "readFile", "listFiles"],
+  ].flat(),
+);
+
 /** Returns the handlers of all services of a node, for any transport. */
 export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
   const untilReady = (call: Call): Promise<void> | undefined =>
-    node.whenStarted() === undefined ? untilSwitched(node, call) : untilStarted(node, call);
+    node.isStarting ? untilOpen(node, call) : untilSwitched(node, call);
   return {
     node: waiting(nodeService(node, facts), () => node.whenStarted()),
     store: waiting(storeService(node), untilReady),
@@ -21,13 +31,10 @@ function untilSwitched(node: Node, { isStream, request: { store } }: Call): Prom
   return isStream || store === undefined ? undefined : node.whenSwitched(store);
 }
 
-/** A call that only reads one store need not wait for the others. */
-async function untilStarted(node: Node, call: Call): Promise<void> {
-  if (call.request.store !== undefined) await node.whenReadable(call.request.store);
-  if (!onlyReads(node, call)) await node.whenStarted();
-}
-
-function onlyReads(node: Node, { name, request: { store = "", method = "" } }: Call): boolean {
-  if (name !== "call") return ["resolve", "status", "describe"].includes(name);
-  return methodOf(node.open(store), method).kind === "query";
+/** While the node starts, a call waits only for the stores that it needs. */
+function untilOpen(node: Node, { name, request }: Call): Promise<void> | undefined {
+  if (request.rootsOnly === true) return undefined;
+  // The children sync along with it, also on a node that runs only for this call.
+  if (name === "sync") void node.whenStarted();
+  return NEEDS_ONE_STORE.has(name) ? node.whenOpen(request.store ?? "") : node.whenStarted();
 }

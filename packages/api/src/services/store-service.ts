@@ -57,8 +57,9 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     ...fileHandlers(node),
     ...memberHandlers(node),
     ...lifecycleHandlers(node),
-    list: async (wish) => {
-      const { items, next } = pageOf(node.entries(), ({ row }) => row.id, wish);
+    list: async ({ rootsOnly, ...wish }) => {
+      const entries = node.entries().filter(({ row }) => rootsOnly !== true || row.parentHash === undefined);
+      const { items, next } = pageOf(entries, ({ row }) => row.id, wish);
       return { stores: items.map((entry) => toStore(node, entry)), next };
     },
     resolve: async ({ store }) => toStore(node, node.resolve(store)),

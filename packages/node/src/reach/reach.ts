@@ -117,6 +117,7 @@ export class Reach {
 
   /** Takes such a list. Ignores entries of non-members. */
   learn(store: Store, list: readonly sync.PeerAddresses[], source: Source): void {
+    if (list.length === 0) return;
     const members = new Set(this.#options.roster.peersOf(store).map(bytesKey));
     for (const { peer, addresses } of list)
       if (members.has(bytesKey(peer))) this.book.learn(new Uint8Array(peer) as PubKey, addresses, source);

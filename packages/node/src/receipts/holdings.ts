@@ -149,7 +149,7 @@ export class Holdings {
       return isEnough(holders);
     };
     const { connector, receipts } = this.#options;
-    if (!isEnough([author, ...connector.sessions(store).map(({ peer }) => peer)])) connector.retryNow(store);
+    if (!isEnough([author, ...connector.sessions(store).map(({ peer }) => peer)])) connector.retrySoon(store);
     await receipts.until(store, isDone, limit);
     return holders;
   }

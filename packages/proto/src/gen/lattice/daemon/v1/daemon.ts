@@ -983,6 +983,12 @@ export interface ListStoresRequest {
      * @generated from protobuf field: bytes cursor = 2
      */
     cursor: Uint8Array;
+    /**
+     * Leaves out child stores. A node that is starting then answers at once.
+     *
+     * @generated from protobuf field: optional bool roots_only = 3
+     */
+    rootsOnly?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresReply
@@ -3420,7 +3426,8 @@ class ListStoresRequest$Type extends MessageType<ListStoresRequest> {
     constructor() {
         super("lattice.daemon.v1.ListStoresRequest", [
             { no: 1, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "roots_only", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
