@@ -240,9 +240,10 @@ export class NodeParts {
       onStarted: () => {
         this.#scheduleReconsider();
         this.reach.evaluate();
-        for (const store of this.catalog.open()) this.#followMembers(store);
-        // Members may have told their time meanwhile.
-        if (this.connector.sessions().length > 0) void this.clockRepair.lookAgain();
+        // What sessions have brought meanwhile had to wait. A copy that has met nobody yet may be stale.
+        const sessions = this.connector.sessions();
+        for (const { store, isSame } of sessions) if (isSame) this.#followMembers(store);
+        if (sessions.length > 0) void this.clockRepair.lookAgain();
       },
     });
   }
@@ -291,8 +292,8 @@ export class NodeParts {
 
   /** Does what changes of membership have left open in a store. */
   #followMembers(store: Store): void {
-    if (!this.startup.isDone) return;
     if (store.parent === undefined) void completeAdmissions(store);
+    if (!this.startup.isDone) return;
     void this.childCuts.follow(store);
     void this.departures.advance(store);
   }

@@ -101,10 +101,10 @@ export class Startup {
     await this.whenDone();
   }
 
-  /** A return goes from each store to its children, and an interrupted redating must end before anything is sent. */
-  #needsAll({ id, genesisHash, parentHash, isReturning }: StoreRow): boolean {
+  /** Returning and leaving concern all stores of a root, and an interrupted redating must end before anything is sent. */
+  #needsAll({ id, genesisHash, parentHash, isReturning, leaving }: StoreRow): boolean {
     const { inventory } = this.#options;
-    if (isReturning === true) return true;
+    if (isReturning === true || leaving !== undefined) return true;
     return parentHash === undefined
       ? inventory.redating(genesisHash) !== undefined
       : inventory.storeName(id) === undefined;

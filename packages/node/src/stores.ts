@@ -358,9 +358,13 @@ export class Stores {
     const top = this.#catalog.get(id);
     if (top === undefined) return;
     try {
-      for (const entry of [top, ...this.#catalog.directlyBelow(top)])
-        if (entry.row.parentHash !== undefined)
-          this.#inventory.putStoreName(entry.row.id, this.#catalog.nameOf(entry));
+      for (const entry of [top, ...this.#catalog.directlyBelow(top)]) {
+        const { row, store } = entry;
+        // A closed store may have given itself another name than its parent did.
+        const isKnown = store === undefined && this.#inventory.storeName(row.id) !== undefined;
+        if (row.parentHash !== undefined && !isKnown)
+          this.#inventory.putStoreName(row.id, this.#catalog.nameOf(entry));
+      }
     } catch {
       // The store is damaged, and reports that itself.
     }

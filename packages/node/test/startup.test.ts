@@ -126,6 +126,18 @@ describe("a node that opens its child stores later", () => {
     expect(openNames(await restart(mesh, "ann"))).toEqual(["notes"]);
   });
 
+  it("finishes leaving without waiting for the background", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben: before } = await team(mesh);
+    mesh.network.cut(ann.self, before.self);
+    await before.departures.leave(before.open("notes"));
+    await before.close();
+    mesh.network.heal(ann.self, before.self);
+    const ben = await restart(mesh, "ben");
+    await eventually(() => ben.departures.stateOf(ben.open("notes"))?.kind === "left");
+    expect(ann.open("notes").system.isFormerMember(ben.self)).toBe(true);
+  });
+
   it("corrects the times in all stores together, although only one was open", async () => {
     await using mesh = new Mesh();
     const { ann: before, ben } = await team(mesh);

@@ -37,7 +37,6 @@ describe("a node that opens its child stores later", () => {
     const directory = await nodeWithChildren();
     const calls = [
       (runtime: Runtime) => kv(runtime, "child 6").put({ key, value: key }),
-      (runtime: Runtime) => runtime.client.store.sync({ store: "root" }),
       async (runtime: Runtime) => {
         for await (const event of kv(runtime, "child 0").watch({})) return event;
         throw new Error("the stream has ended");
@@ -70,6 +69,7 @@ describe("a node that opens its child stores later", () => {
       (runtime: Runtime) => runtime.client.store.invite({ store: "root" }),
       (runtime: Runtime) => runtime.client.store.setName({ store: "root", name: "root" }),
       (runtime: Runtime) => runtime.client.store.list({}),
+      (runtime: Runtime) => runtime.client.store.sync({ store: "root" }),
       (runtime: Runtime) => runtime.client.node.getStatus({}),
     ];
     for (const call of calls) {

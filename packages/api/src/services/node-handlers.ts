@@ -5,11 +5,11 @@ import { nodeService, type ProcessFacts } from "./node-service.ts";
 import { storeService } from "./store-service.ts";
 import { waiting, type Call } from "./waiting.ts";
 
-/** The calls that concern no store below the one that they name. */
+/** The calls that concern only the store that they name. `sync` does not: a node that runs only for it must take the others along. */
 const NEEDS_ONE_STORE = new Set(
   [
     ["resolve", "status", "describe", "call", "subscribe", "pipeline"],
-    ["sync", "wait", "receipts", "listPeers"],
+    ["wait", "receipts", "listPeers"],
     ["history", "log", "floating", "tips", "intention", "forks", "digest", "explain"],
     ["putChunk", "putFile", "readFile", "listFiles"],
   ].flat(),
@@ -34,7 +34,5 @@ function untilSwitched(node: Node, { isStream, request: { store } }: Call): Prom
 /** While the node starts, a call waits only for the stores that it needs. */
 function untilOpen(node: Node, { name, request }: Call): Promise<void> | undefined {
   if (request.rootsOnly === true) return undefined;
-  // The children sync along with it, also on a node that runs only for this call.
-  if (name === "sync") void node.whenStarted();
   return NEEDS_ONE_STORE.has(name) ? node.whenOpen(request.store ?? "") : node.whenStarted();
 }
