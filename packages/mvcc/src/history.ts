@@ -3,7 +3,7 @@
  * in it, so changes share rows, called *blocks*. A change goes to the last block if there is room, regardless
  * of requests and transactions, so the blocks depend only on the changes.
  */
-import { readSeqBe, writeU64be } from "@lattice/model";
+import { equalBytes, readSeqBe, writeU64be } from "@lattice/model";
 import type { Table, TableReader } from "@lattice/storage";
 import {
   beginChange,
@@ -77,14 +77,21 @@ interface Tail {
   length: number;
 }
 
+/** Lets the next writer go on in the same buffer. */
+export interface TailMemory {
+  tail?: Tail;
+}
+
 export class HistoryWriter extends History {
   readonly #table: Table;
+  readonly #memory: TailMemory;
   #tail: Tail | undefined;
   #tailId: BlockId;
   #isTailNew = false;
 
-  constructor(table: Table, tailId: BlockId) {
+  constructor(table: Table, tailId: BlockId, memory: TailMemory) {
     super(table);
+    this.#memory = memory;
     this.#table = table;
     this.#tailId = tailId;
   }
@@ -114,6 +121,7 @@ export class HistoryWriter extends History {
   settle(): void {
     const tail = this.#tail;
     if (tail !== undefined && this.#isTailNew) {
+      this.#memory.tail = tail;
       this.#table.put(blockKey(tail.id.main, tail.id.sub), tail.bytes.subarray(0, tail.length));
     }
     this.#isTailNew = false;
@@ -168,6 +176,10 @@ export class HistoryWriter extends History {
     const id = this.#tailId;
     const stored = this.#table.get(blockKey(id.main, id.sub));
     if (stored === undefined) return undefined;
+    // The stored block differs after a rollback or a sweep.
+    const { tail } = this.#memory;
+    const isSame = tail?.id.main === id.main && tail.id.sub === id.sub;
+    if (isSame && equalBytes(stored, tail.bytes.subarray(0, tail.length))) return tail;
     const bytes = new Uint8Array(Math.max(BLOCK_BYTES, stored.length));
     bytes.set(stored);
     return { id, bytes, length: stored.length };

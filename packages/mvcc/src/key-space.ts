@@ -6,7 +6,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
-import { changesFrom } from "./history.ts";
+import { changesFrom, type TailMemory } from "./history.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
@@ -28,6 +28,7 @@ export interface WriteOptions {
 export class KeySpace {
   readonly #tables: Tables;
   readonly #longRanges = new LongRanges();
+  readonly #tailMemory: TailMemory = {};
 
   /** The storage or view must have been opened with `MVCC_TABLES`. */
   constructor(tables: Tables) {
@@ -51,8 +52,12 @@ export class KeySpace {
 
   /** Runs `body` within a transaction of the storage. Until it returns, read only through the writer. */
   write<T>(tables: WritableTables, body: (writer: KeySpaceWriter) => T, options: WriteOptions = {}): T {
-    const [findBefore, longRanges] = [this.#findBefore, this.#longRanges];
-    const writer = new KeySpaceWriter(tables, { ...options, findBefore, longRanges });
+    const writer = new KeySpaceWriter(tables, {
+      onEvent: options.onEvent,
+      findBefore: this.#findBefore,
+      longRanges: this.#longRanges,
+      tailMemory: this.#tailMemory,
+    });
     const result = body(writer);
     writer.end();
     return result;

@@ -7,7 +7,7 @@
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { Table } from "@lattice/storage";
-import { HistoryWriter } from "./history.ts";
+import { HistoryWriter, type TailMemory } from "./history.ts";
 import { KeyEvent, type FindBefore } from "./key-event.ts";
 import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { encodeKeyRow, nextLinks, type KeyRow } from "./key-row.ts";
@@ -36,6 +36,7 @@ export interface WriterOptions {
   readonly onEvent?: ((event: KeyEvent) => void) | undefined;
   readonly findBefore: FindBefore;
   readonly longRanges: LongRanges;
+  readonly tailMemory: TailMemory;
 }
 
 interface LeaseCheckpoint {
@@ -65,11 +66,11 @@ export class KeySpaceWriter {
     this.#stateTable = tables(STATE_TABLE);
     this.#keys = tables(KEYS_TABLE);
     this.#leases = new LeasesWriter(tables);
-    const { tailMain, tailSub, revision, ...state } = readState(this.#stateTable);
-    const { compactRevision } = state;
+    const state = readState(this.#stateTable);
+    const { tailMain: main, tailSub: sub, revision, compactRevision } = state;
     this.#state = state;
     this.#revision = revision;
-    this.#history = new HistoryWriter(tables(HISTORY_TABLE), { main: tailMain, sub: tailSub });
+    this.#history = new HistoryWriter(tables(HISTORY_TABLE), { main, sub }, options.tailMemory);
     this.#reading = new Reading({ keys: this.#keys, history: this.#history, revision, compactRevision });
   }
 

@@ -38,6 +38,21 @@ describe("a put", () => {
     expect(world.keySpace.revision).toBe(1);
   });
 
+  it("leaves nothing in the history if its transaction fails", () => {
+    const [world, twin] = [new World(), new World()];
+    for (const each of [world, twin]) each.put("a", "1");
+    const failing = () =>
+      world.write((writer) => {
+        writer.put(PutRequest.create({ key: utf8("b"), value: utf8("lost") }));
+        writer.end();
+        throw new Error("failed");
+      });
+    expect(failing).toThrow("failed");
+    for (const each of [world, twin]) each.put("b", "2");
+    expect(world.keySpace.revision).toBe(twin.keySpace.revision);
+    expect(world.get("b")).toEqual(["b=2"]);
+  });
+
   it("accepts the longest key, a lease and the largest value", () => {
     const world = new World();
     const key = "k".repeat(KEY_BYTES_MAX);

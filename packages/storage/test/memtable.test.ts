@@ -30,3 +30,31 @@ it("a memtable has the latest change of each key, in order, whatever was undone"
     { numRuns: 40 },
   );
 });
+
+it("a squashed memtable has the same rows, and keeps a row that is rewritten in turn only once", () => {
+  const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.option(fc.string(), { nil: undefined }));
+  fc.assert(
+    fc.property(fc.array(fc.tuple(change, fc.boolean()), { size: "large" }), (steps) => {
+      const memtable = new Memtable();
+      const latest = new Map<string, string | undefined>();
+      for (const [[key, value], isUndone] of steps) {
+        memtable.set(utf8(key), value === undefined ? value : utf8(value));
+        if (isUndone) memtable.undo();
+        else latest.set(key, value);
+        memtable.squash();
+        for (const rows of [memtable.rows(), [...memtable.range({})]]) {
+          expect(rows).toHaveLength(latest.size);
+          expect(new Map(rows.map((row) => [bytesKey(row.key), row.value && bytesKey(row.value)]))).toEqual(
+            latest,
+          );
+        }
+      }
+    }),
+  );
+  const memtable = new Memtable();
+  for (let length = 1; length <= 1000; length++) {
+    memtable.set(utf8("tail"), new Uint8Array(length));
+    memtable.squash();
+  }
+  expect(memtable.bytes).toBeLessThan(1200);
+});

@@ -55,6 +55,22 @@ export class ChangeBuffer {
     this.#end = this.last;
   }
 
+  /** Whether the latest change replaces the one right before it. */
+  get endsWithRewrite(): boolean {
+    return this.#end > 0 && this.last > 0 && this.replacedBy(this.last) === this.#words[this.last - 1];
+  }
+
+  /** Moves such a change to the place of the one that it replaces, and returns that place. */
+  squash(): number {
+    const [words, { last }] = [this.#words, this];
+    const before = this.replacedBy(last);
+    words[last + 2] = this.replacedBy(before);
+    words.copyWithin(before, last, this.#end);
+    this.#end -= last - before;
+    words[this.#end - 1] = before;
+    return before;
+  }
+
   /** A view, which is valid until the next change. */
   key(place: number): Uint8Array {
     return this.#bytes.subarray(keyAt(place), keyAt(place) + this.#words[place]!);

@@ -149,6 +149,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     const result = this.#transactor.transaction(() => body((name) => this.#table(name)));
     // A crash or rollback drops the whole overlay, so single changes need not be remembered.
     if (!this.#hasJournal) this.#transactor.forgetChanges();
+    if (this.#isCheckpointed) for (const { overlay } of this.#tables.values()) overlay.squash();
     return result;
   }
 

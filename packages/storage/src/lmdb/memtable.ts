@@ -72,6 +72,18 @@ export class Memtable {
     }
   }
 
+  /**
+   * Frees the change before the latest one if both have the same key, so that a row that is rewritten again and again takes its
+   * space only once. Neither may be undone or sealed.
+   */
+  squash(): void {
+    const { changes } = this;
+    if (!changes.endsWithRewrite) return;
+    const key = changes.key(changes.last);
+    const number = this.#slots[this.#slotOf(key, hashOf(key))]! - 1;
+    this.#places[number] = changes.squash();
+  }
+
   /** Undoes the latest change. */
   undo(): void {
     const { last } = this.changes;
