@@ -16,9 +16,9 @@ const SETTINGS: Readonly<Record<string, string>> = {
 
 /**
  * A single put leaves about 30 kB of garbage. With V8's own settings, more than one in a hundred would wait for a collection,
- * which doubles the 99th percentile.
+ * which doubles the 99th percentile. On a busy machine, a parallel collection would wait for threads that are not running.
  */
-const V8_FLAGS = ["--min-semi-space-size=8", "--minor-gc-task-trigger=98"];
+const V8_FLAGS = ["--min-semi-space-size=8", "--minor-gc-task-trigger=98", "--no-parallel-scavenge"];
 
 /** Does not return if the process re-executes itself. Existing glibc settings of the user take precedence. */
 export function settleServerMemory(argv: readonly string[]): void {

@@ -51,7 +51,7 @@ export function encodeFrame(
 ): { readonly bytes: Buffer; readonly checksum: number } {
   let length = 0;
   for (const part of payload) length += part.length;
-  const content = Buffer.alloc(sectorCount(length) * CARRIED_BYTES);
+  const content = Buffer.allocUnsafe(sectorCount(length) * CARRIED_BYTES).fill(0, HEADER_BYTES + length);
   content.writeUInt32BE(place.previous ?? FIRST_CHAIN, 8);
   content.writeUInt32BE(length, 12);
   content.writeUInt32BE(place.segment, 16);

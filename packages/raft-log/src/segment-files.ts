@@ -32,7 +32,9 @@ import type { SegmentBytes } from "./recover-log.ts";
 
 const NAME = /^(\d{10,})\.raft$/;
 /** Segments are filled and synced in chunks of this size, so that they do not delay the log for long. */
-const ZEROS = new Uint8Array(1 << 20);
+const FILL_BYTES = 1 << 20;
+/** Linux caches a file in pieces as large as its writes, and each later write and sync looks at a whole piece. */
+const ZEROS = new Uint8Array(64 << 10);
 /** Up to this size, a write to the page cache is faster than switching threads. */
 const IN_PLACE_BYTES_MAX = 64 << 10;
 
@@ -189,8 +191,9 @@ export class SegmentFiles implements LogDisk {
   async #fill(fd: number, start: number, end: number): Promise<void> {
     for (let at = start; at < end; at += ZEROS.length) {
       await writeAll(fd, ZEROS.subarray(0, Math.min(ZEROS.length, end - at)), at);
+      const done = at + ZEROS.length;
       // This includes the length of the file, which is needed to read it.
-      await syncFile(fd);
+      if (done >= end || (done - start) % FILL_BYTES === 0) await syncFile(fd);
     }
   }
 

@@ -26,7 +26,11 @@ export interface RequestGroup {
   readonly requests: readonly Uint8Array[];
 }
 
+const SLAB_BYTES = 16 << 10;
+
 const scratch = new PackWriter();
+let slab = new ArrayBuffer(0);
+let slabUsed = 0;
 
 export function encodeGroup({ member, session, first, requests }: RequestGroup): Uint8Array {
   scratch.clear();
@@ -36,7 +40,17 @@ export function encodeGroup({ member, session, first, requests }: RequestGroup):
   scratch.uint(first);
   scratch.array(requests.length);
   for (const request of requests) scratch.bin(request);
-  return new Uint8Array(scratch.written);
+  return kept(scratch.written);
+}
+
+/** Small groups share a buffer, because each buffer prolongs a garbage collection. The log drops them in their order. */
+function kept(bytes: Uint8Array): Uint8Array {
+  if (bytes.length > SLAB_BYTES / 16) return new Uint8Array(bytes);
+  if (slabUsed + bytes.length > slab.byteLength) [slab, slabUsed] = [new ArrayBuffer(SLAB_BYTES), 0];
+  const copy = new Uint8Array(slab, slabUsed, bytes.length);
+  copy.set(bytes);
+  slabUsed += bytes.length;
+  return copy;
 }
 
 /** Requests share memory with `data`. Throws `corrupt`. */

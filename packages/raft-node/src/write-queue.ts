@@ -82,7 +82,8 @@ export class WriteQueue {
   async #next(): Promise<void> {
     const plain = this.#takePlain();
     if (plain.length > 0) {
-      await Promise.all(plain.map(({ change }) => this.#writeLog(change)));
+      const writes = plain.map(({ change }) => this.#writeLog(change));
+      await (writes.length === 1 ? writes[0] : Promise.all(writes));
       this.#done(plain.at(-1)!);
       return;
     }
@@ -113,9 +114,9 @@ export class WriteQueue {
     if (change.install !== undefined) await steps.adopt(change);
   }
 
-  async #writeLog({ hardState, entries, install }: PersistentChange): Promise<void> {
-    if (hardState === undefined && install === undefined && entries.length === 0) return;
-    await this.#options.log.write({
+  #writeLog({ hardState, entries, install }: PersistentChange): Promise<void> {
+    if (hardState === undefined && install === undefined && entries.length === 0) return Promise.resolve();
+    return this.#options.log.write({
       ...(hardState !== undefined && { hardState }),
       // The snapshot's file is not kept, so it cannot be sent to others.
       ...(install !== undefined && { snapshot: { ...install, sizeBytes: 0, checksum: 0 } }),

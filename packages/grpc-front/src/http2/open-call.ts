@@ -27,7 +27,7 @@ export interface OpenedCall {
 
 /** Returns undefined if the request is malformed (RFC 9113 §8.1.1). */
 export function openCall(options: OpenCallOptions): OpenedCall | undefined {
-  const { fields, ...others } = options;
+  const { fields, host, streamId, sendWindowBytes, requestBytesMax } = options;
   const request = fields === undefined ? NO_FIELDS : RequestFields.from(fields);
   if (request === undefined) return undefined;
   const head = judge(request, options);
@@ -35,7 +35,10 @@ export function openCall(options: OpenCallOptions): OpenedCall | undefined {
   const { method, timeoutMs, isPlain } = "status" in head ? REFUSED : head;
   const { path = "", contentBytes } = request;
   const call = new Http2Call({
-    ...others,
+    host,
+    streamId,
+    sendWindowBytes,
+    requestBytesMax,
     method,
     timeoutMs,
     isPlain,
