@@ -12,6 +12,7 @@ import {
   constants,
   fdatasync,
   fdatasyncSync,
+  fsync,
   fsyncSync,
   open,
   openSync,
@@ -42,6 +43,7 @@ const openFile = promisify(open);
 const closeFile = promisify(close);
 const writeFile = promisify(write);
 const syncFile = promisify(fdatasync);
+const syncAll = promisify(fsync);
 const unlinkFile = promisify(unlink);
 
 interface Segment {
@@ -143,7 +145,7 @@ export class SegmentFiles implements LogDisk {
   async removeNow(segments: readonly number[]): Promise<void> {
     if (segments.length === 0) return;
     for (const number of segments) await unlinkFile(this.#path(number));
-    syncDirectory(this.#options.directory);
+    await this.#syncDirectory();
   }
 
   async close(): Promise<void> {
@@ -179,7 +181,7 @@ export class SegmentFiles implements LogDisk {
     const fd = await openFile(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600);
     try {
       await this.#fill(fd, 0, bytes);
-      syncDirectory(this.#options.directory);
+      await this.#syncDirectory();
       return { number, fd, bytes };
     } catch (error) {
       // Free the space. The first error matters more than a failure to do so.
@@ -194,6 +196,16 @@ export class SegmentFiles implements LogDisk {
       const done = at + ZEROS.length;
       // This includes the length of the file, which is needed to read it.
       if (done >= end || (done - start) % FILL_BYTES === 0) await syncFile(fd);
+    }
+  }
+
+  /** On a busy disk, this waits for the writes of other programs, so it must not block the event loop. */
+  async #syncDirectory(): Promise<void> {
+    const fd = await openFile(this.#options.directory, "r");
+    try {
+      await syncAll(fd);
+    } finally {
+      await closeFile(fd);
     }
   }
 

@@ -140,9 +140,10 @@ export class Driver {
     if (reads.length > 0) this.#ports.readsAnswered(reads);
     if (committed.length === 0) return;
     this.#ports.apply(committed);
-    this.raft.applied(committed.at(-1)!.index);
+    const { index } = committed.at(-1)!;
+    this.raft.applied(index);
     // Entries come in portions, so that other work can run in between.
-    this.wake();
+    if (index < this.raft.commit) this.wake();
   }
 
   #persisted(writeId: number): void {

@@ -13,7 +13,7 @@ export const QUEUED_BYTES_MAX = 64 << 20;
 export const WAITING_READS_MAX = 100_000;
 
 /** Entries applied between compactions of the log, like etcd's `--snapshot-count`. */
-export const SNAPSHOT_COUNT_DEFAULT = 5000;
+export const SNAPSHOT_COUNT_DEFAULT = 10_000;
 /**
  * Bytes applied between compactions, if reached first. These entries and the changes that they made are in
  * memory.

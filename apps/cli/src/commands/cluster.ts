@@ -46,7 +46,7 @@ export const START_FLAGS: readonly Flag[] = [
     help: "load store types from a file or a package",
     repeated: true,
   },
-  { name: "snapshot-count", value: "N", help: "entries between snapshots (5000)" },
+  { name: "snapshot-count", value: "N", help: "entries between snapshots (10000)" },
   { name: "quota-backend-bytes", value: "N", help: "size limit of the state (2 GiB)" },
   { name: "election-timeout", value: "MS", help: "leader silence before a new election (1000)" },
   { name: "heartbeat-interval", value: "MS", help: "time between heartbeats of the leader (100)" },

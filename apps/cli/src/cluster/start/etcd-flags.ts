@@ -59,7 +59,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("initial-cluster-token TEXT", "distinguishes new clusters with the same addresses (etcd-cluster)"),
   honoured("heartbeat-interval MS", "time between heartbeats of the leader (100)"),
   honoured("election-timeout MS", "leader silence before a new election (1000)"),
-  honoured("snapshot-count N", "entries between snapshots (5000)"),
+  honoured("snapshot-count N", "entries between snapshots (10000)"),
   honoured("snapshot-catchup-entries N", "entries that stay for followers that are behind (5000)"),
   honoured(
     "quota-backend-bytes N",
