@@ -58,8 +58,8 @@ export const clusterMutants: readonly Mutant[] = [
   {
     name: "acknowledged-before-disk",
     file: WRITES,
-    find: "await Promise.all(plain.map(({ change }) => this.#writeLog(change)));",
-    replace: "void Promise.all(plain.map(({ change }) => this.#writeLog(change))).catch(() => undefined);",
+    find: "await (writes.length === 1 ? writes[0] : Promise.all(writes));",
+    replace: "void Promise.all(writes).catch(() => undefined);",
     about: "a write counts as done as soon as it is requested",
   },
   {
