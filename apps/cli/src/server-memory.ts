@@ -15,7 +15,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A single put leaves about 25 kB of garbage. With V8's own settings, more than one in a hundred would wait for a collection,
+ * A single put leaves about 26 kB of garbage. With V8's own settings, more than one in a hundred would wait for a collection,
  * which doubles the 99th percentile. On a busy machine, a parallel collection would wait for threads that are not running.
  */
 const V8_FLAGS = ["--min-semi-space-size=8", "--minor-gc-task-trigger=98", "--no-parallel-scavenge"];

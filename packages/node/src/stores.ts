@@ -42,6 +42,7 @@ import type { NodeEventKind } from "./events.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { SWITCH_WAIT_MS } from "./limits.ts";
 import { holdWrites } from "./recovery.ts";
+import { rememberNames } from "./remember-names.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 
@@ -350,24 +351,7 @@ export class Stores {
       if (retry) this.#toReopen.set(key, row);
       emit("store-failed", message, { storeId: row.id });
     }
-    this.#rememberNames(row.id);
-  }
-
-  /** Lets the next start find a child, and those that it names, before it opens them. */
-  #rememberNames(id: StoreId): void {
-    const top = this.#catalog.get(id);
-    if (top === undefined) return;
-    try {
-      for (const entry of [top, ...this.#catalog.directlyBelow(top)]) {
-        const { row, store } = entry;
-        // A closed store may have given itself another name than its parent did.
-        const isKnown = store === undefined && this.#inventory.storeName(row.id) !== undefined;
-        if (row.parentHash !== undefined && !isKnown)
-          this.#inventory.putStoreName(row.id, this.#catalog.nameOf(entry));
-      }
-    } catch {
-      // The store is damaged, and reports that itself.
-    }
+    rememberNames(row.id, this.#options);
   }
 
   async #reopen(row: StoreRow): Promise<void> {
@@ -447,7 +431,7 @@ export class Stores {
     const about = { storeId: store.id };
     store.listen({
       systemChanged: () => {
-        this.#rememberNames(store.id);
+        rememberNames(store.id, this.#options);
         void onSystemChanged(store).catch(() => undefined);
       },
       takenBack: () => void onTakenBack(store).catch(() => undefined),
