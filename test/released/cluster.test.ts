@@ -260,13 +260,15 @@ describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
       [first, third],
       [second, first],
     ] as const) {
-      await cluster.lead(leader);
-      await behind.end("SIGKILL");
-      await writeMuch(leader);
-      behind.start();
-      await cluster.serving(behind);
-      expect(behind.output).toContain("its state came from the leader");
-      expect(new Set(await cluster.stateHashes()).size).toBe(1);
+      // The leader decides when it truncates its log, so this may take several rounds.
+      do {
+        await cluster.lead(leader);
+        await behind.end("SIGKILL");
+        await writeMuch(leader);
+        behind.start();
+        await cluster.serving(behind);
+        expect(new Set(await cluster.stateHashes()).size).toBe(1);
+      } while (!behind.output.includes("its state came from the leader"));
     }
   });
 });
