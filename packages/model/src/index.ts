@@ -23,6 +23,7 @@ export * from "./store-id.ts";
 export { systemClock, systemRandom } from "./system-ports.ts";
 export { isOutOfRoom, systemErrorName } from "./system-error.ts";
 export { decodeText, decodeTextParts, isText } from "./text-input.ts";
+export { TransientMap } from "./transient-map.ts";
 export type * from "./verdict.ts";
 export { versioned } from "./versioned.ts";
 export { nextAbort, withTimeout } from "./with-timeout.ts";

@@ -1,5 +1,5 @@
 /** The pending calls of a connection. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, TransientMap } from "@lattice/model";
 import type { MemberId } from "@lattice/raft";
 import { notSent, outcomeUnknown } from "./errors.ts";
 import { OPEN_CALLS_MAX } from "./limits.ts";
@@ -18,7 +18,7 @@ export interface CallRequest {
 
 export class OpenCalls {
   readonly #to: MemberId;
-  readonly #open = new Map<number, OpenCall>();
+  readonly #open = new TransientMap<number, OpenCall>();
   #nextNumber = 0;
 
   constructor(to: MemberId) {
@@ -30,7 +30,7 @@ export class OpenCalls {
     return new Promise((resolve, reject) => {
       const number = this.#nextNumber++;
       const onAbort = () => {
-        this.#open.delete(number);
+        this.#open.take(number);
         reject(new LatticeError("cancelled", "the call was cancelled"));
       };
       if (signal.aborted) return onAbort();
@@ -55,16 +55,13 @@ export class OpenCalls {
 
   received(packet: Packet): void {
     if (packet.kind !== "answer" && packet.kind !== "fault") return;
-    const call = this.#open.get(packet.number);
-    this.#open.delete(packet.number);
+    const call = this.#open.take(packet.number);
     if (packet.kind === "answer") call?.resolve(packet.answer);
     else call?.reject(packet.error);
   }
 
   /** Rejects all calls after the connection was lost. */
   fail(why: string): void {
-    const calls = [...this.#open.values()];
-    this.#open.clear();
-    for (const { reject } of calls) reject(outcomeUnknown(this.#to, why));
+    for (const { reject } of this.#open.takeAll()) reject(outcomeUnknown(this.#to, why));
   }
 }

@@ -11,7 +11,7 @@
  *  2. A request whose outcome is unknown is never proposed again. It fails with an error that says so.
  *  3. The queue is in the order in which the requests were added, also after refusals.
  */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, TransientMap } from "@lattice/model";
 import { NO_TERM, NOBODY, type MemberId, type Raft, type Term } from "@lattice/raft";
 import { failure, reasonOf, refused } from "./errors.ts";
 import { ENTRY_BYTES_MAX, QUEUED_BYTES_MAX, QUEUED_REQUESTS_MAX } from "./limits.ts";
@@ -65,7 +65,7 @@ export class Proposals<Result> {
   #queuedBytes = 0;
   #foreign: Foreign[] = [];
   /** By number. */
-  readonly #proposed = new Map<number, Pending<Result>>();
+  readonly #proposed = new TransientMap<number, Pending<Result>>();
   #nextNumber = 0;
   #nextOrder = 0;
   #termApplied: Term = NO_TERM;
@@ -158,8 +158,7 @@ export class Proposals<Result> {
 
   /** A snapshot was installed, so the outcome of proposed requests is unknown. */
   skipped(term: Term): void {
-    for (const pending of this.#proposed.values()) this.#reject(pending, failure("leader-lost"));
-    this.#proposed.clear();
+    for (const pending of this.#proposed.takeAll()) this.#reject(pending, failure("leader-lost"));
     this.noteTerm(term);
   }
 
@@ -169,7 +168,7 @@ export class Proposals<Result> {
     if (this.#queue.length > 0) this.#options.wake();
     for (const [number, pending] of this.#proposed) {
       if (!pending.isSettled && pending.sinceMs > overdueMs) continue;
-      this.#proposed.delete(number);
+      this.#proposed.take(number);
       const isLost = raft === undefined || raft.term !== pending.term;
       this.#reject(pending, failure(isLost ? "leader-lost" : "timeout"));
     }
@@ -181,10 +180,9 @@ export class Proposals<Result> {
     for (const { reject } of this.#foreign.splice(0)) reject(why);
     for (const pending of this.#takeQueue()) this.#reject(pending, why);
     const isEnd = reasonOf(why) === "stopped";
-    for (const pending of this.#proposed.values()) {
+    for (const pending of this.#proposed.takeAll()) {
       this.#reject(pending, isEnd ? why : failure("leader-lost"));
     }
-    this.#proposed.clear();
   }
 
   reopen(): void {
@@ -276,8 +274,7 @@ export class Proposals<Result> {
       return;
     }
     for (const number of numbers) {
-      const pending = this.#proposed.get(number);
-      this.#proposed.delete(number);
+      const pending = this.#proposed.take(number);
       if (pending !== undefined) this.#reject(pending, error);
     }
   }
@@ -294,8 +291,7 @@ export class Proposals<Result> {
     const now = this.#options.nowMs();
     const pendings: Pending<Result>[] = [];
     for (const number of numbers) {
-      const pending = this.#proposed.get(number);
-      this.#proposed.delete(number);
+      const pending = this.#proposed.take(number);
       if (pending === undefined || pending.isSettled) continue;
       pending.term = NO_TERM;
       pending.patientUntilMs ??= now + this.#options.patienceMs;
@@ -353,11 +349,8 @@ export class Proposals<Result> {
 
   #settle(group: RequestGroup, results: readonly Result[], from: number): void {
     for (let at = 0; at < group.requests.length; at++) {
-      const number = group.first + at;
-      const pending = this.#proposed.get(number);
-      if (pending === undefined) continue;
-      this.#proposed.delete(number);
-      if (pending.isSettled) continue;
+      const pending = this.#proposed.take(group.first + at);
+      if (pending === undefined || pending.isSettled) continue;
       pending.isSettled = true;
       pending.resolve(results[from + at]!);
     }

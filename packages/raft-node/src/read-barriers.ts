@@ -2,7 +2,7 @@
  * Linearizable reads (ReadIndex): a read sees every write that was answered before it began. All reads of a
  * turn share one request to the leader, and wait until the state machine has applied the index in its answer.
  */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, TransientMap } from "@lattice/model";
 import { NOBODY, type LogIndex, type MemberId, type Raft, type ReadResult } from "@lattice/raft";
 import { failure } from "./errors.ts";
 import { WAITING_READS_MAX } from "./limits.ts";
@@ -26,7 +26,7 @@ export class ReadBarriers {
   readonly #options: ReadBarriersOptions;
   #queue: Barrier[] = [];
   /** Waiting for the leader, by request number. */
-  readonly #asked = new Map<number, readonly Barrier[]>();
+  readonly #asked = new TransientMap<number, readonly Barrier[]>();
   /** Waiting until an index is applied. */
   #known: { readonly index: LogIndex; readonly barriers: readonly Barrier[] }[] = [];
   #waitingCount = 0;
@@ -83,8 +83,7 @@ export class ReadBarriers {
 
   answered(results: readonly ReadResult[], applied: LogIndex): void {
     for (const { read, index } of results) {
-      const barriers = this.#asked.get(read.number);
-      this.#asked.delete(read.number);
+      const barriers = this.#asked.take(read.number);
       if (barriers === undefined) continue;
       if (index !== undefined) this.#known.push({ index, barriers });
       else {
@@ -117,15 +116,14 @@ export class ReadBarriers {
 
   /** Queues reads again whose requests were lost with the Raft instance. */
   forgetAsked(): void {
-    for (const barriers of this.#asked.values()) this.#queue.push(...barriers);
-    this.#asked.clear();
+    for (const barriers of this.#asked.takeAll()) this.#queue.push(...barriers);
   }
 
   close(why: LatticeError): void {
     this.#closed = why;
     for (const barrier of this.#all()) this.#reject(barrier, why);
     this.#queue = [];
-    this.#asked.clear();
+    this.#asked.takeAll();
     this.#known = [];
   }
 

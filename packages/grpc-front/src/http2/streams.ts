@@ -1,9 +1,10 @@
 /** The streams of a connection (RFC 9113 §5.1): the open ones, and what may still arrive for closed ones. */
+import { TransientMap } from "@lattice/model";
 import { PASSED_OVER_MEMORY_COUNT, RESET_MEMORY_COUNT, STREAM_COUNT_MAX } from "./limits.ts";
 import type { Http2Call } from "./http2-call.ts";
 
 export class Streams {
-  readonly #calls = new Map<number, Http2Call>();
+  readonly #calls = new TransientMap<number, Http2Call>();
   /** Calls whose stream is closed but whose handler still runs. */
   readonly #orphans = new Set<Http2Call>();
   /** Streams that the server reset while the client was still sending, oldest first. */
@@ -64,7 +65,7 @@ export class Streams {
   close(call: Http2Call): void {
     call.isClosed = true;
     call.drop();
-    this.#calls.delete(call.streamId);
+    this.#calls.take(call.streamId);
     if (call.isHandling) this.#orphans.add(call);
     if (!call.hasClientEnded) this.rememberReset(call.streamId);
   }
