@@ -14,11 +14,21 @@ const SETTINGS: Readonly<Record<string, string>> = {
   MALLOC_TRIM_THRESHOLD_: "262144",
 };
 
-/**
- * A single put leaves about 26 kB of garbage. With V8's own settings, more than one in a hundred would wait for a collection,
- * which doubles the 99th percentile. On a busy machine, a parallel collection would wait for threads that are not running.
- */
-const V8_FLAGS = ["--min-semi-space-size=8", "--minor-gc-task-trigger=98", "--no-parallel-scavenge"];
+const V8_FLAGS = [
+  // A single put leaves about 26 kB of garbage. With V8's own settings, more than one in a hundred would wait for a
+  // collection, which doubles the 99th percentile.
+  "--min-semi-space-size=8",
+  "--minor-gc-task-trigger=98",
+  // Only a full collection frees the entries of a compacted log. V8 would let four times the heap pile up first.
+  "--heap-growing-percent=60",
+  // Objects of a batch would be taken for long-lived ones.
+  "--no-allocation-site-pretenuring",
+  // On a busy machine, a collection would wait for helper threads that are not running.
+  "--no-parallel-scavenge",
+  // V8 would optimize the code that runs once per write only after tens of thousands of them.
+  "--invocation-count-for-maglev=200",
+  "--invocation-count-for-turbofan=800",
+];
 
 /** Does not return if the process re-executes itself. Existing glibc settings of the user take precedence. */
 export function settleServerMemory(argv: readonly string[]): void {
