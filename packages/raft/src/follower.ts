@@ -63,15 +63,20 @@ export class Follower implements Role {
     else state.restartElectionTimer();
   }
 
-  /** Starts an election soon, because the leader has probably crashed. */
+  /**
+   * Starts an election soon, because the leader has probably crashed. The voters notice that at the same time, so they
+   * take turns in the order of their ids. Random delays would be longer for the first, and sometimes split the vote.
+   */
   suspectLeader(): void {
     const state = this.#state;
     // With leases, the leader may rely on this member not to vote yet.
     if (state.options.lease !== undefined) return;
     const [from, to] = state.options.suspicionMs;
+    const rivals = state.log.membership.voters.filter((id) => id !== state.leader && id !== state.id);
+    const turn = rivals.filter((id) => id < state.id).length / (rivals.length + 1);
     state.leaderHeardAtMs = -Infinity;
     state.hurries = 0;
-    state.electionAtMs = Math.min(state.electionAtMs, state.nowMs + from + state.random() * (to - from));
+    state.electionAtMs = Math.min(state.electionAtMs, state.nowMs + from + turn * (to - from));
   }
 
   /** Asks the leader for the read index. */

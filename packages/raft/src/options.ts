@@ -3,7 +3,7 @@ export interface RaftOptions {
   /** A follower starts an election after 1 to 2 times this long without a leader (Raft §5.2). */
   readonly electionTimeoutMs: number;
   readonly heartbeatMs: number;
-  /** The random delay before an election after the leader's connection breaks. */
+  /** After the leader's connection breaks, the voters start elections at moments spread over this range. */
   readonly suspicionMs: readonly [from: number, to: number];
   /**
    * Lets the leader answer reads without messages if a majority has replied recently. `driftMax` is the
@@ -29,7 +29,7 @@ export interface RaftOptions {
 export const defaultRaftOptions: RaftOptions = {
   electionTimeoutMs: 1000,
   heartbeatMs: 100,
-  suspicionMs: [20, 120],
+  suspicionMs: [10, 120],
   lease: undefined,
   messageBytesMax: 1 << 20,
   messageEntriesMax: 4096,

@@ -288,6 +288,11 @@ export class Raft {
     return this.#role.name;
   }
 
+  /** From then on, a tick starts an election. A caller can tick at that moment, to lose no time. */
+  get electionAtMs(): number {
+    return this.#role instanceof Leader ? Infinity : this.#state.electionAtMs;
+  }
+
   /** Empty unless this member is the leader. */
   get peers(): ReadonlyMap<MemberId, Readonly<Progress>> {
     return this.#role instanceof Leader ? this.#role.replicator.peers : NO_PEERS;

@@ -510,6 +510,23 @@ describe("elections", () => {
     expect(world.leader).toBe(2);
   });
 
+  it.each([
+    { crashed: [1], successor: 2 },
+    { crashed: [1, 2], successor: 3 },
+  ])(
+    "members that lose the leader take turns, so one election is enough: $crashed crashed",
+    ({ crashed, successor }) => {
+      const world = ledBy(1, new World({ voters: [1, 2, 3, 4, 5] }));
+      const { term: before } = world.status(1);
+      for (const id of crashed) world.crash(id);
+      for (const id of [5, 4, 3, 2].filter((each) => !crashed.includes(each))) {
+        world.member(id).call((raft) => raft.peerLost(memberId(1)));
+      }
+      world.run(60);
+      expect(world.status(successor)).toMatchObject({ role: "leader", term: before + 1 });
+    },
+  );
+
   it("a candidate that was rejected because others still had a leader soon tries again", () => {
     const world = ledBy(1, new World({ voters: [1, 2, 3] }));
     world.cut(1, 3);
