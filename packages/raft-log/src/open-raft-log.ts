@@ -17,6 +17,11 @@ export interface OpenRaftLogOptions {
   readonly segmentBytes?: number;
   /** Called after each sync of new entries, with the time that it took. */
   readonly onSync?: (durationMs: number) => void;
+  /**
+   * Calls `begin` soon. Writes until then share a sync. Default: `setImmediate`. A caller that groups its writes itself
+   * can use `queueMicrotask`, but must then let the event loop run between them.
+   */
+  readonly schedule?: (begin: () => void) => void;
 }
 
 /**
@@ -24,12 +29,17 @@ export interface OpenRaftLogOptions {
  * durable data: a member that forgets its vote or its entries could violate the guarantees of Raft.
  */
 export async function openRaftLog(options: OpenRaftLogOptions): Promise<RaftLog> {
-  const { directory, segmentBytes = SEGMENT_BYTES_DEFAULT, onSync = () => {} } = options;
+  const {
+    directory,
+    segmentBytes = SEGMENT_BYTES_DEFAULT,
+    onSync = () => {},
+    schedule = setImmediate,
+  } = options;
   try {
     const made = mkdirSync(directory, { recursive: true });
     if (made !== undefined) syncDirectory(dirname(made));
     const recovered = recover(directory);
-    return await goOn(recovered, { directory, segmentBytes, onSync });
+    return await goOn(recovered, { directory, segmentBytes, onSync, schedule });
   } catch (error) {
     throw toLatticeError(error, directory);
   }
@@ -38,7 +48,8 @@ export async function openRaftLog(options: OpenRaftLogOptions): Promise<RaftLog>
 async function goOn(recovered: RecoveredLog, options: Required<OpenRaftLogOptions>): Promise<RaftLog> {
   const files = new SegmentFiles({ ...options, current: recovered.end });
   try {
-    const log = new RaftLog({ recovered, disk: files, segmentBytes: options.segmentBytes });
+    const { segmentBytes, schedule } = options;
+    const log = new RaftLog({ recovered, disk: files, segmentBytes, schedule });
     files.secure(recovered.end);
     await files.removeNow(recovered.removable);
     return log;

@@ -4,7 +4,8 @@
  * Rules
  *  1. It runs at most once per turn of the event loop, so that all input of a turn shares messages, a write and an entry.
  *  2. It hands messages to the operating system before it writes to disk, because a write may block everything else.
- *  3. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
+ *  3. A follower starts a write before it applies earlier entries, because the leader waits only for the write.
+ *  4. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
  */
 import { LatticeError } from "@lattice/model";
 import type { Entry, MemberId, Message, Raft, RaftStorage, ReadResult } from "@lattice/raft";
@@ -43,8 +44,11 @@ export class Driver {
   readonly #news: CommitNews;
   /** Messages that wait for a write to disk. */
   #held: HeldMessages[] = [];
+  /** Committed entries that let a write go first. The next turn applies them. */
+  #deferred: readonly Entry[] = [];
   #cancelTurn: (() => void) | undefined;
   #cancelTick: () => void = () => {};
+  #tickAtMs = Infinity;
   #isOver = false;
 
   constructor(options: { raft: Raft; log: RaftStorage; tickMs: number; ports: DriverPorts }) {
@@ -66,7 +70,7 @@ export class Driver {
       persisted: (writeId) => this.#persisted(writeId),
       failed: (error) => this.#fail(error),
     });
-    this.#tickLater();
+    this.#tickIn(this.#tickMs);
     this.wake();
   }
 
@@ -111,21 +115,37 @@ export class Driver {
     await this.#log.close();
   }
 
-  #tickLater(): void {
-    this.#cancelTick = this.#ports.clock.after(this.#tickMs, () => {
-      this.#tickLater();
+  #tickIn(ms: number): void {
+    const { clock } = this.#ports;
+    this.#tickAtMs = clock.nowMs() + ms;
+    this.#cancelTick = clock.after(ms, () => {
+      this.#tickIn(this.#tickMs);
       this.#turn();
     });
   }
 
+  /** An election that is due before the next tick does not wait for it. */
+  #tickForElection(): void {
+    const { electionAtMs } = this.raft;
+    if (electionAtMs + 1 >= this.#tickAtMs || this.#isOver) return;
+    const ms = Math.ceil(electionAtMs - this.#ports.clock.nowMs());
+    if (ms <= 0) return;
+    this.#cancelTick();
+    this.#tickIn(ms);
+  }
+
   #turn(): void {
     if (this.#isOver) return;
+    // This turn does the work of a scheduled one, too.
+    this.#cancelTurn?.();
+    this.#cancelTurn = undefined;
     const { raft } = this;
     raft.tick(this.#ports.clock.nowMs());
     try {
       this.#ports.enter(raft);
       this.#takeReady();
       this.#ports.leave(raft);
+      this.#tickForElection();
     } catch (error) {
       this.#fail(error);
     }
@@ -138,9 +158,22 @@ export class Driver {
     if (afterPersist.length > 0) this.#held.push({ writeId, messages: afterPersist });
     if (write !== undefined) this.#writes.add(writeId, write);
     if (reads.length > 0) this.#ports.readsAnswered(reads);
-    if (committed.length === 0) return;
-    this.#ports.apply(committed);
-    const { index } = committed.at(-1)!;
+    const deferred = this.#deferred;
+    const isWriting = write !== undefined && write.install === undefined && this.raft.role === "follower";
+    if (isWriting && committed.length > 0 && deferred.length === 0) {
+      this.#deferred = committed;
+      this.wake();
+      return;
+    }
+    this.#deferred = [];
+    this.#apply(deferred);
+    this.#apply(committed);
+  }
+
+  #apply(entries: readonly Entry[]): void {
+    if (entries.length === 0) return;
+    this.#ports.apply(entries);
+    const { index } = entries.at(-1)!;
     this.raft.applied(index);
     // Entries come in portions, so that other work can run in between.
     if (index < this.raft.commit) this.wake();

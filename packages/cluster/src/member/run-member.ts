@@ -98,7 +98,13 @@ async function startNode(
       ...{ id, machine, snapshotCount, tailCount, clock, bootstrap },
       requestTimeoutMs: requestTimeoutMsOf(options),
       raft: { electionTimeoutMs, heartbeatMs, lease: options.leaseReads },
-      openLog: () => openRaftLog({ directory: join(dataDirectory, "log"), onSync: hooks.onSync }),
+      // The node already collects the changes of a turn in one write.
+      openLog: () =>
+        openRaftLog({
+          directory: join(dataDirectory, "log"),
+          onSync: hooks.onSync,
+          schedule: queueMicrotask,
+        }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) => (peers = await listenToPeers(options, seat, events)),
