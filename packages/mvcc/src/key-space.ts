@@ -1,7 +1,7 @@
 /**
- * etcd's key space in the tables of a storage. It keeps no state in memory, so it opens instantly, and stays
- * correct if the storage is rolled back, restored or replaced. The exception are compacted values that a long
- * range still has to read.
+ * etcd's key space in the tables of a storage. All of its state is in the tables, so it opens instantly, and
+ * stays correct if the storage is rolled back, restored or replaced. The exception are compacted values that a
+ * long range still has to read.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
@@ -13,7 +13,7 @@ import { Leases, type LeaseRow } from "./leases.ts";
 import { LongRange } from "./long-range.ts";
 import { LongRanges } from "./long-ranges.ts";
 import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from "./range.ts";
-import { Reading } from "./reading.ts";
+import { Readings } from "./readings.ts";
 import { readState } from "./state.ts";
 import type { StoredChange } from "./stored-change.ts";
 import { STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
@@ -27,12 +27,14 @@ export interface WriteOptions {
 
 export class KeySpace {
   readonly #tables: Tables;
+  readonly #readings: Readings;
   readonly #longRanges = new LongRanges();
   readonly #tailMemory: TailMemory = {};
 
   /** The storage or view must have been opened with `MVCC_TABLES`. */
   constructor(tables: Tables) {
     this.#tables = tables;
+    this.#readings = new Readings(tables);
   }
 
   /** The revision of the last change; 1 at first. */
@@ -70,7 +72,7 @@ export class KeySpace {
 
   /** Returns encoded key-values. */
   rangeBytes(request: etcdserverpb.RangeRequest): RangeResult | EtcdError {
-    return range(this.#reading(), request);
+    return range(this.#readings.current(), request);
   }
 
   /**
@@ -83,14 +85,14 @@ export class KeySpace {
     request: etcdserverpb.RangeRequest,
     heldBytesMax: number,
   ): Generator<void, RangeResult | LongRange | EtcdError> {
-    const result = yield* rangeInSteps(() => this.#reading(), request, heldBytesMax);
+    const result = yield* rangeInSteps(() => this.#readings.current(), request, heldBytesMax);
     if (result instanceof LongRange) this.#longRanges.add(result);
     return result;
   }
 
   /** For read-only transactions. */
   readTxn(request: etcdserverpb.TxnRequest): etcdserverpb.TxnResponse | EtcdError {
-    const reading = this.#reading();
+    const reading = this.#readings.current();
     const path = pathOf(reading, request);
     const refusal = findRefusal(path, (each) => refuseRange(reading, each));
     if (refusal !== undefined) return refusal;
@@ -111,12 +113,16 @@ export class KeySpace {
     from: number,
     keys: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array },
   ): Iterable<RevisionEvents> {
-    return eventsFrom(this.#reading(), { from, range: keyRange(keys), findBefore: this.#findBefore });
+    return eventsFrom(this.#readings.current(), {
+      from,
+      range: keyRange(keys),
+      findBefore: this.#findBefore,
+    });
   }
 
   /** All stored changes in order, including compacted ones that are not swept yet. Use it on a view. */
   changes(): Iterable<StoredChange> {
-    return changesFrom(this.#reading().history, { main: 0, sub: 0 });
+    return changesFrom(this.#readings.current().history, { main: 0, sub: 0 });
   }
 
   lease(id: bigint): LeaseRow | undefined {
@@ -136,18 +142,14 @@ export class KeySpace {
    * `futureRev`, and revisions up to and including the compacted one with `compacted`.
    */
   hash(revision: number): KeySpaceHash | EtcdError {
-    return hash(this.#reading(), revision);
+    return hash(this.#readings.current(), revision);
   }
 
   /** In steps of one or two milliseconds, with writes possible in between. */
   hashInSteps(revision: number): Generator<void, KeySpaceHash | EtcdError> {
-    return hashInSteps(() => this.#reading(), revision);
-  }
-
-  #reading(): Reading {
-    return Reading.of(this.#tables);
+    return hashInSteps(() => this.#readings.current(), revision);
   }
 
   readonly #findBefore: FindBefore = (revision, previous) =>
-    this.#reading().keyValueBefore(revision, previous);
+    this.#readings.current().keyValueBefore(revision, previous);
 }

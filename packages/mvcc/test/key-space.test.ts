@@ -5,7 +5,7 @@ import { KEY_BYTES_MAX, KeySpace, LongRange, MVCC_TABLES, type RangeResult } fro
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { BYTES_PER_STEP, KEPT_BYTES_MAX, KEYS_PER_DELETE, KEYS_PER_STEP } from "../src/limits.ts";
 import { refused, World } from "./world.ts";
 
@@ -26,6 +26,30 @@ function filled(count: number): World {
   });
   return world;
 }
+
+describe("a repeated read", () => {
+  it("takes its block from the storage once, until the next write", () => {
+    const world = new World();
+    world.put("a", "1");
+    const get = vi.spyOn(world.storage.table("mvcc.history"), "get");
+    expect([world.get("a"), world.get("a")]).toEqual([["a=1"], ["a=1"]]);
+    expect(get).toHaveBeenCalledTimes(1);
+    world.put("a", "2");
+    expect(world.get("a")).toEqual(["a=2"]);
+  });
+
+  it("sees a replaced storage, even one with as many changes", () => {
+    const [first, second] = [new World(), new World()];
+    first.put("a", "1");
+    second.put("a", "2");
+    let { storage } = first;
+    const keySpace = new KeySpace((name) => storage.table(name));
+    const read = () => keySpace.range(RangeRequest.create({ key: utf8("a") }));
+    expect(read()).toMatchObject({ kvs: [{ value: utf8("1") }] });
+    ({ storage } = second);
+    expect(read()).toMatchObject({ kvs: [{ value: utf8("2") }] });
+  });
+});
 
 describe("a put", () => {
   it.each([
