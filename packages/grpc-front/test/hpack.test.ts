@@ -311,3 +311,28 @@ it("the static table has the 61 fields of the RFC", () => {
     "www-authenticate",
   ]);
 });
+
+describe("a literal that is not indexed", () => {
+  const limits = { tableBytesMax: 4096, listBytesMax: 16_384, fieldCountMax: 100 };
+  const decodeAll = (decoder: HpackDecoder, block: Buffer) => decoder.decode(block, 0, block.length)!;
+
+  it("is decoded once while it repeats, unless it is a secret", () => {
+    const decoder = new HpackDecoder(limits);
+    const [a, again, b, secret, secretAgain] = decodeAll(
+      decoder,
+      hex("04022f61 04022f61 04022f62 14022f62 14022f62"),
+    );
+    expect([a, b, secret].map((field) => field!.value)).toEqual(["/a", "/b", "/b"]);
+    expect(again).toBe(a);
+    expect(secretAgain).not.toBe(secret);
+  });
+
+  it("is not completed from beyond its block, or from a buffer that was reused", () => {
+    const decoder = new HpackDecoder(limits);
+    const block = hex("04022f61");
+    decodeAll(decoder, block);
+    block[3] = 0x62;
+    expect(decodeAll(decoder, block)).toEqual([headerField(":path", "/b")]);
+    expect(() => decoder.decode(block, 0, 3)).toThrow("a string that is longer than its block");
+  });
+});

@@ -8,6 +8,7 @@ import { DynamicTable } from "./dynamic-table.ts";
 import { fieldBytes, headerField, type HeaderField } from "./header-field.ts";
 import { HpackError } from "./hpack-error.ts";
 import { decodeHuffman } from "./huffman.ts";
+import { RepeatedLiterals } from "./repeated-literals.ts";
 import { STATIC_TABLE } from "./static-table.ts";
 
 export interface HpackDecoderOptions {
@@ -24,6 +25,7 @@ const INTEGER_MAX = 2 ** 28;
 export class HpackDecoder {
   readonly #options: HpackDecoderOptions;
   readonly #table: DynamicTable;
+  readonly #repeated = new RepeatedLiterals();
   #bytes: Buffer = NOTHING;
   #at = 0;
   #end = 0;
@@ -69,15 +71,30 @@ export class HpackDecoder {
     const first = this.#bytes[this.#at]!;
     if (first & 0x80) this.#keep(this.#fieldAt(this.#readInteger(7)));
     else if (first & 0x40) {
-      const field = this.#readLiteral(6);
+      const field = this.#readLiteral(this.#readInteger(6));
       this.#table.add(field);
       this.#keep(field);
     } else if (first & 0x20) throw new HpackError("a change of the table's size behind a field");
-    else this.#keep(this.#readLiteral(4));
+    // A field that is never indexed is a secret, so not even the time that it takes may tell that it is repeated (§7.1.3).
+    else if (first & 0x10) this.#keep(this.#readLiteral(this.#readInteger(4)));
+    else this.#keep(this.#readRepeatable(this.#readInteger(4)));
   }
 
-  #readLiteral(prefixBits: number): HeaderField {
-    const index = this.#readInteger(prefixBits);
+  #readRepeatable(index: number): HeaderField {
+    if (index === 0 || index > STATIC_TABLE.length) return this.#readLiteral(index);
+    const start = this.#at;
+    const repeated = this.#repeated.find(index, this.#bytes, start, this.#end);
+    if (repeated !== undefined) {
+      this.#at += repeated.bytes.length;
+      return repeated.field;
+    }
+    const field = this.#readLiteral(index);
+    this.#repeated.remember(index, this.#bytes.subarray(start, this.#at), field);
+    return field;
+  }
+
+  /** `index` is that of the name, or 0 if the name follows. */
+  #readLiteral(index: number): HeaderField {
     const name = index === 0 ? this.#readString() : this.#fieldAt(index).name;
     return headerField(name, this.#readString());
   }
