@@ -14,6 +14,7 @@ import { plainMethodOf } from "../plain/plain-method.ts";
 import { nodeTlsOptions } from "../tls-options.ts";
 import { createTlsServer } from "../tls-server.ts";
 import { within } from "../within.ts";
+import { Flushes } from "./flushes.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { CONNECTION_COUNT_MAX, HANDSHAKE_COUNT_MAX, HELLO_TIMEOUT_MS, SWEEP_MS } from "./limits.ts";
 import { SocketConnection } from "./socket-connection.ts";
@@ -34,8 +35,7 @@ class Front implements GrpcFront {
   readonly #connections = new Set<SocketConnection>();
   readonly #plain: Method | undefined;
   readonly #http1: Http1Connections | undefined;
-  /** Connections with output in this turn of the event loop. */
-  #dirty: SocketConnection[] = [];
+  readonly #flushes = new Flushes<SocketConnection>((connection) => connection.flush(this.#writer));
   #sweep: NodeJS.Timeout | undefined;
   #port = 0;
   #allGone: PromiseWithResolvers<void> | undefined;
@@ -123,7 +123,7 @@ class Front implements GrpcFront {
       peer: new Peer(socket),
       budget: this.#budget,
       now: () => performance.now(),
-      schedule: (of) => this.#schedule(of),
+      schedule: (of) => this.#flushes.schedule(of),
     });
     socket.on("close", () => this.#forget(connection));
     this.#connections.add(connection);
@@ -147,22 +147,6 @@ class Front implements GrpcFront {
   #forget(connection: SocketConnection): void {
     this.#connections.delete(connection);
     if (this.#connections.size === 0) this.#allGone?.resolve();
-  }
-
-  /** Writes at the end of this turn of the event loop, so that all output of the turn is sent together. */
-  #schedule(connection: SocketConnection): void {
-    if (connection.isDirty) return;
-    connection.isDirty = true;
-    if (this.#dirty.push(connection) === 1) setImmediate(() => this.#flush());
-  }
-
-  #flush(): void {
-    const dirty = this.#dirty;
-    this.#dirty = [];
-    for (const connection of dirty) {
-      connection.isDirty = false;
-      if (connection.flush(this.#writer)) this.#schedule(connection);
-    }
   }
 
   #look(): void {
