@@ -20,7 +20,7 @@ const V8_FLAGS = [
   "--min-semi-space-size=8",
   "--minor-gc-task-trigger=98",
   // Only a full collection frees the entries of a compacted log. V8 would let four times the heap pile up first.
-  "--heap-growing-percent=60",
+  "--heap-growing-percent=80",
   // Objects of a batch would be taken for long-lived ones.
   "--no-allocation-site-pretenuring",
   // On a busy machine, a collection would wait for helper threads that are not running.
