@@ -2,7 +2,7 @@
  * Drives a Raft instance and its log until either fails, as `ready.ts` of @lattice/raft requires.
  *
  * Rules
- *  1. It runs at most once per turn of the event loop, so that all input of a turn shares messages, a write and an entry.
+ *  1. It takes requests at most once per turn of the event loop, so that all input of a turn shares messages, a write and an entry.
  *  2. It hands messages to the operating system before it writes to disk, because a write may block everything else.
  *  3. A follower starts a write before it applies earlier entries, because the leader waits only for the write.
  *  4. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
@@ -125,27 +125,23 @@ export class Driver {
   }
 
   /** An election that is due before the next tick does not wait for it. */
-  #tickForElection(): void {
+  #tickForElection(tickedAtMs: number): void {
     const { electionAtMs } = this.raft;
-    if (electionAtMs + 1 >= this.#tickAtMs || this.#isOver) return;
-    const ms = Math.ceil(electionAtMs - this.#ports.clock.nowMs());
-    if (ms <= 0) return;
+    if (electionAtMs <= tickedAtMs || electionAtMs + 1 >= this.#tickAtMs || this.#isOver) return;
     this.#cancelTick();
-    this.#tickIn(ms);
+    this.#tickIn(Math.max(1, Math.ceil(electionAtMs - this.#ports.clock.nowMs())));
   }
 
-  #turn(): void {
+  #turn(takesRequests = true): void {
     if (this.#isOver) return;
-    // This turn does the work of a scheduled one, too.
-    this.#cancelTurn?.();
-    this.#cancelTurn = undefined;
     const { raft } = this;
-    raft.tick(this.#ports.clock.nowMs());
+    const nowMs = this.#ports.clock.nowMs();
+    raft.tick(nowMs);
     try {
-      this.#ports.enter(raft);
+      if (takesRequests) this.#ports.enter(raft);
       this.#takeReady();
       this.#ports.leave(raft);
-      this.#tickForElection();
+      this.#tickForElection(nowMs);
     } catch (error) {
       this.#fail(error);
     }
@@ -186,8 +182,9 @@ export class Driver {
     while (this.#held.length > 0 && this.#held[0]!.writeId <= writeId) {
       for (const message of this.#held.shift()!.messages) this.#send(message);
     }
-    // Do it now: the write may have committed entries that clients wait for.
-    this.#turn();
+    // Do it now: the write may have committed entries that clients wait for. New requests wait for their own turn, or
+    // writes that end at once could follow each other forever.
+    this.#turn(false);
   }
 
   #send(message: Message): void {

@@ -1,3 +1,4 @@
+import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { reasonOf } from "../src/index.ts";
 import { bytes, Cluster, until } from "./harness/cluster.ts";
@@ -66,4 +67,24 @@ it("a cluster continues after its leader is killed, and accepts it back", async 
   await until(() => back.machine.get("a") === "2");
   await back.node.propose(bytes("a=3"));
   expect(back.machine.get("a")).toBe("3");
+});
+
+it("callers that keep proposing let the event loop run, even if writes end at once", async () => {
+  await using cluster = await Cluster.start(1);
+  const { disk } = [...cluster.places.values()][0]!;
+  const { node } = await cluster.leader();
+  await node.propose(bytes("a=0"));
+  let count = 0;
+  const keepProposing = async () => {
+    for (; count < 200; count++) await node.propose(bytes("a=1"));
+  };
+  // One slow write puts the two callers out of step.
+  disk.hold();
+  const first = keepProposing();
+  await turn();
+  const second = keepProposing();
+  disk.release();
+  await turn();
+  expect(count).toBeLessThan(10);
+  await Promise.all([first, second]);
 });
