@@ -51,6 +51,7 @@ export async function writeAndWait(
   const request = {
     members,
     timeoutMs: waitTimeoutMs(timeout),
+    oneWrite: true,
     store: store ?? storeKey(await context.store()),
   };
   await waitFor(context, { ...request, dryRun: true }).catch((error: unknown) => {
@@ -59,7 +60,7 @@ export async function writeAndWait(
   const files = [...((await write()) ?? [])];
   context.progress(`written here; waiting for ${members.join(", ")}`);
   await waitFor(context, { ...request, files }).catch((error: unknown) => {
-    throw LatticeError.from(error).code === "timeout"
+    throw "written" in LatticeError.from(error).details || LatticeError.from(error).code === "timeout"
       ? error
       : withPrefix("written here, but not confirmed", error);
   });

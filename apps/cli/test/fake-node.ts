@@ -169,6 +169,8 @@ export class FakeNode {
       listFiles: async () => ({}),
       setFileFetching: unimplemented,
       freeFiles: unimplemented,
+      dropFiles: unimplemented,
+      checkFiles: async () => ({}),
       import: unimplemented,
       finishImport: unimplemented,
       copy: async ({ name }: daemon.CopyStoreRequest) => this.create({ name }),

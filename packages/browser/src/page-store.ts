@@ -55,7 +55,7 @@ export class PageStore<Client> implements AsyncDisposable {
     yield* this.#share.calls.stream("watchStatus", this.id, { signal: this.#share.until(signal) });
   }
 
-  /** Resolves when another member has all of this page's writes and files so far on disk. Waits while the page is offline. */
+  /** Resolves when another member has all of this page's writes and files so far on disk, also in child stores. Waits while the page is offline. */
   async confirmed({ signal }: SignalOptions = {}): Promise<void> {
     await this.#share.calls.request("confirmed", this.id, { signal: this.#share.until(signal) });
   }
@@ -104,7 +104,7 @@ export class PageStore<Client> implements AsyncDisposable {
 
   /**
    * Deletes the copy of this root store and of its children, in all tabs, and closes it. The page stays a member.
-   * Without `force`, throws `failed-precondition` if a write or a file may exist only here.
+   * Without `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.
    */
   async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {
     const { calls } = this.#share;

@@ -9,7 +9,9 @@ export interface BlobStorage {
   remove(name: string): Promise<void>;
   /** Resolves when all finished writes survive a crash. */
   flush(): Promise<void>;
-  /** One small text beside the blobs; undefined if none was written. */
+  /** How many more bytes may be stored on behalf of other members. The rest of the disk is a reserve for its owner. */
+  roomBytes(): Promise<number>;
+  /** One small text, kept apart so that it shows if the blobs are lost; undefined if none was written. */
   readNotes(): Promise<string | undefined>;
   /** Replaces the text, atomically and durably. */
   writeNotes(text: string): Promise<void>;

@@ -83,6 +83,29 @@ export class Blobs {
     return (await this.heldBytes(file)) === Number(file.size);
   }
 
+  /** Reads the parts of a file that are here, which removes the damaged ones. Yields for each whether it is intact. */
+  async *reread(file: FileRef): AsyncIterable<boolean> {
+    for (const name of await this.namesOf([file]))
+      if (this.#sizes.has(name)) yield (await this.get(name)) !== undefined;
+  }
+
+  /** The lists of these files, and the chunks of the lists that are here. */
+  async namesOf(files: Iterable<FileRef>): Promise<Set<string>> {
+    const names = new Set<string>();
+    for (const file of files) {
+      names.add(listOf(file).name);
+      for (const { name } of (await this.chunksOf(file)) ?? []) names.add(name);
+    }
+    return names;
+  }
+
+  /** Whether the rest of a file fits beside the reserve. */
+  async hasRoomFor(file: FileRef): Promise<boolean> {
+    const heldBytes = await this.heldBytes(file);
+    const listBytes = heldBytes === undefined ? listOf(file).bytes : 0;
+    return Number(file.size) - (heldBytes ?? 0) + listBytes <= (await this.#storage.roomBytes());
+  }
+
   /** Frees the memory of all other lists. */
   keepLists(files: ReadonlyMap<string, unknown>): void {
     for (const key of this.#lists.keys()) if (!files.has(key)) this.#lists.delete(key);

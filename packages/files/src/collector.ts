@@ -4,7 +4,6 @@
  * Invariant: a blob is removed only if the references at that very moment do not lead to it, and the state is complete.
  */
 import type { Blobs } from "./blobs.ts";
-import { listOf } from "./chunk-list.ts";
 import { GRACE_MS, SWEEP_MS, UPLOAD_MS } from "./limits.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
@@ -60,11 +59,23 @@ export class Collector {
     const due = this.#mark(live, graceMs);
     const freedBytes = due.reduce((sum, name) => sum + blobs.sizes.get(name)!, 0);
     for (const key of notes.holders.keys()) if (!references.has(key)) notes.holders.delete(key);
+    for (const key of notes.held) if (!references.has(key)) notes.held.delete(key);
     blobs.keepLists(references);
     if (notes.unusedSinceMs.size > 0) this.#schedule();
     else this.#timer.stop();
     await Promise.all(due.map((name) => blobs.remove(name)));
     await notes.save();
+    return freedBytes;
+  }
+
+  /** Frees blobs that the state may refer to, except those that a running upload shares. Returns the number of bytes. */
+  async free(names: ReadonlySet<string>): Promise<number> {
+    const { blobs } = this.#options;
+    const due = [...names].filter(
+      (name) => blobs.sizes.has(name) && !(this.#isUploading && this.#uploaded.has(name)),
+    );
+    const freedBytes = due.reduce((sum, name) => sum + blobs.sizes.get(name)!, 0);
+    await Promise.all(due.map((name) => blobs.remove(name)));
     return freedBytes;
   }
 
@@ -93,13 +104,8 @@ export class Collector {
     return due;
   }
 
-  async #liveBlobs(references: ReadonlyMap<string, Reference>): Promise<Set<string>> {
-    const live = new Set<string>();
-    for (const { file } of references.values()) {
-      live.add(listOf(file).name);
-      for (const { name } of (await this.#options.blobs.chunksOf(file)) ?? []) live.add(name);
-    }
-    return live;
+  #liveBlobs(references: ReadonlyMap<string, Reference>): Promise<Set<string>> {
+    return this.#options.blobs.namesOf(references.values().map(({ file }) => file));
   }
 
   get #isUploading(): boolean {

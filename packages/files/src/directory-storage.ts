@@ -1,12 +1,17 @@
-/** Blobs as files in a directory, each named by its hash. The directory is created with the first write. */
-import { mkdir, open, readdir, readFile, rename, rm, stat } from "node:fs/promises";
+/**
+ * Blobs as files in a directory, each named by its hash. The directory is created with the first write. The notes are
+ * beside it, in a file with its name and `.json`.
+ */
+import { mkdir, open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
 import type { BlobStorage } from "./blob-storage.ts";
+import { RESERVE_BYTES_MAX, RESERVE_SHARE } from "./limits.ts";
 
 const BLOB_NAME = /^[0-9a-f]{64}$/;
 const PARTIAL = ".partial";
-const NOTES = "notes.json";
+/** Older software kept the notes among the blobs. */
+const OLD_NOTES = "notes.json";
 /** Node has four threads for files, and the logs need theirs. */
 const WRITER_COUNT = 2;
 const STAT_COUNT = 64;
@@ -55,7 +60,8 @@ export class DirectoryStorage implements BlobStorage {
 
   write(name: string, bytes: Uint8Array): Promise<void> {
     const number = this.#writeCount++;
-    const writing = this.#writers[number % WRITER_COUNT]!.then(() => this.#replace(name, bytes, number));
+    const paths = { partial: this.#path(`${number}${PARTIAL}`), whole: this.#path(name) };
+    const writing = this.#writers[number % WRITER_COUNT]!.then(() => this.#replace(paths, bytes));
     this.#writers[number % WRITER_COUNT] = writing.catch(() => undefined);
     return writing;
   }
@@ -70,17 +76,26 @@ export class DirectoryStorage implements BlobStorage {
     await this.#read(syncDirectory(this.#directory));
   }
 
-  readNotes(): Promise<string | undefined> {
-    return this.#read(readFile(this.#path(NOTES), "utf8"));
+  async roomBytes(): Promise<number> {
+    const disk = (await this.#read(statfs(this.#directory))) ?? (await statfs(dirname(this.#directory)));
+    const reserveBytes = Math.min(RESERVE_BYTES_MAX, disk.blocks * disk.bsize * RESERVE_SHARE);
+    // Some file systems do not tell their size.
+    return disk.blocks === 0 ? Infinity : disk.bavail * disk.bsize - reserveBytes;
+  }
+
+  async readNotes(): Promise<string | undefined> {
+    const text = await this.#read(readFile(`${this.#directory}.json`, "utf8"));
+    return text ?? (await this.#read(readFile(this.#path(OLD_NOTES), "utf8")));
   }
 
   async writeNotes(text: string): Promise<void> {
-    await this.write(NOTES, Buffer.from(text));
-    await this.flush();
+    const whole = `${this.#directory}.json`;
+    await this.#replace({ partial: whole + PARTIAL, whole }, Buffer.from(text));
+    await this.#read(syncDirectory(dirname(whole)));
+    await this.remove(OLD_NOTES);
   }
 
-  async #replace(name: string, bytes: Uint8Array, number: number): Promise<void> {
-    const partial = this.#path(`${number}${PARTIAL}`);
+  async #replace({ partial, whole }: { partial: string; whole: string }, bytes: Uint8Array): Promise<void> {
     try {
       if (!this.#exists) await this.#create();
       const file = await open(partial, "w", 0o600);
@@ -90,7 +105,7 @@ export class DirectoryStorage implements BlobStorage {
       } finally {
         await file.close();
       }
-      await rename(partial, this.#path(name));
+      await rename(partial, whole);
     } catch (error) {
       this.#exists = false;
       await rm(partial, { force: true }).catch(() => undefined);
@@ -119,7 +134,7 @@ export class DirectoryStorage implements BlobStorage {
   #described(cause: unknown, verb: string): LatticeError {
     if (isOutOfRoom(cause)) {
       const text =
-        'the disk has no room for the file: free some space, for example with "store files --free"';
+        'the disk has no room for the file: free some space, for example with "store files --free --drop"';
       return new LatticeError("disk-full", text, { cause });
     }
     const text = `cannot ${verb} ${this.#directory} (${systemErrorName(cause) ?? "unknown error"}): check the disk and the permissions`;

@@ -11,6 +11,8 @@ export interface FetchOptions {
   readonly signal: AbortSignal;
   /** Whether to ask only the members that are connected already. Default: false. */
   readonly isPassive?: boolean;
+  /** Whether `fetch` throws `disk-full` instead of using the reserve of the disk. Default: false. */
+  readonly keepsReserve?: boolean;
 }
 
 export interface ReadOptions extends FetchOptions {
@@ -67,9 +69,26 @@ export class Fetcher {
   /** Resolves when the whole file is here and durable. */
   async fetch(file: FileRef, options: FetchOptions): Promise<void> {
     const { blobs } = this.#options;
+    // Other stores fill the same disk, so one look is not enough.
+    const assertRoom = async (): Promise<void> => {
+      if (options.keepsReserve !== true || (await blobs.isComplete(file))) return;
+      if (!(await blobs.hasRoomFor(file))) throw noRoom();
+    };
+    await assertRoom();
     const missing = (await this.#chunksOf(file, options)).filter((chunk) => !blobs.has(chunk));
-    for await (const _ of this.#obtainAll(file, missing, options));
+    for await (const _ of this.#obtainAll(file, missing, options)) await assertRoom();
     await blobs.flush();
+  }
+
+  /** Like `fetch`, but returns false if the file cannot be had now, or there is no room for it. */
+  async tryFetch(file: FileRef, options: FetchOptions): Promise<boolean> {
+    try {
+      await this.fetch(file, options);
+      return true;
+    } catch (error) {
+      if (isLost(error) || LatticeError.from(error).code === "disk-full") return false;
+      throw error;
+    }
   }
 
   async #chunksOf(file: FileRef, options: FetchOptions): Promise<readonly BlobRef[]> {
@@ -149,4 +168,15 @@ export class Fetcher {
         : "the file is not complete on this node, and no member that is online has the rest: try again when one that has it is online",
     );
   }
+}
+
+/** Whether an error of a fetch means that the file cannot be had now. */
+export function isLost(error: unknown): boolean {
+  return ["unavailable", "corrupt"].includes(LatticeError.from(error).code);
+}
+
+function noRoom(): LatticeError {
+  const text =
+    'the disk is almost full, so this node fetches no files in the background: free some space, for example with "store files --drop"';
+  return new LatticeError("disk-full", text);
 }

@@ -4,12 +4,13 @@ import { equalBytes, LatticeError, toHex, type Clock, type PubKey, type StoreId 
 import type { Channel, Transport } from "@lattice/net";
 import type { BlobStorage } from "./blob-storage.ts";
 import { storeClosed } from "./blobs.ts";
-import { HAND_OVER_MS, SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
+import { isLost } from "./fetcher.ts";
+import { SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
 import { FILES_PROTOCOL } from "./protocol.ts";
 import { referencesOf } from "./references.ts";
-import { serveChannel } from "./serve-channel.ts";
+import { serveChannel, type Served } from "./serve-channel.ts";
 import { StoreFiles } from "./store-files.ts";
-import type { StoreHost } from "./store-host.ts";
+import type { FetchMode, StoreHost } from "./store-host.ts";
 
 /** The parts of a node that its files use. */
 export interface FilesHost {
@@ -19,7 +20,14 @@ export interface FilesHost {
     entryOf(
       store: Store,
     ): { readonly row: { isRecovering: boolean; isReturning?: boolean | undefined } } | undefined;
-    rootOf(store: Store): { readonly row: { leaving?: object | undefined } } | undefined;
+  };
+  readonly receipts: {
+    isWithdrawn(store: Store): boolean;
+    isAbsent(store: Store, member: PubKey): boolean;
+  };
+  readonly fetchModes: {
+    of(store: Store): FetchMode;
+    set(store: Store, mode: FetchMode, how: { keepsBelow: boolean }): Promise<void>;
   };
   readonly membership: {
     peersOf(store: Store): PubKey[];
@@ -42,7 +50,6 @@ export class Files {
   readonly #storageOf: (id: StoreId) => BlobStorage;
   /** Undefined if opening has failed. */
   readonly #stores = new Map<Store, Promise<StoreFiles> | undefined>();
-  readonly #handOvers = new Map<Store, Promise<boolean>>();
   readonly #servedCounts = new Map<string, number>();
 
   constructor(host: FilesHost, storageOf: (id: StoreId) => BlobStorage) {
@@ -59,42 +66,27 @@ export class Files {
     return await (this.#stores.get(store) ?? this.#open(store));
   }
 
+  /** Like `of`, but undefined if this node certainly has no content of the store. */
+  async ifUsed(store: Store): Promise<StoreFiles | undefined> {
+    return store.type.files && (await this.of(store));
+  }
+
   /** To be called when a store has opened. */
   add(store: Store): void {
     if (store.type.files !== undefined) void this.#open(store);
   }
 
-  /** To be called when a session of a store has started. */
-  noteMember(store: Store): void {
-    this.#stores.get(store)?.then((files) => files.noteMember(), ignore);
+  /** See `StoreFiles.wake`. */
+  wake(store: Store, member?: PubKey): void {
+    this.#stores
+      .get(store)
+      ?.then((files) => files.wake(member))
+      .catch(ignore);
   }
 
-  /** The number of files that no other member is known to hold. With `asks`, connected members are asked first. */
-  async onlyHereCount(store: Store, { asks = false } = {}): Promise<number> {
-    if (store.type.files === undefined) return 0;
-    const files = await this.of(store);
-    if (asks) await store.rebuilt();
-    if (asks) await files.copies.survey(files.referenced());
-    return (await files.copies.onlyHere()).length;
-  }
-
-  /** Whether others hold all files that are here. With `asks`, they must say so now; a node outside the store cannot ask. */
-  async areElsewhere(store: Store, { asks }: { asks: boolean }): Promise<boolean> {
-    if (store.type.files === undefined) return true;
-    await store.rebuilt();
-    return await (await this.of(store)).areElsewhere({ asks });
-  }
-
-  /** Lets a connected member fetch the files that are only here. Returns whether none is left. Never rejects. */
-  handOver(store: Store): Promise<boolean> {
-    let running = this.#handOvers.get(store);
-    if (running === undefined) {
-      running = this.#handOver(store)
-        .catch(() => false)
-        .finally(() => this.#handOvers.delete(store));
-      this.#handOvers.set(store, running);
-    }
-    return running;
+  /** See `StoreFiles.forgetHolder`. */
+  forgetHolder(store: Store, member: PubKey): void {
+    this.#stores.get(store)?.then((files) => files.forgetHolder(member), ignore);
   }
 
   /** Gives a copy of a store the files of the original. It fetches them if necessary, and skips those that nobody online has. */
@@ -143,7 +135,7 @@ export class Files {
   }
 
   #hostOf(store: Store): StoreHost {
-    const { clock, catalog, membership, connector, reach } = this.#host;
+    const { clock, catalog, membership, receipts, fetchModes, connector, reach } = this.#host;
     return {
       clock,
       genesisHash: store.genesisHash,
@@ -153,8 +145,11 @@ export class Files {
         const isWhole = row?.isRecovering === false && row.isReturning !== true;
         return isWhole && store.isOpen && !store.isRebuilding && store.replica.projection.paused === "";
       },
-      isLeaving: () => catalog.rootOf(store)?.row.leaving !== undefined,
+      isWithdrawn: () => receipts.isWithdrawn(store),
+      fetchMode: () => fetchModes.of(store),
+      fetchAlways: () => fetchModes.set(store, "always", { keepsBelow: true }),
       members: () => membership.peersOf(store),
+      keepers: () => membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer)),
       connected: () => connector.sessions(store).map(({ peer }) => peer),
       mayRead: (peer) => membership.mayRead(store, peer),
       connect: (signal) => {
@@ -165,38 +160,23 @@ export class Files {
     };
   }
 
-  async #handOver(store: Store): Promise<boolean> {
-    if (await this.areElsewhere(store, { asks: true })) return true;
-    if (this.#host.connector.sessions(store).length === 0) return false;
-    const { copies } = await this.of(store);
-    await copies.spread(await copies.unconfirmed(), {
-      shortfall: (holders) => Math.max(0, 1 - holders.length),
-      timeoutMs: HAND_OVER_MS,
-      signal: new AbortController().signal,
-    });
-    return await this.areElsewhere(store, { asks: true });
-  }
-
   async #serve(channel: Channel): Promise<void> {
     const { clock, membership } = this.#host;
     const peer = toHex(channel.peer);
     const count = this.#servedCounts.get(peer) ?? 0;
     if (count >= SERVED_PER_PEER_COUNT_MAX) return channel.abort();
     this.#servedCounts.set(peer, count + 1);
-    const find = (hash: Uint8Array): Promise<StoreFiles> | undefined => {
+    const find = (hash: Uint8Array): Promise<Served> | undefined => {
       const store = [...this.#stores.keys()].find(({ genesisHash }) => equalBytes(genesisHash, hash));
-      return store !== undefined && membership.mayRead(store, channel.peer) ? this.of(store) : undefined;
+      return store !== undefined && membership.mayRead(store, channel.peer)
+        ? this.of(store).then(({ responder }) => responder)
+        : undefined;
     };
     await serveChannel(channel, { clock, find });
     const left = this.#servedCounts.get(peer)! - 1;
     if (left === 0) this.#servedCounts.delete(peer);
     else this.#servedCounts.set(peer, left);
   }
-}
-
-/** Whether an error of a fetch means that the file cannot be had now. */
-export function isLost(error: unknown): boolean {
-  return ["unavailable", "corrupt"].includes(LatticeError.from(error).code);
 }
 
 function follow(store: Store, files: StoreFiles): void {

@@ -1,4 +1,6 @@
+export type { FilesCheck } from "./audit.ts";
 export type { BlobStorage } from "./blob-storage.ts";
-export { Files, isLost, type FilesHost } from "./files.ts";
-export type { FetchMode } from "./notes.ts";
+export { isLost } from "./fetcher.ts";
+export { Files, type FilesHost } from "./files.ts";
 export type { FilesStatus, FileStatus, StoreFiles } from "./store-files.ts";
+export type { FetchMode, Reference } from "./store-host.ts";

@@ -1,6 +1,10 @@
-/** Fetches files in the background: all of them in the mode `always`, and otherwise those that a member has asked this node to keep. */
-import { LatticeError } from "@lattice/model";
+/**
+ * Fetches files in the background: all of them in the mode `always`, and otherwise those that a member has asked this node
+ * to keep and those that it has lost. It leaves the reserve of the disk alone.
+ */
+import { LatticeError, type FileRef } from "@lattice/model";
 import type { Blobs } from "./blobs.ts";
+import { keyOf } from "./chunk-list.ts";
 import type { Fetcher } from "./fetcher.ts";
 import { RETRY_MS_MAX, RETRY_MS_MIN } from "./limits.ts";
 import type { Notes } from "./notes.ts";
@@ -22,6 +26,8 @@ export class Keeper {
   readonly #asked = new Set<string>();
   /** They wait for the timer or for a new member, so that writes do not repeat the attempt. */
   readonly #failed = new Set<string>();
+  /** They did not fit, and the member that asked does not know yet. */
+  readonly #declined = new Set<string>();
   readonly #timer: Timer;
   #retryMs = RETRY_MS_MIN;
   #isRunning = false;
@@ -33,12 +39,19 @@ export class Keeper {
     options.closing.addEventListener("abort", () => this.#timer.stop());
   }
 
-  /** `key` must be among the references. */
-  keep(key: string): void {
-    if (this.#asked.has(key)) return;
+  /** The file must be among the references. Returns false if there is no room for it. */
+  async keep(file: FileRef): Promise<boolean> {
+    const key = keyOf(file);
+    if (this.#asked.has(key)) return true;
+    if (this.#declined.delete(key) || !(await this.#options.blobs.hasRoomFor(file))) return false;
     this.#asked.add(key);
     this.#failed.delete(key);
     this.wake();
+    return true;
+  }
+
+  forget(key: string): void {
+    this.#asked.delete(key);
   }
 
   retry(): void {
@@ -63,24 +76,27 @@ export class Keeper {
     } finally {
       this.#isRunning = false;
     }
-    if (this.#failed.size === 0) this.#retryMs = RETRY_MS_MIN;
+    if (this.#failed.size === 0) [this.#retryMs, this.problem] = [RETRY_MS_MIN, ""];
     else if (!closing.aborted && host.connected().length > 0) this.#timer.start(this.#retryMs);
   }
 
   async #fetchWanted(): Promise<void> {
     const { host, blobs, notes, fetcher, closing } = this.#options;
-    if (notes.fetch !== "always" && this.#asked.size === 0) return;
+    const isWanted = (key: string): boolean =>
+      host.fetchMode() === "always" || this.#asked.has(key) || notes.held.has(key);
+    if (host.isWithdrawn() || (host.fetchMode() !== "always" && this.#asked.size + notes.held.size === 0))
+      return;
     let hasFailed = false;
     for (const [key, { file }] of host.references()) {
-      if (this.#failed.has(key) || (notes.fetch !== "always" && !this.#asked.has(key))) continue;
-      if (await blobs.isComplete(file)) continue;
+      if (this.#failed.has(key) || !isWanted(key)) continue;
       try {
-        if (host.references().has(key)) await fetcher.fetch(file, { signal: closing, isPassive: true });
+        if (!(await blobs.isComplete(file)) && host.references().has(key) && isWanted(key))
+          await fetcher.fetch(file, { signal: closing, isPassive: true, keepsReserve: true });
         this.#asked.delete(key);
-        this.problem = "";
       } catch (error) {
         const { code, message } = LatticeError.from(error);
         if (code === "disk-full" || code === "failed-precondition") this.problem = message;
+        if (code === "disk-full" && this.#asked.delete(key)) this.#declined.add(key);
         this.#failed.add(key);
         hasFailed = true;
       }

@@ -22,8 +22,10 @@ export const CONNECT_MS = 5_000;
 export const SURVEY_MS = 2_000;
 /** Interval at which a member that was asked to keep a file is asked for its progress. */
 export const POLL_MS = 200;
-/** How long one attempt waits for a member to take the files of a node that leaves. */
-export const HAND_OVER_MS = 60_000;
+
+/** Fetches in the background leave this share of the disk free, but no more than this many bytes. */
+export const RESERVE_SHARE = 1 / 5;
+export const RESERVE_BYTES_MAX = 1 << 30;
 
 /** Delay between a write and the look at the files that the state refers to, so that writes share it. */
 export const SETTLE_MS = 250;

@@ -1,16 +1,18 @@
 /** What a node remembers about the files of one store. If it is lost, content stays longer and counts as held only here. */
 import type { BlobStorage } from "./blob-storage.ts";
 
-export type FetchMode = "on-demand" | "always";
-
 interface Stored {
-  readonly fetch: FetchMode;
+  readonly fetch?: string | undefined;
+  readonly held?: readonly string[];
   readonly holders: readonly (readonly [string, readonly string[]])[];
   readonly unusedSinceMs: readonly (readonly [string, number])[];
 }
 
 export class Notes {
-  fetch: FetchMode = "on-demand";
+  /** Older software kept the fetch mode here. This is set until the node has taken over an `always`. */
+  fetchesAlways = false;
+  /** The files that were complete here, and that nobody has dropped. By `keyOf`. */
+  held = new Set<string>();
   /** The keys of the peers, in hex, that have said that they hold a file. By `keyOf`. */
   holders = new Map<string, Set<string>>();
   /** Since when nothing refers to a blob. */
@@ -35,6 +37,13 @@ export class Notes {
     else this.holders.get(file)?.delete(peer);
   }
 
+  /** Resolves when that is durable. */
+  async forgetHolders(file: string): Promise<void> {
+    const hadHolders = (this.holders.get(file)?.size ?? 0) > 0;
+    this.holders.delete(file);
+    if (hadHolders) await this.save();
+  }
+
   /** Writes only if something has changed. */
   save(): Promise<void> {
     const saving = this.#saving.then(() => this.#write());
@@ -56,15 +65,17 @@ export class Notes {
     this.#saved = text;
   }
 
-  #load({ fetch, holders, unusedSinceMs }: Stored): void {
-    if (fetch === "always") this.fetch = fetch;
+  #load({ fetch, held, holders, unusedSinceMs }: Stored): void {
+    this.fetchesAlways = fetch === "always";
+    this.held = new Set(held);
     this.holders = new Map(holders.map(([file, peers]) => [file, new Set(peers)]));
     this.unusedSinceMs = new Map(unusedSinceMs.filter(([, ms]) => Number.isFinite(ms)));
   }
 
   #text(): string {
     const holders = [...this.holders].map(([file, peers]) => [file, [...peers]] as const);
-    const stored: Stored = { fetch: this.fetch, holders, unusedSinceMs: [...this.unusedSinceMs] };
+    const fetch = this.fetchesAlways ? "always" : undefined;
+    const stored: Stored = { fetch, held: [...this.held], holders, unusedSinceMs: [...this.unusedSinceMs] };
     return JSON.stringify(stored);
   }
 }

@@ -2,7 +2,7 @@
 import type { PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { nameOf } from "./blobs.ts";
-import type { BlobRef } from "./chunk-list.ts";
+import { chunkCountOf, type BlobRef } from "./chunk-list.ts";
 import { IDLE_MS, PIECE_BYTES, STALL_MS } from "./limits.ts";
 import { Answer, decodeHeld, encodeRequest, type FileRequest, type StatusRequest } from "./protocol.ts";
 import type { StoreHost } from "./store-host.ts";
@@ -10,6 +10,12 @@ import { Timer } from "./timers.ts";
 
 /** `fault`: the peer has stalled or sent something wrong. */
 export type LinkEnd = "ended" | "fault";
+
+interface Held {
+  /** Undefined if the peer does not even have the file's list. */
+  readonly bytes: number | undefined;
+  readonly isFull: boolean;
+}
 
 interface Pending {
   /** Takes the next frame of the answer. */
@@ -58,13 +64,17 @@ export class PeerLink {
     });
   }
 
-  /** Returns how many bytes of the file the peer holds, `none` if not even its list, or undefined if the link ends. */
-  status(request: Omit<StatusRequest, "kind">): Promise<number | "none" | undefined> {
+  /** Undefined if the link ends. */
+  status(request: Omit<StatusRequest, "kind">): Promise<Held | undefined> {
     return new Promise((resolve) => {
+      let busyCount = 0;
       const take: Pending["take"] = (frame) => {
-        const held = frame[0] === Answer.no ? "none" : decodeHeld(frame);
-        if (held === undefined || (held !== "none" && held > request.file.size)) return "fault";
-        resolve(held);
+        if (frame[0] === Answer.busy) return busyCount++ > chunkCountOf(request.file.size) ? "fault" : "more";
+        const isFull = frame[0] === Answer.full;
+        const bytes = decodeHeld(frame);
+        if (bytes === undefined ? !isFull && frame[0] !== Answer.no : bytes > request.file.size)
+          return "fault";
+        resolve({ bytes, isFull });
         return "done";
       };
       this.#ask({ kind: "status", ...request }, { take, fail: () => resolve(undefined) });

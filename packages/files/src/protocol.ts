@@ -3,12 +3,16 @@
  * same side sends requests, without waiting, and the other side answers them in order.
  *
  *   get     1 ‖ hash [32] ‖ size u64          → piece* last | no
- *   status  2 ‖ hash [32] ‖ size u64 ‖ flags  → held | no
+ *   status  2 ‖ hash [32] ‖ size u64 ‖ flags  → busy* (held | no | full)
  *
  *   no      0
  *   piece   1 ‖ PIECE_BYTES of the blob
  *   last    2 ‖ the rest of the blob
  *   held    3 ‖ u32, big-endian: how many bytes of the file are there; all of them only if they are durable
+ *   full    4: there is no room to keep the file
+ *   busy    5: one more part of the file was read
+ *
+ * Only a sender that sets the flag `NEW_ANSWERS` gets the last two.
  */
 import {
   concatBytes,
@@ -33,21 +37,28 @@ export interface StatusRequest {
   readonly holds: boolean;
   /** The sender asks the receiver to fetch it. */
   readonly keep: boolean;
+  /** The sender will let go of the file if the receiver holds it, so the receiver reads all of it first. */
+  readonly vouch: boolean;
+  /** The sender takes `full` and `busy` for faults. */
+  readonly isOld?: boolean;
 }
 
 export type FileRequest = ({ readonly kind: "get" } & BlobRef) | StatusRequest;
 
-export const Answer = { no: 0, piece: 1, last: 2, held: 3 } as const;
+export const Answer = { no: 0, piece: 1, last: 2, held: 3, full: 4, busy: 5 } as const;
 
 const GET = 1;
 const STATUS = 2;
 const HOLDS = 1;
 const KEEP = 2;
+const NEW_ANSWERS = 4;
+const VOUCH = 8;
 
 export function encodeRequest(request: FileRequest): Uint8Array {
   if (request.kind === "get")
     return concatBytes(Uint8Array.of(GET), fromHex(request.name)!, u64be(request.bytes));
-  const flags = (request.holds ? HOLDS : 0) | (request.keep ? KEEP : 0);
+  const flags =
+    (request.holds ? HOLDS : 0) | (request.keep ? KEEP : 0) | (request.vouch ? VOUCH : 0) | NEW_ANSWERS;
   return concatBytes(Uint8Array.of(STATUS), encodeFileRef(request.file), Uint8Array.of(flags));
 }
 
@@ -59,7 +70,15 @@ export function decodeRequest(frame: Uint8Array): FileRequest | undefined {
   if (frame[0] === GET) return { kind: "get", name: toHex(file.hash), bytes: Number(file.size) };
   const flags = body[FILE_REF_BYTES];
   if (frame[0] !== STATUS || flags === undefined) return undefined;
-  return { kind: "status", file, holds: (flags & HOLDS) !== 0, keep: (flags & KEEP) !== 0 };
+  const has = (flag: number): boolean => (flags & flag) !== 0;
+  return {
+    kind: "status",
+    file,
+    holds: has(HOLDS),
+    keep: has(KEEP),
+    vouch: has(VOUCH),
+    isOld: !has(NEW_ANSWERS),
+  };
 }
 
 /** Each frame is valid only until the next one is taken. */

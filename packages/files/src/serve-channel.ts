@@ -5,9 +5,11 @@ import { SERVE_IDLE_MS } from "./limits.ts";
 import { decodeRequest, type FileRequest } from "./protocol.ts";
 import { Timer } from "./timers.ts";
 
+export type Frames = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+
 export interface Served {
   /** Returns the frames of the answer; undefined if the peer may not read the store. */
-  answer(peer: PubKey, request: FileRequest): Promise<Iterable<Uint8Array> | undefined>;
+  answer(peer: PubKey, request: FileRequest): Promise<Frames | undefined>;
 }
 
 interface ServeOptions {
@@ -31,7 +33,7 @@ export async function serveChannel(channel: Channel, { clock, find }: ServeOptio
       const request = decodeRequest(frame);
       const frames = request && (await served.answer(channel.peer, request));
       if (frames === undefined) return;
-      for (const each of frames) {
+      for await (const each of frames) {
         await channel.send(each);
         idle.restart(SERVE_IDLE_MS);
       }

@@ -11,17 +11,20 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { BlobStorage } from "./blob-storage.ts";
+import { Audit } from "./audit.ts";
 import { Blobs, storeClosed } from "./blobs.ts";
 import { chunkCountOf, decodeList, encodeList, keyOf } from "./chunk-list.ts";
 import { Collector } from "./collector.ts";
 import { Copies } from "./copies.ts";
+import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
 import { Keeper } from "./keeper.ts";
 import { SETTLE_MS } from "./limits.ts";
-import { Notes, type FetchMode } from "./notes.ts";
+import { Notes } from "./notes.ts";
 import { Peers } from "./peers.ts";
-import { blobFrames, heldFrame, type FileRequest, type StatusRequest } from "./protocol.ts";
-import type { Reference, StoreHost } from "./store-host.ts";
+import { Responder } from "./responder.ts";
+import { Spreader } from "./spreader.ts";
+import type { FetchMode, Reference, StoreHost } from "./store-host.ts";
 import { Timer } from "./timers.ts";
 
 export interface FileStatus extends Reference {
@@ -45,6 +48,10 @@ export interface FilesStatus {
 export class StoreFiles {
   readonly fetcher: Fetcher;
   readonly copies: Copies;
+  readonly spreader: Spreader;
+  readonly audit: Audit;
+  readonly responder: Responder;
+  readonly #dropper: Dropper;
   readonly #host: StoreHost;
   readonly #blobs: Blobs;
   readonly #notes: Notes;
@@ -54,33 +61,62 @@ export class StoreFiles {
   readonly #settling: Timer;
   readonly #closing = new AbortController();
   #settled: unknown;
+  #hasUploaded = false;
 
   private constructor(host: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
     this.#host = host;
     this.#notes = notes;
     this.#blobs = new Blobs(storage, sizes, () => this.#keeper.retry());
     this.#peers = new Peers(host);
-    const parts = { host, notes, blobs: this.#blobs, peers: this.#peers, closing: this.#closing.signal };
+    const parts = {
+      host,
+      notes,
+      blobs: this.#blobs,
+      peers: this.#peers,
+      closing: this.#closing.signal,
+      isReleasing: (key: string) => host.isWithdrawn() || this.#dropper.isDropping(key),
+    };
     this.#collector = new Collector(parts);
-    this.copies = new Copies(parts);
-    this.fetcher = new Fetcher({
+    const copies = (this.copies = new Copies(parts));
+    const fetcher = (this.fetcher = new Fetcher({
       ...parts,
       onArrived: (name) => this.#collector.noteArrival(name),
-      onComplete: (file, sources) => void this.copies.survey([file], [...sources]),
+      onComplete: (file, sources) => {
+        notes.held.add(keyOf(file));
+        this.noteWrite();
+        void copies.survey([file], [...sources]);
+      },
+    }));
+    const keeper = (this.#keeper = new Keeper({ ...parts, fetcher }));
+    this.spreader = new Spreader({ ...parts, copies });
+    this.audit = new Audit({ ...parts, copies, fetcher });
+    this.responder = new Responder({ ...parts, keeper, onNoted: () => this.noteWrite() });
+    this.#dropper = new Dropper({
+      ...parts,
+      copies,
+      onDropped: (key) => keeper.forget(key),
+      free: (names) => this.#collector.free(names),
     });
-    this.#keeper = new Keeper({ ...parts, fetcher: this.fetcher });
     this.#settling = new Timer(host.clock, () => void this.#settle().catch(() => undefined));
     this.noteWrite();
   }
 
   static async open(host: StoreHost, storage: BlobStorage): Promise<StoreFiles> {
     const sizes = await storage.open();
-    return new StoreFiles(host, storage, sizes, new Notes(storage, await storage.readNotes()));
+    const notes = new Notes(storage, await storage.readNotes());
+    if (notes.fetchesAlways) await host.fetchAlways();
+    notes.fetchesAlways = false;
+    return new StoreFiles(host, storage, sizes, notes);
   }
 
   /** The files that the state refers to. */
   referenced(): FileRef[] {
     return [...this.#host.references().values()].map(({ file }) => file);
+  }
+
+  /** Like `referenced`, with what refers to each. */
+  references(): Reference[] {
+    return [...this.#host.references().values()];
   }
 
   /** Stores a chunk, or a chunk list from a backup. */
@@ -123,10 +159,14 @@ export class StoreFiles {
   async flush(): Promise<void> {
     await this.#blobs.flush();
     await this.#notes.save();
+    // They may have completed a file that the state refers to already.
+    this.#settled = undefined;
+    this.#hasUploaded = true;
+    this.noteWrite();
   }
 
   async status(): Promise<FilesStatus> {
-    const members = this.#host.members();
+    const members = this.#host.keepers();
     const files: FileStatus[] = [];
     for (const reference of this.#host.references().values()) {
       const held = await this.#blobs.heldBytes(reference.file);
@@ -140,30 +180,37 @@ export class StoreFiles {
     }
     const unusedBytes = await this.#collector.unusedBytes();
     const storedBytes = [...this.#blobs.sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    return { fetch: this.#notes.fetch, files, storedBytes, unusedBytes, problem: this.#keeper.problem };
+    return { fetch: this.#host.fetchMode(), files, storedBytes, unusedBytes, problem: this.#keeper.problem };
   }
 
-  /** See `Files.areElsewhere`. An incomplete state may lack references, so it proves nothing. */
-  async areElsewhere({ asks }: { asks: boolean }): Promise<boolean> {
-    if (this.#blobs.sizes.size === 0) return true;
-    if (!this.#host.isSettled()) return false;
-    const unsafe = await (asks ? this.copies.unconfirmed() : this.copies.onlyHere());
-    return unsafe.length === 0 && this.#host.isSettled();
+  /** Whether there is content, but the state is incomplete, so that it is unknown which files that is. */
+  get isUncounted(): boolean {
+    return this.#blobs.sizes.size > 0 && !this.#host.isSettled();
   }
 
-  async setFetch(mode: FetchMode): Promise<void> {
-    this.#notes.fetch = mode;
-    await this.#notes.save();
-    this.#keeper.retry();
+  /** The files that would be lost with this copy, because no member vouches for them now. */
+  async unvouched(signal?: AbortSignal): Promise<Reference[]> {
+    const entrusted = await this.#dropper.entrusted();
+    const files = entrusted.map(({ file }) => file);
+    const unconfirmed = new Set(await this.copies.unconfirmed(files, { vouch: true, signal }));
+    return entrusted.filter(({ file }) => unconfirmed.has(file));
+  }
+
+  /** Frees the chosen files if other members vouch for them. A later read fetches them again. */
+  async drop(isChosen: (reference: Reference) => boolean, signal: AbortSignal): Promise<Dropped> {
+    if (this.#host.fetchMode() === "always") {
+      const text = 'this node would fetch the files again at once: add "--fetch on-demand"';
+      throw new LatticeError("failed-precondition", text);
+    }
+    this.#assertSettled();
+    // It ends the protection of uploads that a write has named.
+    await this.#collector.sweep();
+    return await this.#dropper.drop(isChosen, signal);
   }
 
   /** Frees what nothing refers to, without the grace period. Returns the number of bytes. */
   async free(): Promise<number> {
-    if (!this.#host.isSettled()) {
-      const text =
-        "this node does not have the whole state of the store, so it cannot tell which files are unused";
-      throw new LatticeError("failed-precondition", `${text}: see "store status"`);
-    }
+    this.#assertSettled();
     const freedBytes = await this.#collector.sweep(0);
     this.#keeper.retry();
     return freedBytes;
@@ -171,39 +218,45 @@ export class StoreFiles {
 
   /** To be called when the state may have changed. A store without files sets no timer. */
   noteWrite(): void {
-    const hasWork = this.#blobs.sizes.size > 0 || this.#notes.fetch === "always";
+    const { held, holders } = this.#notes;
+    const hasWork =
+      this.#blobs.sizes.size + held.size + holders.size > 0 || this.#host.fetchMode() === "always";
     if (hasWork && !this.#closing.signal.aborted) this.#settling.start(SETTLE_MS);
   }
 
-  /** To be called when a member has connected. */
-  noteMember(): void {
+  /** To be called when the fetch mode has changed, or with a member that has connected. */
+  wake(member?: PubKey): void {
     this.#keeper.retry();
+    if (member !== undefined) void this.copies.recheck(member);
   }
 
-  /** See `Served`. */
-  async answer(peer: PubKey, request: FileRequest): Promise<Iterable<Uint8Array> | undefined> {
-    if (this.#closing.signal.aborted || !this.#host.mayRead(peer)) return undefined;
-    if (request.kind === "status") return [heldFrame(await this.#answerStatus(peer, request))];
-    return blobFrames(this.#blobs.has(request) ? await this.#blobs.get(request.name) : undefined);
+  /** To be called when a member turns out not to have the store. */
+  forgetHolder(member: PubKey): void {
+    for (const holders of this.#notes.holders.values()) holders.delete(toHex(member));
+    this.noteWrite();
   }
 
   async close(): Promise<void> {
     this.#closing.abort(storeClosed());
     this.#settling.stop();
     this.#peers.close();
+    // A program may end right after its upload. After an error, the next start notes it.
+    if (this.#hasUploaded) await this.#noteHeld().catch(() => undefined);
     await this.#blobs.close();
     await this.#notes.close();
   }
 
-  /** A file that the state does not refer to will be freed, so it does not count as held. */
-  async #answerStatus(peer: PubKey, { file, holds, keep }: StatusRequest): Promise<number | undefined> {
-    if (this.#host.isLeaving() || !this.#host.references().has(keyOf(file))) return undefined;
-    this.#notes.noteHolder(keyOf(file), toHex(peer), holds);
-    this.noteWrite();
-    const held = await this.#blobs.heldBytes(file);
-    if (held === Number(file.size)) await this.#blobs.flush();
-    else if (keep) this.#keeper.keep(keyOf(file));
-    return held;
+  #assertSettled(): void {
+    if (this.#host.isSettled()) return;
+    const text =
+      "this node does not have the whole state of the store, so it cannot tell which files are unused";
+    throw new LatticeError("failed-precondition", `${text}: see "store status"`);
+  }
+
+  async #noteHeld(): Promise<void> {
+    for (const file of await this.copies.here())
+      if (!this.#dropper.isDropping(keyOf(file)) && (await this.#blobs.isComplete(file)))
+        this.#notes.held.add(keyOf(file));
   }
 
   async #settle(): Promise<void> {
@@ -211,6 +264,7 @@ export class StoreFiles {
     if (references === this.#settled) return await this.#notes.save();
     this.#settled = references;
     this.#keeper.wake();
+    await this.#noteHeld();
     await this.#collector.sweep();
   }
 }

@@ -1,6 +1,8 @@
 import type { Clock, FileRef, Hash, PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 
+export type FetchMode = "on-demand" | "always";
+
 /** A file that the state of a store refers to. */
 export interface Reference {
   readonly file: FileRef;
@@ -16,10 +18,15 @@ export interface StoreHost {
   references(): ReadonlyMap<string, Reference>;
   /** False while the state may lack references, so that nothing may be freed. */
   isSettled(): boolean;
-  /** A node that leaves must not count as a holder. */
-  isLeaving(): boolean;
+  /** Whether this node is giving up its copy of the store, so that it must not count as a holder. */
+  isWithdrawn(): boolean;
+  fetchMode(): FetchMode;
+  /** Resolves when that is durable. */
+  fetchAlways(): Promise<void>;
   /** All other members. */
   members(): readonly PubKey[];
+  /** The members, except those that are known not to have the store. */
+  keepers(): readonly PubKey[];
   connected(): readonly PubKey[];
   mayRead(peer: PubKey): boolean;
   /** Tries once to connect to the other members. */

@@ -1,7 +1,7 @@
 /** The files of one store on several nodes: real directories, a network in memory, and a state that the test sets. */
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
 import { MemoryNetwork, type Transport } from "@lattice/net";
 import { FakeClock } from "@lattice/testkit";
@@ -11,7 +11,7 @@ import { DirectoryStorage } from "../src/directory-storage.ts";
 import { FILES_PROTOCOL, type FileRequest } from "../src/protocol.ts";
 import { serveChannel, type Served } from "../src/serve-channel.ts";
 import { StoreFiles } from "../src/store-files.ts";
-import type { Reference, StoreHost } from "../src/store-host.ts";
+import type { FetchMode, Reference, StoreHost } from "../src/store-host.ts";
 
 export const NEVER = new AbortController().signal;
 
@@ -43,13 +43,16 @@ export class Team {
 
 export class Holder {
   readonly key: PubKey;
-  readonly directory = mkdtempSync(join(tmpdir(), "lattice-files-"));
+  readonly directory = join(mkdtempSync(join(tmpdir(), "lattice-files-")), "files");
   readonly requests: FileRequest[] = [];
   files!: StoreFiles;
   isMember = true;
-  isLeaving = false;
+  isWithdrawn = false;
+  fetchMode: FetchMode = "on-demand";
+  /** Default: that of the real disk. */
+  roomBytes: number | undefined;
   /** Replaces the honest answers. */
-  answer: Served["answer"] = (peer, request) => this.files.answer(peer, request);
+  answer: Served["answer"] = (peer, request) => this.files.responder.answer(peer, request);
   readonly #team: Team;
   readonly #transport: Transport;
 
@@ -65,13 +68,17 @@ export class Holder {
     this.#transport.handle(FILES_PROTOCOL, (channel) => void serveChannel(channel, options));
     onTestFinished(async () => {
       await this.files.close();
-      rmSync(this.directory, { recursive: true });
+      rmSync(dirname(this.directory), { recursive: true });
     });
   }
 
   async start(): Promise<void> {
     await this.files?.close();
-    this.files = await StoreFiles.open(this.#host(), new DirectoryStorage(this.directory));
+    const storage = new DirectoryStorage(this.directory);
+    const real = storage.roomBytes.bind(storage);
+    storage.roomBytes = async () =>
+      this.roomBytes === undefined ? await real() : this.roomBytes - this.#usedBytes();
+    this.files = await StoreFiles.open(this.#host(), storage);
   }
 
   async put(content: Uint8Array): Promise<FileRef> {
@@ -89,7 +96,13 @@ export class Holder {
   }
 
   blobNames(): string[] {
-    return readdirSync(this.directory).filter((name) => name !== "notes.json");
+    return existsSync(this.directory) ? readdirSync(this.directory) : [];
+  }
+
+  #usedBytes(): number {
+    const sizeOf = (name: string) =>
+      statSync(join(this.directory, name), { throwIfNoEntry: false })?.size ?? 0;
+    return this.blobNames().reduce((sum, name) => sum + sizeOf(name), 0);
   }
 
   #host(): StoreHost {
@@ -101,7 +114,10 @@ export class Holder {
       clock: team.clock,
       references: () => team.references,
       isSettled: () => team.isSettled,
-      isLeaving: () => this.isLeaving,
+      isWithdrawn: () => this.isWithdrawn,
+      fetchMode: () => this.fetchMode,
+      fetchAlways: async () => void (this.fetchMode = "always"),
+      keepers: members,
       members,
       connected: members,
       mayRead: (peer) => members().some((key) => equalBytes(key, peer)),

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHUNK_BYTES, FILE_BYTES_MAX, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
@@ -13,7 +13,8 @@ import {
   SWEEP_MS,
   UPLOAD_MS,
 } from "../src/limits.ts";
-import { Answer, blobFrames, heldFrame } from "../src/protocol.ts";
+import { DirectoryStorage } from "../src/directory-storage.ts";
+import { Answer, blobFrames, decodeRequest, encodeRequest, heldFrame } from "../src/protocol.ts";
 import { nameOf, NEVER, Team } from "./holder.ts";
 
 const CONTENT = randomBytes(2 * CHUNK_BYTES + 1000);
@@ -63,7 +64,7 @@ describe("storing", () => {
   it("starts after a crash that left half a chunk and damaged notes", async () => {
     const { ann, file } = await withFile(SMALL);
     writeFileSync(join(ann.directory, "7.partial"), "half");
-    writeFileSync(join(ann.directory, "notes.json"), '{"holders":');
+    writeFileSync(`${ann.directory}.json`, '{"holders":');
     await ann.start();
     expect(ann.blobNames()).toHaveLength(2);
     expect(await ann.read(file)).toBe(nameOf(SMALL));
@@ -146,11 +147,13 @@ describe("fetching", () => {
     expect(ben.blobNames()).toHaveLength(2);
   });
 
-  it("in the mode always, which survives a restart, tries again until it has the file", async () => {
+  it("in the mode always, which it takes over from older notes, tries again until it has the file", async () => {
     const { team, ann, ben } = await withFile(SMALL);
     team.network.cut(ann.key, ben.key);
-    await ben.files.setFetch("always");
+    mkdirSync(ben.directory);
+    writeFileSync(join(ben.directory, "notes.json"), '{"fetch":"always","holders":[],"unusedSinceMs":[]}');
     await ben.start();
+    expect(ben.fetchMode).toBe("always");
     team.clock.advance(SETTLE_MS);
     expect((await ben.files.status()).files).toMatchObject([{ isHere: false }]);
     team.network.heal(ann.key, ben.key);
@@ -172,8 +175,12 @@ describe("copies", () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     expect(await ann.files.copies.onlyHere()).toEqual([file]);
-    const spreading = ann.files.copies.spread([file], { ...oneMore, timeoutMs: 1e9 });
-    expect(await team.during(spreading, POLL_MS / 20)).toEqual([ben.key]);
+    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
+    expect(await team.during(spreading, POLL_MS / 20)).toEqual({
+      isDone: true,
+      holders: [ben.key],
+      full: [],
+    });
     expect(cat.blobNames()).toEqual([]);
     await ann.start();
     expect(await ann.files.copies.onlyHere()).toEqual([]);
@@ -185,40 +192,155 @@ describe("copies", () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     ben.answer = () => Promise.resolve([heldFrame(5)]);
-    const spreading = ann.files.copies.spread([file], { ...oneMore, timeoutMs: 1e9 });
-    expect(await team.during(spreading, STALL_MS / 30)).toEqual([cat.key]);
+    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
+    expect((await team.during(spreading, STALL_MS / 30)).holders).toEqual([cat.key]);
   });
 
-  it("are elsewhere only if a member that stays says so now, and the state is complete", async () => {
-    const { team, ann, ben, file } = await withFile(SMALL);
-    const areElsewhere = (asks: boolean) => team.during(ann.files.areElsewhere({ asks }), POLL_MS / 20);
+  it("are vouched for only by a member that stays, is connected, and has read the file just now", async () => {
+    const { team, ann, ben, file } = await withFile();
+    const atRisk = async () => (await ann.files.unvouched()).length;
     await ben.read(file);
-    expect(await areElsewhere(true)).toBe(true);
-    team.isSettled = false;
-    expect(await areElsewhere(false)).toBe(false);
-    team.isSettled = true;
-    ben.isLeaving = true;
-    expect(await areElsewhere(true)).toBe(false);
-    ben.isLeaving = false;
-    expect(await areElsewhere(true)).toBe(true);
+    expect(await atRisk()).toBe(0);
+    ben.isWithdrawn = true;
+    expect(await atRisk()).toBe(1);
+    ben.isWithdrawn = false;
+    expect(await atRisk()).toBe(0);
     team.network.cut(ann.key, ben.key);
-    expect([await areElsewhere(false), await areElsewhere(true)]).toEqual([true, false]);
+    expect([await ann.files.copies.onlyHere(), await atRisk()]).toEqual([[], 1]);
+    team.network.heal(ann.key, ben.key);
+    ben.roomBytes = 0;
+    writeFileSync(join(ben.directory, SECOND!), Buffer.alloc(CHUNK_BYTES));
+    expect(await atRisk()).toBe(1);
+  });
+
+  it("stops waiting for a file that has been replaced", async () => {
+    const { team, ann, ben, file } = await withFile(SMALL);
+    team.network.cut(ann.key, ben.key);
+    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
+    team.refer();
+    expect(await team.during(spreading, POLL_MS)).toMatchObject({ isDone: true });
   });
 
   it("does not wait for a member that gives no answer", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     team.network.cut(ann.key, ben.key);
-    const spreading = ann.files.copies.spread([file], { ...oneMore, timeoutMs: STALL_MS });
-    expect(await team.during(spreading, POLL_MS / 20)).toEqual([cat.key]);
+    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: STALL_MS });
+    expect((await team.during(spreading, POLL_MS / 20)).holders).toEqual([cat.key]);
   });
 
   it("counts nobody when the time is up", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     team.network.cut(ann.key, ben.key);
     expect(
-      await team.during(ann.files.copies.spread([file], { ...oneMore, timeoutMs: 1000 }), POLL_MS),
-    ).toEqual([]);
+      await team.during(ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1000 }), POLL_MS),
+    ).toEqual({ isDone: false, holders: [], full: [] });
+  });
+});
+
+describe("the reserve", () => {
+  const wish = { shortfall: ({ length }: readonly unknown[]) => Math.max(0, 1 - length), timeoutMs: 1e9 };
+
+  it("is a fifth of the disk, and at most 1 GiB", async () => {
+    const { ann } = await withFile(SMALL);
+    const roomBytes = await new DirectoryStorage(ann.directory).roomBytes();
+    const { bavail, blocks, bsize } = statfsSync(ann.directory);
+    // Other tests write meanwhile.
+    expect((bavail * bsize - roomBytes) / Math.min(2 ** 30, (blocks * bsize) / 5)).toBeCloseTo(1, 0);
+  });
+
+  it("makes a member decline a file at once, and the sender turn to another one", async () => {
+    const { team, ann, ben, file } = await withFile();
+    ben.roomBytes = CONTENT.length - 1;
+    const spread = () => team.during(ann.files.spreader.spread([file], wish), POLL_MS / 20);
+    expect(await spread()).toEqual({ isDone: false, holders: [], full: [ben.key] });
+    expect(ben.blobNames()).toEqual([]);
+    const cat = await team.add("cat");
+    expect(await spread()).toEqual({ isDone: true, holders: [cat.key], full: [ben.key] });
+  });
+
+  it("stays free if the files fit only one by one, but not against the owner's own reads", async () => {
+    const { team, ann, ben, file } = await withFile();
+    const second = await ann.put(randomBytes(CONTENT.length));
+    team.refer(file, second);
+    ben.roomBytes = CONTENT.length * 1.5;
+    const { full } = await team.during(ann.files.spreader.spread([file, second], wish), POLL_MS / 20);
+    expect([full, (await ben.files.copies.here()).length]).toEqual([[ben.key], 1]);
+    expect((await ben.files.status()).problem).toContain("the disk is almost full");
+    await Promise.all([ben.read(file), ben.read(second)]);
+    expect(await ben.files.copies.here()).toHaveLength(2);
+  });
+
+  it("is not announced to a sender that would take the answer for a fault", async () => {
+    const { ann, ben, file } = await withFile(SMALL);
+    ben.roomBytes = 0;
+    const frame = encodeRequest({ kind: "status", file, holds: true, keep: true, vouch: false });
+    frame[frame.length - 1] = 3;
+    const frames = [];
+    for await (const each of (await ben.files.responder.answer(ann.key, decodeRequest(frame)!))!)
+      frames.push(each);
+    expect(frames).toEqual([Uint8Array.of(Answer.no)]);
+  });
+});
+
+describe("dropping", () => {
+  const all = () => true;
+
+  it("frees what a member vouches for, keeps the rest and the chunks that it shares, and tells the members", async () => {
+    const { team, ann, ben, file } = await withFile();
+    await ben.read(file);
+    const part = await ann.put(CONTENT.subarray(0, CHUNK_BYTES));
+    team.refer(file, part);
+    expect(await ann.files.drop(all, NEVER)).toMatchObject({ count: 1, kept: [{ file: part }] });
+    expect(ann.blobNames().toSorted()).toEqual([FIRST!, toHex(part.hash)].toSorted());
+    expect(await ben.files.copies.onlyHere()).toEqual([file]);
+    expect(await ann.files.audit.lost()).toEqual([]);
+    expect(await ann.read(file)).toBe(nameOf(CONTENT));
+  });
+
+  it("leaves a copy if two members drop at once", async () => {
+    const { ann, ben, file } = await withFile(SMALL);
+    await ben.read(file);
+    await Promise.all([ann, ben].map(({ files }) => files.drop(all, NEVER)));
+    expect(await ann.read(file)).toBe(nameOf(SMALL));
+  });
+
+  it("makes the member that vouches forget holders that it has not heard of for a while", async () => {
+    const { team, ann, ben, file } = await withFile(SMALL);
+    const cat = await team.add("cat");
+    for (const { files } of [ben, cat]) await files.fetcher.fetch(file, { signal: NEVER });
+    await ann.files.copies.survey([file]);
+    team.network.cut(ann.key, ben.key);
+    for (const { files } of [ben, cat]) expect(await files.drop(all, NEVER)).toMatchObject({ count: 1 });
+    expect(await ann.files.copies.onlyHere()).toEqual([file]);
+  });
+});
+
+describe("checking", () => {
+  it("finds a damaged chunk, also a second time, and repairs it when a holder is there", async () => {
+    const { team, ann, ben, file } = await withFile();
+    await ben.read(file);
+    writeFileSync(join(ann.directory, SECOND!), Buffer.alloc(CHUNK_BYTES));
+    team.network.cut(ann.key, ben.key);
+    for (let round = 0; round < 2; round++)
+      expect(await ann.files.audit.check(NEVER)).toMatchObject({ intactCount: 0, damaged: [{ file }] });
+    team.network.heal(ann.key, ben.key);
+    expect(await ann.files.audit.check(NEVER)).toMatchObject({ damaged: [], repaired: [{ file }] });
+    expect(await ann.files.audit.check(NEVER)).toMatchObject({ intactCount: 1, repaired: [] });
+  });
+
+  it("misses the whole folder, and tells that from files that were never here", async () => {
+    const { team, ann, ben, file } = await withFile(SMALL);
+    const cat = await team.add("cat");
+    await ben.read(file);
+    await ben.files.close();
+    rmSync(ben.directory, { recursive: true });
+    await ben.start();
+    for (const { key } of [ben, cat]) team.network.cut(ann.key, key);
+    expect(await ben.files.audit.lost()).toMatchObject([{ file }]);
+    expect(await cat.files.audit.check(NEVER)).toMatchObject({ damaged: [], unreachable: [{ file }] });
+    ann.isMember = false;
+    expect(await cat.files.audit.check(NEVER)).toMatchObject({ unreachable: [], nowhere: [{ file }] });
   });
 });
 

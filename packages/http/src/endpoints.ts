@@ -120,7 +120,7 @@ function storeEndpoint(
     options: { dryRun: boolean; files?: readonly object[] },
   ): Promise<void> => {
     if (wait !== undefined && !isSafe)
-      await callUnary(handlers.store, waitMethod, { ...wait, ...options, store }, { signal });
+      await callUnary(handlers.store, waitMethod, { ...wait, ...options, store, oneWrite: true }, { signal });
   };
   /**
    * Checks the store's type first: another type may have a method of the same name with a different request.

@@ -55,6 +55,7 @@ import {
   seenTables,
   stateTables,
 } from "./tables.ts";
+import { PoisonReason } from "./poison-reasons.ts";
 
 /** The changes made by one step of the projection. */
 export interface Projected {
@@ -417,6 +418,12 @@ export class Projection {
   /** Changes whenever the set of cut writes does. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
     return this.cutCount() === 0 ? undefined : this.#ledger.sumOf(CUT_SUM).sum();
+  }
+
+  /** The writes of the store type that are cut. */
+  *cutIds(): Iterable<IntentionId> {
+    for (const [id, reason] of this.#storage.table(POISON_TABLE).range())
+      if (new TextDecoder().decode(reason) === PoisonReason.cut) yield new Uint8Array(id) as IntentionId;
   }
 
   /** They are part of `poisonCount`. */

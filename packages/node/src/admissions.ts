@@ -32,6 +32,7 @@ export interface AdmissionsOptions {
   readonly membership: Membership;
   readonly reach: Reach;
   readonly events: NodeEvents;
+  readonly onAdmitted: (root: Store, newcomer: { peer: PubKey; level: number }) => Promise<void>;
   readonly seenMs: (peer: PubKey) => number;
 }
 
@@ -117,6 +118,7 @@ export class Admissions {
       limiter: this.#limiter,
       peers: () => reach.addressList(store!),
     });
+    await this.#options.onAdmitted(store!, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
     if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());
     const text = `${nodeName || toHex(peer).slice(0, 8)} has joined`;

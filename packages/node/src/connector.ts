@@ -85,6 +85,8 @@ export interface ConnectorOptions extends LinksOptions {
   readonly onSession: (session: SyncSession, change: "started" | "ended" | "same") => void;
   /** Called when a peer tells how far its clock is ahead of this node's. */
   readonly onClock: (store: Store, peer: PubKey, aheadMs: number) => void;
+  /** Called when a peer says that it does not have a store, or does not know this node. */
+  readonly onRefused?: (store: Store, peer: PubKey) => void;
   readonly onSoftware: (store: Store, peer: PubKey, software: PeerSoftware) => void;
   readonly receiptsOf?: (store: Store) => ReceiptExchange;
 }
@@ -387,6 +389,7 @@ export class Connector {
     this.#links.setSession(link, undefined);
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - link.startedMs >= STEADY_MS) link.failures = 0;
+    if (end.kind === "refused" && end.code !== REMOVED) this.#options.onRefused?.(link.store, link.peer);
     this.#noteFailure(link, end);
     if (end.kind !== "fault") return;
     link.notBeforeMs = this.#options.clock.now() + FAULT_PAUSE_MS;

@@ -4,6 +4,7 @@
  * Invariants
  *  1. An export shows all its stores at the same moment, so the root has the members that its children need.
  *  2. Exported writes count as offered, on disk, before any of them leaves. They are never redated afterwards.
+ *  3. The header names everything that the export lacks. It leaves out destroyed children, which nobody misses.
  */
 import {
   durationText,
@@ -16,29 +17,40 @@ import {
   type IntentionId,
   type Signer,
 } from "@lattice/model";
+import type { Files, Reference, StoreFiles } from "@lattice/files";
 import { toBatches, type Store } from "@lattice/kernel";
 import type { daemon } from "@lattice/proto";
+import { familyOf, type Family, type OpenPart } from "./custody/family.ts";
 import { ExportContent } from "./export-content.ts";
+import type { Holdings } from "./receipts/holdings.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 
 interface ExporterOptions {
   readonly catalog: StoreCatalog;
+  readonly holdings: Holdings;
+  readonly files?: Files | undefined;
   readonly signer: Signer;
   readonly clock: Clock;
   readonly addressBook: (store: Store) => daemon.ExportedPeer[];
 }
 
-interface ExportOptions extends Omit<daemon.ExportRequest, "store"> {
+interface ExportOptions extends Pick<daemon.ExportRequest, "since" | "acceptAhead"> {
   readonly signal: AbortSignal;
 }
 
 interface Export {
   readonly header: daemon.ExportHeader;
   /** In the order of the header. */
-  readonly stores: readonly Store[];
+  readonly parts: readonly ExportedPart[];
   readonly batches: AsyncIterable<daemon.ExportBatch>;
   readonly signer: Signer;
   readonly warnings: string[];
+}
+
+export interface ExportedPart extends OpenPart {
+  readonly files: StoreFiles | undefined;
+  /** The files that the state referred to at the moment of the export. */
+  readonly references: readonly Reference[];
 }
 
 const NO_SIGNATURE = new Uint8Array(0);
@@ -52,9 +64,16 @@ export class Exporter {
 
   /** Fixes the content of an export. Later writes are not part of it. */
   async begin(top: Store, { since, acceptAhead, signal }: ExportOptions): Promise<Export> {
-    const { signer, clock, addressBook } = this.#options;
+    const { catalog, signer, clock, addressBook } = this.#options;
     const warnings: string[] = [];
-    const family = this.#familyOf(top, warnings);
+    const files = await this.#openFiles(top);
+    const whole = familyOf(catalog, top);
+    const parts = whole.open.map((part) => {
+      const opened = files.get(part.store);
+      return { ...part, files: opened, references: opened?.references() ?? [] };
+    });
+    const family = parts.map(({ store }) => store);
+    const missing = this.#missingIn(whole);
     if (since !== undefined && findStore(since, top) === undefined)
       throw new LatticeError(
         "invalid-argument",
@@ -73,26 +92,42 @@ export class Exporter {
       createdMs: BigInt(clock.now()),
       stores: contents.map((content) => this.#describe(content)),
       peers: addressBook(top),
+      missing,
     };
-    return { header, stores: family, batches: batchesOf(contents), signer, warnings };
+    return { header, parts, batches: batchesOf(contents), signer, warnings };
   }
 
-  /** Parents come before their children. Throws if a store with data is not open. */
-  #familyOf(parent: Store, warnings: string[]): Store[] {
-    const { catalog } = this.#options;
-    const children = catalog
-      .entries()
-      .filter(({ row }) => row.parentHash && equalBytes(row.parentHash, parent.genesisHash));
-    const below = children.flatMap((entry) => {
-      if (entry.store !== undefined) return this.#familyOf(entry.store, warnings);
-      const child = `the child store "${catalog.nameOf(entry)}"`;
-      // The row keeps the genesis only until the store is opened for the first time.
-      if (entry.row.genesis === undefined)
-        throw new LatticeError("failed-precondition", `${child} is not open: ${entry.problem}`);
-      warnings.push(`${child} is left out: ${entry.problem}`);
-      return [];
+  /** Resolves at a moment when all states are complete, so that they know their files. */
+  async #openFiles(top: Store): Promise<Map<Store, StoreFiles | undefined>> {
+    const opened = new Map<Store, StoreFiles | undefined>();
+    for (;;) {
+      const { open } = familyOf(this.#options.catalog, top);
+      const next = open.find(({ store }) => !opened.has(store) || store.isRebuilding)?.store;
+      if (next === undefined) return opened;
+      await next.rebuilt();
+      opened.set(next, next.type.files && (await this.#options.files?.of(next)));
+    }
+  }
+
+  /** Throws if a store with data is not open, because a repair may bring it back. */
+  #missingIn({ open, closed: [closed], absent }: Family): string[] {
+    const { catalog, holdings } = this.#options;
+    if (closed !== undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        `the child store "${closed.path}" is not open: ${closed.problem}`,
+      );
+    const partial = open.flatMap(({ store, path }) => {
+      const { isReturning, isRecovering } = catalog.entryOf(store)!.row;
+      if (isReturning === true || isRecovering || holdings.isBehind(store))
+        return `writes in "${path}" that have not reached the exporting node yet`;
+      const isPaused = store.replica.projection.paused !== "" && store.type.files !== undefined;
+      return isPaused ? `newer files in "${path}", which needs a newer Lattice` : [];
     });
-    return [parent, ...below];
+    return [
+      ...absent.map(({ path }) => `the store "${path}", which is not on the exporting node`),
+      ...partial,
+    ];
   }
 
   #describe({ store, tips, base, count }: ExportContent): daemon.ExportedStore {

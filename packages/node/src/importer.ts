@@ -3,8 +3,11 @@
  *
  * A file is trusted no more than a peer: its intentions get the same verdicts. But no later sync brings back what
  * a store drops, so an import fails as soon as one intention is not accepted. Each call can be repeated.
+ *
+ * It restores all children of the file, wanted here or not, except those that are destroyed.
  */
 import {
+  bytesKey,
   decodeIntention,
   equalBytes,
   formatStoreId,
@@ -24,6 +27,7 @@ import { isAddressBook } from "@lattice/sync";
 import { mayWrite, Role } from "@lattice/systemstore";
 import type { Connector } from "./connector.ts";
 import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "./limits.ts";
+import { cutCreation } from "./members/cut-creation.ts";
 import type { Membership } from "./membership.ts";
 import type { Reach } from "./reach/reach.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -40,6 +44,8 @@ interface ImporterOptions {
 
 export class Importer {
   readonly #options: ImporterOptions;
+  /** The children that were left out. Their own children can be recognized only by this. */
+  readonly #destroyed = new Set<string>();
 
   constructor(options: ImporterOptions) {
     this.#options = options;
@@ -50,6 +56,7 @@ export class Importer {
     const top = topOf(header);
     this.#parentOf(top);
     for (const target of header.stores) {
+      if (this.#isDestroyed(target)) continue;
       this.#options.stores.type(genesisOf(target).storeType);
       const store = this.#find(sha256(target.genesis));
       if (target.base.every((id) => store !== undefined && holds(store, id))) continue;
@@ -63,6 +70,7 @@ export class Importer {
   /** Returns how many intentions were new. They are on disk. */
   async add(target: daemon.ExportedStore, batch: daemon.ExportBatch, signal: AbortSignal): Promise<number> {
     const store = await this.#open(target);
+    if (store === undefined) return 0;
     await store.noteExported();
     // A write before the rest of this node's own chain has arrived would fork it.
     store.replica.noteOwnSeqElsewhere(store.author, ownSeqIn(target, store));
@@ -80,18 +88,28 @@ export class Importer {
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: string[] }> {
     const { catalog, membership, reach, connector } = this.#options;
     const top = await this.#open(topOf(header));
+    if (top === undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        `${labelOf(topOf(header))} is destroyed: to read it, import an earlier export of its root into an empty data directory`,
+      );
+    const notes = header.missing.map((text) => `the export lacks ${text}`);
     const isMember = membership.of(top).roleNow(top.author) !== Role.UNSPECIFIED;
     // With this node as the teller, addresses from the file never replace known ones.
     if (isMember)
       reach.learn(top, header.peers.filter(isAddressBook), { teller: top.author, scope: "machine" });
     for (const target of header.stores) {
       const store = await this.#open(target);
+      if (store === undefined) {
+        notes.push(`${labelOf(target)} is destroyed, so it is left out`);
+        continue;
+      }
       store.replica.forgetPeer(store.author);
       if (!target.tips.every(({ id }) => holds(store, id)))
         throw invalid(`some writes of ${labelOf(target)} are missing`);
       connector.retryNow(store);
     }
-    return { entry: catalog.entryOf(top)!, warnings: this.#warningsAfter(header, top) };
+    return { entry: catalog.entryOf(top)!, warnings: [...notes, ...this.#warningsAfter(header, top)] };
   }
 
   #warningsAfter({ exporter }: daemon.ExportHeader, store: Store): string[] {
@@ -106,23 +124,38 @@ export class Importer {
     return ['other members may have later writes of this node: run "store sync" before you write'];
   }
 
-  /** Adds the store if this node lacks it. A child is added only if its parent lists it. */
-  async #open(target: daemon.ExportedStore): Promise<Store> {
+  /** Adds the store if this node lacks it. Returns undefined if it is a destroyed child. */
+  async #open(target: daemon.ExportedStore): Promise<Store | undefined> {
     const { stores } = this.#options;
     const hash = sha256(target.genesis);
-    if (this.#find(hash) === undefined) {
-      stores.type(genesisOf(target).storeType);
-      const parent = this.#parentOf(target);
-      await parent?.rebuilt();
-      if (parent !== undefined) await stores.adoptChildren(parent);
-      else await stores.begin(offeredGenesis(target), { inviter: undefined });
-    }
+    if (this.#find(hash) !== undefined) return this.#find(hash);
+    if (this.#isDestroyed(target)) return undefined;
+    stores.type(genesisOf(target).storeType);
+    const parent = this.#parentOf(target);
+    await parent?.rebuilt();
+    if (this.#isDestroyed(target)) return undefined;
+    if (parent === undefined) await stores.begin(offeredGenesis(target), { inviter: undefined });
+    else if (parent.system.child(hash) !== undefined || cutCreation(parent.system, hash) !== undefined)
+      await stores.adopt(parent, offeredGenesis(target));
     const store = this.#find(hash);
     if (store !== undefined) return store;
     throw new LatticeError(
       "failed-precondition",
       `the parent store does not list ${labelOf(target)} yet: import an export of the root store`,
     );
+  }
+
+  /** Whether the target is a child that this node lacks, and that is destroyed or lies below such a one. */
+  #isDestroyed(target: daemon.ExportedStore): boolean {
+    const { catalog } = this.#options;
+    const [hash, parentHash] = [sha256(target.genesis), genesisOf(target).parent as Hash];
+    if (catalog.byGenesis(hash) !== undefined) return false;
+    const parent = catalog.byGenesis(parentHash);
+    const isDestroyed = parent
+      ? catalog.isDestroyed(hash, parent.row)
+      : this.#destroyed.has(bytesKey(parentHash));
+    if (isDestroyed) this.#destroyed.add(bytesKey(hash));
+    return isDestroyed;
   }
 
   /** Returns undefined for a root store. */

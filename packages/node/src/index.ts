@@ -1,4 +1,10 @@
 export * from "#on-disk";
+export { checkFiles } from "./custody/check-files.ts";
+export type { Waited } from "./custody/copy-wait.ts";
+export type { CustodyReport, PartReport } from "./custody/custody.ts";
+export type { OpenPart } from "./custody/family.ts";
+export { risksText, riskText, type Risk } from "./custody/risk.ts";
+export type { ExportedPart } from "./exporter.ts";
 export type { NodeEvent, NodeEventKind } from "./events.ts";
 export type { NodeFigures, OpenStoreFigures, PeerFigures, StoreFigures } from "./figures.ts";
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./inventory.ts";

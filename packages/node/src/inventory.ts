@@ -2,8 +2,12 @@
  * A node's metadata (`meta.db`): the list of its stores, its name, and its
  * peers' last addresses and receipts.
  */
+import type { FetchMode } from "@lattice/files";
 import {
   bytesKey,
+  concatBytes,
+  readSeqBe,
+  u64be,
   fromHex,
   LatticeError,
   prefixEnd,
@@ -43,6 +47,8 @@ export interface StoreRow {
   readonly leaving?: Leaving | undefined;
   /** The children that this node fetches; undefined for all. See `isWanted`. */
   readonly children?: string | undefined;
+  /** When this node fetches the files of this store and of those below it; undefined to follow the parent. */
+  readonly fetch?: FetchMode | undefined;
   /** The genesis of a store that waits until this node knows its type; undefined for all others. */
   readonly genesis?: Offered | undefined;
 }
@@ -50,7 +56,9 @@ export interface StoreRow {
 export interface Leaving {
   /** Of this node's step down. */
   readonly nonce: Uint8Array;
-  /** When a member confirmed it. */
+  /** Members have confirmed that they hold all that this node had. It has withdrawn its receipts for good. */
+  readonly isHandedOver?: boolean | undefined;
+  /** When a member confirmed the step down. */
   readonly leftMs?: number | undefined;
 }
 
@@ -89,8 +97,8 @@ export class Inventory {
     this.#storage.transaction((table) => {
       const settings = table("settings");
       for (const id of ids) {
-        const gte = utf8(receiptsKey(id));
-        for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
+        for (const gte of [receiptsKey(id), refusalsKey(id)].map(utf8))
+          for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
         settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
         table("stores").delete(id);
@@ -163,6 +171,21 @@ export class Inventory {
     await this.#storage.flush();
   }
 
+  /** The members that have refused a store, each with the serial of its last receipt before that. By `bytesKey`. */
+  refusals(store: StoreId): Map<string, number> {
+    const gte = utf8(refusalsKey(store));
+    const rows = [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })];
+    return new Map(rows.map(([key, serial]) => [bytesKey(key.subarray(gte.length)), readSeqBe(serial)]));
+  }
+
+  /** Undefined removes it. Returns before the write is durable, because the member answers the same again. */
+  putRefusal(store: StoreId, member: PubKey, serial: number | undefined): void {
+    const key = concatBytes(utf8(refusalsKey(store)), member);
+    if (serial === undefined) this.#storage.transaction((table) => table("settings").delete(key));
+    else this.#put("settings", key, u64be(serial));
+    this.#storage.flush().catch(() => undefined);
+  }
+
   setting(name: string): string | undefined {
     const row = this.#storage.table("settings").get(utf8(name));
     return row === undefined ? undefined : new TextDecoder().decode(row);
@@ -201,6 +224,10 @@ export class Inventory {
 
 function receiptsKey(store: StoreId): string {
   return `receipt/${toHex(store)}/`;
+}
+
+function refusalsKey(store: StoreId): string {
+  return `refusal/${toHex(store)}/`;
 }
 
 function deletedKey(store: StoreId): string {
@@ -246,8 +273,9 @@ interface StoredRow {
   recovering?: boolean;
   returning?: boolean | undefined;
   returnedMs?: number | undefined;
-  leaving?: { nonce: string; leftMs?: number | undefined } | undefined;
+  leaving?: { nonce: string; isHandedOver?: boolean | undefined; leftMs?: number | undefined } | undefined;
   children?: string | undefined;
+  fetch?: string | undefined;
   pending?: { body: string; signature?: string | undefined } | undefined;
 }
 
@@ -263,6 +291,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     returnedMs: row.returnedMs,
     leaving: row.leaving && { ...row.leaving, nonce: toHex(row.leaving.nonce) },
     children: row.children,
+    fetch: row.fetch,
     pending: row.genesis && {
       body: toHex(row.genesis.body),
       signature: row.genesis.signature && toHex(row.genesis.signature),
@@ -298,6 +327,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     ...(typeof stored.returnedMs === "number" && { returnedMs: stored.returnedMs }),
     ...(stored.leaving && { leaving: { ...stored.leaving, nonce: fromHex(stored.leaving.nonce)! } }),
     ...(typeof stored.children === "string" && { children: stored.children }),
+    ...((stored.fetch === "always" || stored.fetch === "on-demand") && { fetch: stored.fetch }),
     genesis: pending && {
       body: fromHex(pending.body)!,
       signature: pending.signature === undefined ? undefined : fromHex(pending.signature),

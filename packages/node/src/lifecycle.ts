@@ -5,14 +5,16 @@
  * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their last
  * writes are not lost.
  */
-import { decodeIntention, equalBytes, LatticeError, type Hash, type PubKey } from "@lattice/model";
-import type { Files } from "@lattice/files";
+import { LatticeError, type Hash, type PubKey } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
-import { mayAdminister, Role, VoidReason } from "@lattice/systemstore";
+import { mayAdminister, Role } from "@lattice/systemstore";
 import { isWanted, parsePattern } from "./child-pattern.ts";
+import type { Handover } from "./custody/handover.ts";
+import { risksText } from "./custody/risk.ts";
 import type { StoreRow } from "./inventory.ts";
 import { oneOf } from "./invites.ts";
+import { cutCreation, type CutCreation } from "./members/cut-creation.ts";
 import type { Holdings } from "./receipts/holdings.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
@@ -39,7 +41,7 @@ export interface LifecycleOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly holdings: Holdings;
-  readonly files?: Files | undefined;
+  readonly handover: Handover;
   /** Whether this node has left a root store or was removed from it. */
   readonly isOutside: (root: Store) => boolean;
 }
@@ -111,57 +113,57 @@ export class Lifecycle {
     assertEffect(root, await root.submitSystem({ oneofKind: "setStatus", setStatus }));
   }
 
-  /** Removes this node's copy of a store and of those below it. Without `force`, refuses to remove the only copy of a write. */
-  async delete(entry: Entry, { force }: { force: boolean }): Promise<void> {
-    const { catalog, stores, holdings, isOutside } = this.#options;
+  /** Removes this node's copy of a store and of those below it. Without `force`, members must confirm that they hold it. */
+  async delete(entry: Entry, { force, signal }: { force: boolean; signal?: AbortSignal }): Promise<void> {
+    const { catalog, stores, handover, isOutside } = this.#options;
     const root = catalog.openRootAbove(entry.row);
     const isDestroyed = this.closureOf(entry)?.kind === "destroyed";
-    const isRoot = entry.store === root;
-    const isLeaving = entry.row.leaving !== undefined && entry.row.leaving.leftMs === undefined;
-    if (!isDestroyed && isLeaving && !force)
-      throw new LatticeError(
-        "failed-precondition",
-        "no member has confirmed yet that this node leaves: let it sync first, or add --force",
-      );
-    if (!isDestroyed && !isLeaving && !(isRoot ? isOutside(root) : !this.#isWanted(entry.row))) {
-      const first = isRoot
-        ? '"store leave" or "store destroy"'
-        : '"store destroy", or "store sync-children" in its parent,';
-      throw new LatticeError("failed-precondition", `the store is in use: run ${first} first`);
-    }
-    const entries = catalog.subtree(entry);
-    if (
-      !force &&
-      isDestroyed &&
-      isRoot &&
-      root.system.memberKeys().length > 1 &&
-      holdings.hasUnsentWrites(root)
-    )
-      throw new LatticeError(
-        "failed-precondition",
-        "no other member knows yet that the store is destroyed: let it sync first, or add --force",
-      );
-    const unsafe =
-      force || isDestroyed ? undefined : entries.find(({ store }) => !store || holdings.isOnlyHere(store));
-    if (unsafe !== undefined)
-      throw new LatticeError(
-        "failed-precondition",
-        `some writes in "${catalog.nameOf(unsafe)}" may exist only on this node: let it sync, save them with "store export", or add --force`,
-      );
-    if (!force && !isDestroyed) await this.#assertFilesElsewhere(entries);
-    await stores.remove(entries);
+    if (!isDestroyed) this.#assertUnused(entry, root);
+    const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
+    const letGo = async (): Promise<void> => {
+      // This comes last, so that nobody adds `--force` without having seen the risks.
+      if (!force) this.#assertTold(catalog.get(entry.row.id) ?? entry, root);
+      await stores.remove(catalog.subtree(entry));
+    };
+    const risks = await handover.release(entry, {
+      letGo,
+      force: force || isDestroyed || isHandedOver,
+      signal,
+    });
+    if (risks.length === 0) return;
+    const remedy = isOutside(root)
+      ? 'this node is no longer a member, so it cannot ask: save them with "store export"'
+      : 'connect to a member that keeps the store and run "store wait 2", save them with "store export"';
+    throw new LatticeError(
+      "failed-precondition",
+      `${risksText(risks)} may exist only on this node; ${remedy}, or add --force`,
+    );
   }
 
-  async #assertFilesElsewhere(entries: readonly Entry[]): Promise<void> {
-    const { catalog, files, isOutside } = this.#options;
-    for (const entry of entries) {
-      const asks = !isOutside(catalog.openRootOf(entry.store!));
-      if ((await files?.areElsewhere(entry.store!, { asks })) !== false) continue;
-      throw new LatticeError(
-        "failed-precondition",
-        `some files in "${catalog.nameOf(entry)}" may exist only on this node: run "store wait 2", save them with "store export", or add --force`,
-      );
-    }
+  #assertUnused(entry: Entry, root: Store): void {
+    const isRoot = entry.store === root;
+    if (
+      isRoot ? entry.row.leaving !== undefined || this.#options.isOutside(root) : !this.#isWanted(entry.row)
+    )
+      return;
+    const first = isRoot
+      ? '"store leave" or "store destroy"'
+      : '"store destroy", or "store sync-children" in its parent,';
+    throw new LatticeError("failed-precondition", `the store is in use: run ${first} first`);
+  }
+
+  /** The root holds the only record of its own end. */
+  #assertTold({ row, store }: Entry, root: Store): void {
+    if (store !== root) return;
+    const isDestroyed = root.system.statusOf(row.genesisHash)?.status === STATUS.destroyed;
+    const isUntold = isDestroyed
+      ? root.system.memberKeys().length > 1 && this.#options.holdings.hasUnsentWrites(root)
+      : row.leaving !== undefined && row.leaving.leftMs === undefined;
+    if (!isUntold) return;
+    const news = isDestroyed
+      ? "no other member knows yet that the store is destroyed"
+      : "no member has confirmed yet that this node leaves";
+    throw new LatticeError("failed-precondition", `${news}: let it sync first, or add --force`);
   }
 
   /** Chooses the children of a store that this node fetches. Copies that are here already stay. */
@@ -189,20 +191,9 @@ export class Lifecycle {
   }
 
   /** A child that its parent does not list for another reason, such as a restored backup, stays in use. */
-  #cutCreation(row: StoreRow): { author: PubKey; childAdd: weaver.ChildAdd } | undefined {
+  #cutCreation(row: StoreRow): CutCreation | undefined {
     const system = this.#options.catalog.parentOf(row)?.store?.system;
-    if (system === undefined || system.child(row.genesisHash) !== undefined) return undefined;
-    for (const {
-      author,
-      op: { op },
-      void: reason,
-    } of system.ops()) {
-      if (reason !== VoidReason.cut || op.oneofKind !== "childAdd") continue;
-      const genesis = decodeIntention(op.childAdd.genesisBody);
-      if (typeof genesis !== "string" && equalBytes(genesis.hash, row.genesisHash))
-        return { author, childAdd: op.childAdd };
-    }
-    return undefined;
+    return system && cutCreation(system, row.genesisHash);
   }
 
   async #addAgain(row: StoreRow): Promise<void> {

@@ -58,6 +58,14 @@ export const SWITCH_WAIT_MS = 10_000;
 export const RECEIPTS_SAVE_MS = 5_000;
 /** How long a status waits for the receipts of connected members. */
 export const RECEIPTS_REFRESH_MS = 250;
+/** A receipt that is this much younger than a write of its own member names that write, unless the member has lost it. */
+export const RECEIPT_LAG_MS = 1_000;
+/** How long a node that gives up a copy waits for receipts, and then for the members to answer. */
+export const CONFIRM_MS = 3_000;
+/** How long one attempt waits for a member to take the files of a node that leaves. */
+export const HAND_OVER_MS = 60_000;
+/** How long a node warns of its own writes that a revocation has cut. Their files are freed after the same time. */
+export const CUT_WARNING_MS = 7 * 24 * 3_600_000;
 /** The first and the longest pause before a waiting node asks for receipts again. */
 export const HURRY_AGAIN_MS = 1_000;
 export const HURRY_AGAIN_MS_MAX = 30_000;

@@ -24,6 +24,10 @@ import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
 import { Exporter } from "./exporter.ts";
 import { Importer } from "./importer.ts";
+import { Custody } from "./custody/custody.ts";
+import { Handover } from "./custody/handover.ts";
+import { Rescue } from "./custody/rescue.ts";
+import { FetchModes } from "./fetch-modes.ts";
 import { NodeEvents } from "./events.ts";
 import { Inventory } from "./inventory.ts";
 import { RECONSIDER_MS } from "./limits.ts";
@@ -102,6 +106,9 @@ export class NodeParts {
   #cancelReconsider: (() => void) | undefined;
   readonly events: NodeEvents;
   readonly holdings: Holdings;
+  readonly custody: Custody;
+  readonly handover: Handover;
+  readonly fetchModes: FetchModes;
   readonly diagnosis: Diagnosis;
   readonly returns: Returns;
   readonly roles: RoleChanges;
@@ -155,7 +162,18 @@ export class NodeParts {
       compare: (store, peer) => compareWithPeer(store, peer, { clock, connector: this.connector }),
       isOutdated: (store, peer) => this.upgrades.isOutdated(store, peer),
     });
-    this.receipts = new Receipts({ ...options, inventory: this.inventory, membership: this.membership });
+    this.receipts = new Receipts({
+      ...options,
+      inventory: this.inventory,
+      catalog: this.catalog,
+      membership: this.membership,
+      onAbsent: (store, member) => this.files?.forgetHolder(store, member),
+    });
+    this.fetchModes = new FetchModes({
+      catalog: this.catalog,
+      stores: this.stores,
+      onChanged: (store) => this.files?.wake(store),
+    });
     this.connector = new Connector({
       ...options,
       receiptsOf: (store) => this.receipts.exchangeOf(store),
@@ -175,7 +193,12 @@ export class NodeParts {
       onReach: (session, route, send) => this.reach.directory.add(session, route, send),
       onSession: (session, change) => this.#onSession(session, change),
       onClock: (store, peer, aheadMs) => this.#onClock(store, peer, aheadMs),
-      onSoftware: (store, peer, software) => this.inventory.putSoftware(peer, store.type.type, software),
+      onRefused: (store, peer) => this.receipts.noteAnswer(store, peer, "refused"),
+      onSoftware: (store, peer, software) => {
+        this.inventory.putSoftware(peer, store.type.type, software);
+        this.receipts.noteAnswer(store, peer, "accepted");
+        this.files?.wake(store, peer);
+      },
     });
     this.reach = new Reach({
       ...options,
@@ -198,19 +221,18 @@ export class NodeParts {
       reach: this.reach,
       receipts: this.receipts,
       upgrades: this.upgrades,
+      fetchModes: this.fetchModes,
       seenMs: (peer: PubKey) => this.seenMs(peer),
     };
     this.files = options.openFiles?.(base);
-    const parts = { ...base, files: this.files };
-    this.holdings = new Holdings(parts);
+    this.holdings = new Holdings(base);
+    this.handover = new Handover({ ...base, files: this.files });
+    const parts = { ...base, files: this.files, holdings: this.holdings, handover: this.handover };
+    this.custody = new Custody(parts);
     this.childCuts = new ChildCuts(parts);
-    this.roles = new RoleChanges({ ...parts, childCuts: this.childCuts });
-    this.lifecycle = new Lifecycle({
-      ...parts,
-      holdings: this.holdings,
-      isOutside: (root) => this.departures.isOutside(root),
-    });
-    this.departures = new Departures({ ...parts, holdings: this.holdings, lifecycle: this.lifecycle });
+    this.roles = new RoleChanges({ ...parts, childCuts: this.childCuts, rescue: new Rescue(parts) });
+    this.lifecycle = new Lifecycle({ ...parts, isOutside: (root) => this.departures.isOutside(root) });
+    this.departures = new Departures({ ...parts, lifecycle: this.lifecycle });
     this.returns = new Returns({ ...parts, name: this.name });
     this.clockRepair = new ClockRepair({
       ...parts,
@@ -226,7 +248,16 @@ export class NodeParts {
     this.diagnosis = new Diagnosis({ ...parts, departures: this.departures, warnings: this.warnings });
     this.exporter = new Exporter({ ...parts, addressBook: (store) => this.reach.addressList(store) });
     this.importer = new Importer(parts);
-    this.admissions = new Admissions({ ...parts, events: this.events });
+    this.admissions = new Admissions({
+      ...parts,
+      events: this.events,
+      onAdmitted: async (root, { peer, level }) => {
+        if (level === 0) return;
+        await Promise.all(
+          [root, ...this.catalog.below(root)].map((store) => this.allowFiles(store, { newcomer: peer })),
+        );
+      },
+    });
     this.factory = new StoreFactory({
       ...parts,
       name: this.name,
@@ -252,6 +283,11 @@ export class NodeParts {
   seenMs(peer: PubKey): number {
     const live = this.connector.sessionsWith(peer);
     return Math.max(this.lastSeen.ms(peer), ...live.map(({ lastHeardMs }) => lastHeardMs));
+  }
+
+  /** See `Upgrades.allowFiles`. A node without files has no use for it. */
+  async allowFiles(store: Store, how?: { newcomer: PubKey }): Promise<void> {
+    if (this.files !== undefined) await this.upgrades.allowFiles(store, how);
   }
 
   /** Closes the sessions, then the transport, then the stores. */
@@ -333,13 +369,13 @@ export class NodeParts {
     const about = { storeId: store.id, peer };
     if (change === "started") {
       limitHold(store);
-      this.files?.noteMember(store);
       this.events.publish({ kind: "peer-connected", text: `${name} is connected`, ...about });
     }
     if (change === "ended" && this.connector.session(store, peer) === undefined)
       this.events.publish({ kind: "peer-disconnected", text: `${name} has disconnected`, ...about });
     if (change !== "same") return;
     void this.peerStates.note(session);
+    void this.allowFiles(store);
     this.events.publish({ kind: "synced", text: `in sync with ${name}`, ...about });
     void this.membership.endRecovery(store).catch(() => undefined);
   }

@@ -1,18 +1,23 @@
 /** A node: many stores with one identity, kept in sync with their other members. Service. The runtime and the API use it. */
 import { bytesKey, equalBytes, LatticeError, type PubKey, toHex } from "@lattice/model";
 import {
+  ownRole,
   verifyStore,
   type RebuiltLog,
   type Store,
   type UpkeepOptions,
   type Verification,
 } from "@lattice/kernel";
-import type { Files } from "@lattice/files";
+import type { Files, StoreFiles } from "@lattice/files";
 import type { StoreType } from "@lattice/store";
 import type { Receipt } from "@lattice/sync";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
 import type { Exporter } from "./exporter.ts";
 import type { Importer } from "./importer.ts";
+import type { Custody } from "./custody/custody.ts";
+import { familyOf, type Family } from "./custody/family.ts";
+import type { Risk } from "./custody/risk.ts";
+import type { FetchModes } from "./fetch-modes.ts";
 import type { NodeEvents } from "./events.ts";
 import { nodeFigures, type NodeFigures } from "./figures.ts";
 import type { MadeInvite, NewInvite } from "./invites.ts";
@@ -38,6 +43,10 @@ export class Node implements AsyncDisposable {
   readonly events: NodeEvents;
   /** Tracks which members hold which writes. */
   readonly holdings: Holdings;
+  /** Tracks who holds a store together with its children and its files. */
+  readonly custody: Custody;
+  /** Says when this node fetches files. */
+  readonly fetchModes: FetchModes;
   /** Explains why sync with a member fails. */
   readonly diagnosis: Diagnosis;
   /** Pauses writes after a lost disk. */
@@ -59,6 +68,8 @@ export class Node implements AsyncDisposable {
     const parts = (this.#parts = new NodeParts(options));
     this.events = parts.events;
     this.holdings = parts.holdings;
+    this.custody = parts.custody;
+    this.fetchModes = parts.fetchModes;
     this.diagnosis = parts.diagnosis;
     this.returns = parts.returns;
     this.roles = parts.roles;
@@ -92,6 +103,11 @@ export class Node implements AsyncDisposable {
 
   get self(): PubKey {
     return this.#parts.options.signer.publicKey;
+  }
+
+  /** The time of this node's clock. */
+  get nowMs(): number {
+    return this.#parts.options.clock.now();
   }
 
   get name(): string {
@@ -197,6 +213,7 @@ export class Node implements AsyncDisposable {
   async createStore(options: NewStore): Promise<Entry> {
     const entry = await this.#parts.factory.create(options);
     if (entry.store !== undefined) await this.#parts.childCuts.follow(entry.store);
+    if (entry.store !== undefined) await this.#parts.allowFiles(entry.store);
     return entry;
   }
 
@@ -248,11 +265,38 @@ export class Node implements AsyncDisposable {
   }
 
   /**
-   * Removes this node's copy of a root store and those below it, without any check. The node stays a member, so
-   * `join` brings the copy back.
+   * Removes this node's copy of a root store and those below it. The node stays a member, so `join` brings the copy back.
+   * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing.
    */
-  forget(root: Entry): Promise<void> {
-    return this.#parts.stores.remove(this.#parts.catalog.subtree(root));
+  forget(root: Entry, { force = true } = {}): Promise<Risk[]> {
+    const { handover, stores, catalog } = this.#parts;
+    const isSafe =
+      force ||
+      (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
+      this.lifecycle.closureOf(root)?.kind === "destroyed";
+    return handover.release(root, { force: isSafe, letGo: () => stores.remove(catalog.subtree(root)) });
+  }
+
+  /** A store and all below it that are not destroyed. */
+  familyOf(store: Store): Family {
+    return familyOf(this.#parts.catalog, store);
+  }
+
+  /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
+  async filesToWrite(store: Store): Promise<StoreFiles> {
+    if (this.files === undefined)
+      throw new LatticeError("unimplemented", "this node keeps no files: use another member");
+    const files = await this.files.of(store);
+    if (store.replica.whyArchived !== "")
+      throw new LatticeError("failed-precondition", store.replica.whyArchived);
+    await store.rebuilt();
+    if (ownRole(store.replica) === "reader")
+      throw new LatticeError(
+        "permission-denied",
+        "this member may only read the store: ask an admin for the role writer",
+      );
+    await this.#parts.upgrades.assertMayUseFiles(store, { isFirst: () => files.referenced().length === 0 });
+    return files;
   }
 
   /** Compares a store with every member and exchanges what differs. */

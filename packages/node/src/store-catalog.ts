@@ -12,6 +12,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { weaver } from "@lattice/proto";
 import type { StoreRow } from "./inventory.ts";
 
 /** A store of this node, open or not. */
@@ -116,6 +117,16 @@ export class StoreCatalog {
     return root;
   }
 
+  /** Whether a child of `parent`, or a store above it, is destroyed. This node need not have the child. */
+  isDestroyed(child: Hash, parent: StoreRow): boolean {
+    const members = this.rootAbove(parent)?.store?.system;
+    if (members?.hasLevelOps() !== true) return false;
+    const hashes = [child];
+    for (let row: StoreRow | undefined = parent; row; row = this.parentOf(row)?.row)
+      hashes.push(row.genesisHash);
+    return hashes.some((hash) => members.statusOf(hash)?.status === weaver.Status.DESTROYED);
+  }
+
   /** A store and all below it, parents before their children. */
   subtree(top: Entry): Entry[] {
     return this.#descendants(bytesKey(top.row.genesisHash), [top]);
@@ -150,6 +161,13 @@ export class StoreCatalog {
     const own = store?.system.name() ?? name ?? "";
     if (own !== "" || row.parentHash === undefined) return own;
     return this.parentOf(row)?.store?.system.child(row.genesisHash)?.alias ?? "";
+  }
+
+  /** Such as `team/photos`. */
+  pathOf(entry: Entry): string {
+    const name = this.nameOf(entry) || formatStoreId(entry.row.id).slice(0, 8);
+    const parent = this.parentOf(entry.row);
+    return parent === undefined ? name : `${this.pathOf(parent)}/${name}`;
   }
 
   /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */

@@ -24,7 +24,7 @@ import {
   storeIdOf,
   toHex,
 } from "@lattice/model";
-import { weaver } from "@lattice/proto";
+import type { weaver } from "@lattice/proto";
 import {
   openStoreAt,
   parseGenesis,
@@ -141,16 +141,26 @@ export class Stores {
       if (above?.store !== parent) return;
       if (this.#catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias))
         continue;
-      if (this.#isDestroyed(genesisHash, above.row)) continue;
+      if (this.#catalog.isDestroyed(genesisHash, above.row)) continue;
       const genesis = { body: genesisBody, signature: genesisSignature };
-      if (!isChildOf(parent, genesis)) continue;
-      const { isReturning: isParentReturning, returnedMs = 0 } = above.row;
-      const wasHere =
-        parseOffered(genesis).createdMs < returnedMs || this.#inventory.wasDeleted(storeIdOf(genesisHash));
-      const isReturning = wasHere || isParentReturning;
-      const entry = await this.begin(genesis, { inviter: undefined, isReturning }).catch(() => undefined);
+      const entry = await this.adopt(parent, genesis).catch(() => undefined);
       if (entry?.store !== undefined) await this.adoptChildren(entry.store);
     }
+  }
+
+  /** Creates a child here, wanted or not. If this node may have written to it before, it waits for those writes. */
+  async adopt(parent: Store, genesis: Offered): Promise<Entry> {
+    const { ops, hash, createdMs } = parseOffered(genesis);
+    // Otherwise an admin of one store could add children to another one, or hand out roots.
+    if (!equalBytes(ops.parent, parent.genesisHash))
+      throw new LatticeError("invalid-argument", "the store is a child of another one");
+    const { row } = this.#catalog.entryOf(parent)!;
+    const wasHere = createdMs < (row.returnedMs ?? 0) || this.#inventory.wasDeleted(storeIdOf(hash));
+    const hasOthers = this.#catalog.rootAbove(row)?.row.members.length !== 0;
+    return await this.begin(genesis, {
+      inviter: undefined,
+      isReturning: (wasHere && hasOthers) || row.isReturning,
+    });
   }
 
   /** Closes stores and deletes their files. A crash after the inventory has changed leaves files that are ignored. */
@@ -172,15 +182,6 @@ export class Stores {
       this.#options.placeOf(row.id).remove?.();
       this.#catalog.remove(row.id);
     }
-  }
-
-  #isDestroyed(child: Hash, parent: StoreRow): boolean {
-    const members = this.#catalog.rootAbove(parent)?.store?.system;
-    if (members?.hasLevelOps() !== true) return false;
-    const hashes = [child];
-    for (let row: StoreRow | undefined = parent; row; row = this.#catalog.parentOf(row)?.row)
-      hashes.push(row.genesisHash);
-    return hashes.some((hash) => members.statusOf(hash)?.status === weaver.Status.DESTROYED);
   }
 
   /** Judges intentions again in all stores below a root whose members changed. */
@@ -467,13 +468,4 @@ function parseOffered(genesis: Offered) {
   if (typeof intention === "string")
     throw new LatticeError("invalid-argument", "a store begins with a genesis");
   return { hash: intention.hash, ops: parseGenesis(intention), createdMs: hlcToMs(intention.timestamp) };
-}
-
-/** Otherwise an admin of one store could add children to another one, or hand out roots. */
-function isChildOf(parent: Store, genesis: Offered): boolean {
-  try {
-    return equalBytes(parseOffered(genesis).ops.parent, parent.genesisHash);
-  } catch {
-    return false;
-  }
 }

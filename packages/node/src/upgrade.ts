@@ -3,7 +3,7 @@
  * `STORE_LEVEL`). An admin raises both, but some members may have software that is too old. Service.
  */
 import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
-import { STORE_LEVEL, type Store } from "@lattice/kernel";
+import { assertMayUseSchema, STORE_LEVEL, type Store } from "@lattice/kernel";
 import { mayAdminister, roleName } from "@lattice/systemstore";
 import type { Inventory } from "./inventory.ts";
 import type { Membership } from "./membership.ts";
@@ -71,8 +71,54 @@ export class Upgrades {
       ...(schema.to > schema.from && { schema: schema.to }),
       ...(level.to > level.from && { level: level.to }),
     });
-    for (const child of this.#options.catalog.below(store)) await this.#raiseLevel(child, level.to);
+    for (const child of this.#options.catalog.below(store)) {
+      await this.#raiseLevel(child, level.to);
+      await this.allowFiles(child);
+    }
     return upgrade;
+  }
+
+  /**
+   * Raises a store to the schema that its files need, if this node is an admin and all members support it. Writers can then
+   * store files while no admin is online. `newcomer` has not told its schemas yet, but is new enough. Never rejects.
+   */
+  async allowFiles(store: Store, { newcomer }: { newcomer?: PubKey } = {}): Promise<void> {
+    const { self, catalog, membership } = this.#options;
+    try {
+      const schema = store.type.files?.schema ?? 1;
+      const members = membership.of(store);
+      if (store.system.schemaNow() >= schema || !mayAdminister(members.roleNow(self))) return;
+      // The only member raises it with its first file.
+      if (members.memberCount() < 2 || store.replica.whyArchived !== "") return;
+      const root = catalog.rootOf(store)?.store;
+      const isAgreed = root?.type === store.type && root.system.schemaNow() >= schema;
+      const isReady = (peer: PubKey): boolean =>
+        (newcomer !== undefined && equalBytes(peer, newcomer)) ||
+        this.#readiness(store, peer, { schema, level: 0 }) === "ready";
+      if (isAgreed || membership.peersOf(store).every(isReady)) await store.raise({ schema });
+    } catch {
+      // The store cannot be written now. The next sync or upload tries again.
+    }
+  }
+
+  /** Throws `failed-precondition` if a first file would pause a member that no admin has decided about. */
+  async assertMayUseFiles(store: Store, { isFirst }: { isFirst: () => boolean }): Promise<void> {
+    const { membership } = this.#options;
+    const schema = store.type.files?.schema ?? 1;
+    await this.allowFiles(store);
+    const isAgreed = store.system.schemaNow() >= schema;
+    if (isAgreed && store.system.levelNow() > 0) return;
+    const old = membership.peersOf(store).filter((peer) => {
+      const level = this.#options.inventory.software(peer)?.level;
+      return (schema > 1 && level === 0) || this.#readiness(store, peer, { schema, level: 0 }) === "waiting";
+    });
+    if (old.length === 0 || (isAgreed && !isFirst()))
+      return assertMayUseSchema(store.replica, store.type.type, schema);
+    const names = old.map((peer) => membership.labelOf(store, peer)).join(", ");
+    throw new LatticeError(
+      "failed-precondition",
+      `files need a newer Lattice on ${names}: update it there, or an admin can run "store upgrade" to go on without`,
+    );
   }
 
   /** Raises the level of stores that were created while another admin upgraded their root. */

@@ -1,11 +1,12 @@
 /** Lists problems that need attention, one line each: for the whole node, and for the users of one store. */
-import { durationText, formatStoreId, FUTURE_MS_MAX, type PubKey } from "@lattice/model";
+import { durationText, formatStoreId, FUTURE_MS_MAX, type Clock, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { clockText, type ClockDifference } from "./clock-check.ts";
 import { mayAdminister } from "@lattice/systemstore";
 import type { ClockRepair } from "./clock-repair.ts";
 import { secondUses } from "./invites.ts";
 import { WAIT_MS_MAX } from "./limits.ts";
+import { CutWork } from "./members/cut-work.ts";
 import type { Departures } from "./members/departures.ts";
 import type { Membership } from "./membership.ts";
 import type { PeerStates } from "./peer-states.ts";
@@ -24,8 +25,10 @@ export class Warnings {
   readonly #clockRepair: ClockRepair;
   readonly #returns: Returns;
   readonly #departures: Departures;
+  readonly #cutWork: CutWork;
 
   constructor(options: {
+    clock: Clock;
     catalog: StoreCatalog;
     clocks: RootClocks;
     membership: Membership;
@@ -41,6 +44,7 @@ export class Warnings {
     this.#clockRepair = options.clockRepair;
     this.#returns = options.returns;
     this.#departures = options.departures;
+    this.#cutWork = new CutWork(options);
   }
 
   ofNode(): string[] {
@@ -55,7 +59,11 @@ export class Warnings {
               ...this.#secondUsesOf(store),
               ...this.ofIdentity(store),
               ...(store.parent === undefined
-                ? [...this.#removalOf(store), ...this.#cutAdmissionsOf(store)]
+                ? [
+                    ...this.#removalOf(store),
+                    ...this.#cutAdmissionsOf(store),
+                    ...this.#cutWorkOf(store, { isBrief: false }),
+                  ]
                 : []),
             ];
       const problems = [...problemsOf(entry), ...ofOpen(entry)];
@@ -67,7 +75,12 @@ export class Warnings {
 
   /** Why writes to a store do not reach others, or those of others do not show here. */
   ofStore(store: Store): string[] {
-    return [...this.#removalOf(store), ...this.ofClocks(store)];
+    return [...this.#removalOf(store), ...this.#cutWorkOf(store, { isBrief: true }), ...this.ofClocks(store)];
+  }
+
+  #cutWorkOf(store: Store, how: { isBrief: boolean }): string[] {
+    const catalog = this.#catalog;
+    return this.#cutWork.warnings(catalog.rootOf(store)?.store, () => [store, ...catalog.below(store)], how);
   }
 
   ofClocks(store: Store): string[] {

@@ -66,11 +66,9 @@ async function* streamOf(parts: readonly { data: Uint8Array }[]): AsyncIterable<
 }
 
 describe("files between members", () => {
-  it("need an upgrade, are fetched on demand or always, and reach neither other stores nor removed members", async () => {
+  it("need no upgrade, are fetched on demand or always, and reach neither other stores nor removed members", async () => {
     const ann = await founder();
     const ben = await guestOf(ann, "reader");
-    await expect(put(ann, "a")).rejects.toThrow('an admin can run "store upgrade"');
-    await ann.client.store.upgrade({ store });
     const file = await put(ann, "a");
     await ben.client.store.sync({ store });
     expect(await ben.client.store.listFiles({ store })).toMatchObject({ fileCount: 1, storedSize: 0n });
@@ -97,7 +95,6 @@ describe("files between members", () => {
 
   it("are waited for, and handed over before a member leaves", async () => {
     const ann = await founder();
-    await ann.client.store.upgrade({ store });
     const ben = await guestOf(ann);
     const waited = await put(ben, "a");
     expect((await ben.client.store.wait({ store, files: [waited] })).holders).toHaveLength(2);
@@ -117,15 +114,16 @@ describe("files between members", () => {
 
   it("keep a removed member from deleting the only copy by accident", async () => {
     const ann = await founder();
-    await ann.client.store.upgrade({ store });
     const ben = await guestOf(ann);
     await put(ben, "a");
     await ben.node.holdings.wait(ben.node.open(store), (holders) => holders.length === 2, {
       timeoutMs: 60_000,
     });
-    await ann.client.store.revoke({ store, member: toHex(ben.node.self) });
+    await ann.client.store.revoke({ store, member: toHex(ben.node.self), force: true });
     await expect.poll(async () => (await ben.client.store.resolve({ store })).status, SOON).toBe("removed");
-    await expect(ben.client.store.delete({ store })).rejects.toThrow("some files");
+    await expect(ben.client.store.delete({ store })).rejects.toThrow(
+      '1 file in "s" (a) may exist only on this node',
+    );
   });
 });
 

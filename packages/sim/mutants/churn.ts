@@ -190,8 +190,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "leaves-before-sync",
     file: "packages/node/src/members/departures.ts",
-    find: " || stores.some((each) => !each || holdings.hasUnsentWrites(each))",
-    replace: "",
+    find: "if (isHandedOver !== true) return",
+    replace: "if (isHandedOver === false) return",
     about: "a member leaves before another one has its writes",
   },
   {

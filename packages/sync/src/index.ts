@@ -5,7 +5,7 @@ export { acceptSession, REMOVED, type AcceptOptions } from "./accept.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
 export { REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
 export { probeMembership } from "./probe.ts";
-export { decodeReceipt, mayOmitTips, type Receipt } from "./receipts/receipt.ts";
+export { decodeReceipt, fitTips, isWithdrawal, mayOmitTips, type Receipt } from "./receipts/receipt.ts";
 export { ReceiptExchange } from "./receipts/receipt-exchange.ts";
 export {
   SyncSession,

@@ -59,7 +59,10 @@ export const lifecycleCommands: readonly Command[] = [
     group: "store",
     summary: "Delete this node's copy of a store that is destroyed, left or not wanted here",
     positionals: STORE,
-    flags: [YES, { name: "force", help: "delete it even if some writes may exist only on this node" }],
+    flags: [
+      YES,
+      { name: "force", help: "delete it even if some writes or files may exist only on this node" },
+    ],
     run: deleteCopy,
   },
   {

@@ -33,13 +33,16 @@ export const receiptCommands: readonly Command[] = [
     path: ["store", "wait"],
     json: "WaitReply",
     group: "store",
-    summary: "Wait until a member, a number of members, or all have this node's writes",
+    summary:
+      "Wait until a member, a number of members, or all have this node's writes and files, also in child stores",
     positionals: [{ name: "who", optional: true }],
     flags: [WAIT_TIMEOUT_FLAG],
     async run(context, args) {
       const timeoutMs = waitTimeoutMs(args.value("wait-timeout"));
       const request = { store: storeKey(await context.store()), members: [...args.list("who")], timeoutMs };
-      context.output.show("WaitReply", await waitFor(context, request), () => []);
+      const reply = await waitFor(context, request);
+      for (const text of reply.warnings) context.output.warn(text);
+      context.output.show("WaitReply", reply, () => []);
     },
   },
 ];

@@ -41,7 +41,10 @@ export const roleCommands: readonly Command[] = [
     group: "peer",
     summary: "Remove a member; only its writes that this node has keep their effect",
     positionals: [{ name: "member", completes: "member" }],
-    flags: CUT_FLAGS,
+    flags: [
+      ...CUT_FLAGS,
+      { name: "force", help: "do not fetch the files and child stores that only the member holds" },
+    ],
     run: (context, args) => changeRole(context, args, undefined),
   },
   {
@@ -69,7 +72,7 @@ async function changeRole(context: Context, args: CommandArguments, role: string
     const request = { store: storeKey(store), member, sinceMs: BigInt(sinceMs), keepAdmitted, dryRun };
     return (
       role === undefined
-        ? client.store.revoke(request, { signal })
+        ? client.store.revoke({ ...request, force: args.has("force") }, { signal })
         : client.store.setRole({ ...request, role }, { signal })
     ).catch(explainOlderNode);
   };
@@ -84,6 +87,8 @@ async function changeRole(context: Context, args: CommandArguments, role: string
     return output.note("nothing has changed yet");
   }
   if (!args.has("yes")) await assertReversible(await send(args.text("member"), true), { keepAdmitted });
+  if (role === undefined && !args.has("force"))
+    context.progress("fetching what only the member holds; to remove it at once, cancel and add --force");
   await writeToRoot(context, { store, args }, async () => show(await send(args.text("member"), false)));
 }
 
@@ -116,6 +121,8 @@ async function readmit(context: Context, args: CommandArguments): Promise<void> 
     const reply = await client.store.readmit(request, { signal }).catch(explainOlderNode);
     const { roleText } = await import("../print/role-change.ts");
     output.show("RoleReply", reply, () => [roleText(reply)]);
-    output.note("its writes count again as soon as it has heard of this; those that were cut stay cut");
+    output.note(
+      "its writes count again as soon as it has heard of this; those that were cut stay cut, and its node says which",
+    );
   });
 }

@@ -109,7 +109,7 @@ export const storeCommands: readonly Command[] = [
     path: ["store", "verify"],
     json: "VerifyReply",
     group: "store",
-    summary: "Check the log and the state, and compare them with other members",
+    summary: "Check the log, the state and the files, also of child stores, and compare with other members",
     run: verifyStore,
   },
   {

@@ -11,7 +11,7 @@ const FORMAT: Flag = {
 export const transferCommands: readonly Command[] = [
   {
     path: ["store", "export"],
-    json: { text: '{"file", "format", "total_count", "bytes"}' },
+    json: { text: '{"file", "format", "total_count", "bytes"}, and "missing" if it lacks something' },
     group: "store",
     summary: "Save the store and its child stores as a signed file, or its keys as .jsonl or .csv",
     positionals: [{ name: "file" }],
@@ -19,6 +19,7 @@ export const transferCommands: readonly Command[] = [
       FORMAT,
       { name: "since", value: "FILE", help: "signed: only what is new since this earlier export" },
       { name: "accept-ahead", help: "signed: export even if unsent writes are dated ahead" },
+      { name: "accept-incomplete", help: "signed: succeed even if the export lacks a child store or a file" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
       { name: "force", help: "replace FILE if it exists" },
     ],

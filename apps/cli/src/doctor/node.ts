@@ -32,7 +32,16 @@ export async function examineNode(context: Context): Promise<Finding[]> {
   const status = await client.node.getStatus({}, { signal });
   const { stores } = await client.store.list({}, { signal });
   const ofStores = await Promise.all(stores.map((store) => examineStore(client, store, signal)));
-  return [...examineStatus(status), ...ofStores.flat()];
+  const findings = examineStatus(status);
+  for (const [at, store] of stores.entries()) {
+    context.progress(`reading the files of ${oneLine(store.name) || shortHex(store.id)}`);
+    const ofFiles = await examineFiles(client, store, signal);
+    findings.push(
+      ...ofStores[at]!.filter(({ verdict }) => verdict !== "ok" || ofFiles.length === 0),
+      ...ofFiles,
+    );
+  }
+  return findings;
 }
 
 function examineStatus(status: daemon.NodeStatus): Finding[] {
@@ -83,6 +92,7 @@ async function examineStore(
   const clock = status.warnings.length > 0 ? [] : ofClock(name, page.intentions);
   const faults = [
     ...ofStatus(name, status),
+    ...ofCopies(name, status),
     ...ofForks(name, peers),
     ...ofOwners(name, store, peers),
     ...ofPeers(name, store, peers),
@@ -91,6 +101,36 @@ async function examineStore(
   return faults.length > 0
     ? faults
     : [ok(name, `${counted(status.intentionCount, "intention")}, ${counted(status.memberCount, "member")}`)];
+}
+
+async function examineFiles(
+  client: LatticeClient,
+  store: daemon.Store,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  if (store.problem !== "" || store.status === "destroyed") return [];
+  const name = `store ${oneLine(store.name) || shortHex(store.id)}`;
+  try {
+    const { problems, warnings } = await client.store.checkFiles({ store: storeKey(store) }, { signal });
+    return [
+      ...problems.map((text) => problem(name, oneLine(text), "")),
+      ...warnings.map((text) => warning(name, oneLine(text), "")),
+    ];
+  } catch (error) {
+    if (LatticeError.from(error).code !== "unimplemented") throw error;
+    return [warning(name, "the running node is too old to check files", "restart it with this version")];
+  }
+}
+
+/** Recent writes are often only here for a moment, so this names only what lasts: files, and stores that nobody else keeps. */
+function ofCopies(name: string, { receipts, store }: daemon.StoreStatus): Finding[] {
+  if (receipts === undefined || receipts.members.length === 0) return [];
+  const isAlone = receipts.members.every(({ absent }) => absent);
+  if (isAlone)
+    return [warning(name, "no other member keeps this store", 'run "store sync-children" on another member')];
+  if (receipts.onlyHereFileCount === 0 || store?.parentId.length !== 0) return [];
+  const text = `${counted(receipts.onlyHereFileCount, "file")} in it or below it may exist only on this node`;
+  return [warning(name, text, "store wait 2 asks a member for a second copy")];
 }
 
 function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {

@@ -7,8 +7,14 @@ import { shortHex } from "./value.ts";
 
 /** The rows of `store status`: the summary, and the members that need attention. */
 export function copiesRows(reply: daemon.ReceiptsReply, options: RenderOptions): string[][] {
-  const behind = reply.members.filter(({ lackedCount, hasOwnWrites }) => lackedCount !== 0n || !hasOwnWrites);
-  return labelled("copies", [summaryText(reply, options), ...behind.map(memberText)], options);
+  const behind = reply.members.filter(
+    ({ lackedCount, hasOwnWrites, lackedStores }) =>
+      lackedCount !== 0n || !hasOwnWrites || lackedStores.length > 0,
+  );
+  return [
+    ...labelled("copies", [summaryText(reply, options), ...behind.map(memberText)], options),
+    ...labelled("children", reply.children.map(childText), options),
+  ];
 }
 
 export function receiptLines(reply: daemon.ReceiptsReply, options: RenderOptions): string[] {
@@ -18,6 +24,7 @@ export function receiptLines(reply: daemon.ReceiptsReply, options: RenderOptions
   return alignRows([
     ...labelled("copies", [summaryText(reply, options)], options),
     ...labelled("members", reply.members.map(memberText), options),
+    ...labelled("children", reply.children.map(childText), options),
     ...labelled(
       "stable",
       stable.length === 0 ? ["no write is confirmed by all active members"] : stable,
@@ -27,14 +34,20 @@ export function receiptLines(reply: daemon.ReceiptsReply, options: RenderOptions
 }
 
 function summaryText(
-  { summary, unconfirmedCount, onlyHereFileCount }: daemon.ReceiptsReply,
+  { summary, unconfirmedCount, onlyHereFileCount, lostFileCount }: daemon.ReceiptsReply,
   { paint = plainPaint }: RenderOptions,
 ): string {
-  return unconfirmedCount > 0n || onlyHereFileCount > 0 ? paint("warning", summary) : summary;
+  return unconfirmedCount > 0n || onlyHereFileCount + lostFileCount > 0
+    ? paint("warning", escapeText(summary))
+    : escapeText(summary);
 }
 
 function memberText({ name, peer, summary, away }: daemon.MemberReceipt): string {
-  return `${nameOf(name, peer)} ${summary}${away ? " (away)" : ""}`;
+  return `${nameOf(name, peer)} ${escapeText(summary)}${away ? " (away)" : ""}`;
+}
+
+function childText({ path, summary }: daemon.ChildCopies): string {
+  return escapeText(`${path}: ${summary}`);
 }
 
 function nameOf(name: string, key: Uint8Array): string {

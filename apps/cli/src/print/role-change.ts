@@ -21,6 +21,7 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
   const sections: Readonly<Record<string, readonly string[]>> = {
     since: options.sinceMs === 0 ? [] : [new Date(options.sinceMs).toISOString()],
     writes: writeTexts(reply, options),
+    ...(options.isDone ? { fetched: reply.atRisk.map(oneLine) } : { "at risk": riskTexts(reply) }),
     "no cut": reply.uncutChildren.map(
       (child) => `${oneLine(child)}: writes of ${name} count until an admin that holds this store has synced`,
     ),
@@ -55,6 +56,12 @@ function writeTexts(reply: daemon.RoleReply, { isDone, sinceMs }: RoleChangeOpti
   );
   const mayWrite = reply.roleTo !== "" && reply.roleTo !== "reader";
   return [...texts, mayWrite ? `any others count with the role ${reply.roleTo}` : "any others are cut"];
+}
+
+function riskTexts(reply: daemon.RoleReply): string[] {
+  if (reply.atRisk.length === 0) return [];
+  const remedy = `only ${labelOf(reply)} may hold that, so the revocation fetches it first; if it cannot, it needs --force`;
+  return [...reply.atRisk.map(oneLine), remedy];
 }
 
 function admittedText(member: daemon.AdmittedMember, { keepAdmitted, isDone }: RoleChangeOptions): string {

@@ -1,7 +1,7 @@
 /** Implements `store export`. */
 import { existsSync, realpathSync } from "node:fs";
 import { verifyExport } from "@lattice/api/backup";
-import { counted, utf8 } from "@lattice/model";
+import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
@@ -20,6 +20,8 @@ interface Part {
   readonly data: Uint8Array;
   /** Intentions or keys so far. */
   readonly count: number;
+  /** What a signed export lacks. */
+  readonly missing?: readonly string[];
 }
 
 export async function exportStore(context: Context, args: CommandArguments): Promise<void> {
@@ -29,8 +31,12 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
   checkFlags(format, args);
   const parts = format === "lattice" ? signedParts(context, args) : plainParts(context, args, format);
   const total = { count: 0, bytes: 0 };
+  const missing: string[] = [];
   async function* counting(): AsyncGenerator<Uint8Array> {
-    for await (const { data, count } of parts) {
+    for await (const { data, count, missing: lacked = [] } of parts) {
+      missing.push(...lacked);
+      if (lacked.length > 0 && !args.has("accept-incomplete") && existsSync(path))
+        throw incomplete(`the new export would be incomplete, so ${path} stays as it is`);
       total.count = count;
       total.bytes += data.length;
       yield data;
@@ -38,8 +44,24 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
   }
   await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch(explainOldNode);
   const content = counted(total.count, format === "lattice" ? "intention" : "key");
-  if (output.json) output.document({ file: path, format, total_count: total.count, bytes: total.bytes });
+  if (output.json)
+    output.document({
+      file: path,
+      format,
+      total_count: total.count,
+      bytes: total.bytes,
+      ...(missing.length > 0 && { missing }),
+    });
   else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
+  if (missing.length > 0 && !args.has("accept-incomplete"))
+    throw incomplete("the export is written, but incomplete");
+}
+
+function incomplete(what: string): LatticeError {
+  return new LatticeError(
+    "unavailable",
+    `${what}: export again when this node has all child stores and a holder of each file is online, or add --accept-incomplete`,
+  );
 }
 
 function formatOf({ session }: Context, args: CommandArguments): Format {
@@ -63,7 +85,7 @@ async function* signedParts(context: Context, args: CommandArguments): AsyncGene
   for await (const part of (await context.client()).store.export(request, { signal })) {
     for (const text of part.warnings) output.warn(text);
     context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "intention")}`);
-    yield { data: part.data, count: Number(part.intentionCount) };
+    yield { data: part.data, count: Number(part.intentionCount), missing: part.missing };
   }
 }
 

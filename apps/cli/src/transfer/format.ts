@@ -17,7 +17,7 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
 };
 
 const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
-  { flags: ["since", "accept-ahead"], formats: ["lattice"], text: "signed exports" },
+  { flags: ["since", "accept-ahead", "accept-incomplete"], formats: ["lattice"], text: "signed exports" },
   {
     flags: ["key", "value", "prefix", "encoding", "skip-invalid", "restart"],
     formats: ["jsonl", "csv", "tsv"],

@@ -27,11 +27,16 @@ export async function importSigned(context: Context, files: readonly InputFile[]
 /** Says what each file contains. */
 export async function describeSigned(context: Context, files: readonly InputFile[]): Promise<void> {
   for (const verified of await verifyAll(context, files)) {
-    const { stores, exporter, createdMs } = verified.header;
-    const kind = stores.some(({ base }) => base.length > 0) ? "incremental" : "full";
+    const { stores, exporter, createdMs, missing } = verified.header;
+    const kind = stores.some(({ base }) => base.length > 0)
+      ? "incremental"
+      : missing.length > 0
+        ? "incomplete"
+        : "full";
     const origin = `signed by ${toHex(exporter).slice(0, 8)} at ${new Date(Number(createdMs)).toJSON()}`;
     const text = `${verified.file.name} is intact: ${kind} export, ${contentOf(verified.header)}, ${origin}`;
     show(context, verified, { text, newCount: 0 });
+    for (const each of missing) context.output.warn(`${verified.file.name} lacks ${each}`);
   }
 }
 

@@ -13,6 +13,7 @@ import { TextField } from "../parts/text-field.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { toHex } from "../text/hex.ts";
 import { CutPreview } from "./cut-preview.tsx";
+import { shownText } from "../text/shown-text.ts";
 import { memberName } from "./member-name.ts";
 import { isAtLeast, rolesUpTo } from "./roles.ts";
 
@@ -32,6 +33,7 @@ export function RoleDialog({ id, peer, isRevocation, onClose }: RoleDialogProps)
   const [role, setRole] = useState(isRevocation ? "" : peer.role);
   const [since, setSince] = useState<string>();
   const [keepAdmitted, setKeepAdmitted] = useState(false);
+  const [force, setForce] = useState(false);
   const isLower = !isAtLeast(role, peer.role);
   const hasCut = isLower && !peer.self;
   const sinceMs = hasCut && since !== undefined ? msOf(since) : 0;
@@ -43,7 +45,9 @@ export function RoleDialog({ id, peer, isRevocation, onClose }: RoleDialogProps)
       keepAdmitted,
       dryRun,
     };
-    return isRevocation ? lattice.store.revoke(request) : lattice.store.setRole({ ...request, role });
+    return isRevocation
+      ? lattice.store.revoke({ ...request, force })
+      : lattice.store.setRole({ ...request, role });
   };
   const preview = useQuery({
     queryKey: [...keys.store(id), "dry run", toHex(peer.peer), role, sinceMs],
@@ -82,9 +86,31 @@ export function RoleDialog({ id, peer, isRevocation, onClose }: RoleDialogProps)
           {preview.data === undefined ? null : (
             <CutPreview reply={preview.data} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
           )}
+          <AtRisk name={name} texts={preview.data?.atRisk ?? []} force={force} onForce={setForce} />
         </>
       ) : null}
     </ConfirmDialog>
+  );
+}
+
+interface AtRiskProps {
+  readonly name: string;
+  readonly texts: readonly string[];
+  readonly force: boolean;
+  readonly onForce: (force: boolean) => void;
+}
+
+function AtRisk({ name, texts, force, onForce }: AtRiskProps): ReactNode {
+  if (texts.length === 0) return null;
+  return (
+    <>
+      <Notice kind="warning">
+        Only {name} may hold {shownText(texts.join(", "))}. This node fetches that first.
+      </Notice>
+      <CheckField isChecked={force} onChange={onForce}>
+        Revoke at once, even if the team loses that
+      </CheckField>
+    </>
   );
 }
 

@@ -183,10 +183,10 @@ function Verified({ reply }: { readonly reply: daemon.VerifyReply }): ReactNode 
   return (
     <Notice kind={isSound ? "success" : "problem"}>
       {isSound
-        ? `${countOf(reply.intentionCount, "intention")} verified: the state matches the log.`
+        ? `${countOf(reply.intentionCount, "intention")} verified: the state matches the log. ${countOf(reply.childCount, "child store")} and ${countOf(reply.fileCount, "file")} are intact.`
         : "The store has problems."}
       <ul className="plain-list">
-        {reply.problems.map((problem) => (
+        {[...reply.problems, ...reply.warnings].map((problem) => (
           <li key={problem}>{problem}</li>
         ))}
         {reply.peers.map(({ peer, name, verdict }) => (

@@ -94,7 +94,7 @@ function DeleteDialog({ store, onClose }: DialogProps): ReactNode {
     >
       <p>{effect}</p>
       <CheckField isChecked={force} onChange={setForce}>
-        Delete it even if some writes exist only on this node
+        Delete it even if some writes or files exist only on this node
       </CheckField>
     </ConfirmDialog>
   );

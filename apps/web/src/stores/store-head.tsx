@@ -95,7 +95,8 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
 function Copies({ receipts }: { readonly receipts: daemon.ReceiptsReply }): ReactNode {
   const isEverywhere =
     receipts.members.length > 0 && receipts.members.every(({ hasOwnWrites }) => hasOwnWrites);
-  const tone = receipts.unconfirmedCount > 0n ? "conflict" : isEverywhere ? "good" : "plain";
+  const fileCount = receipts.lostFileCount + (receipts.members.length > 0 ? receipts.onlyHereFileCount : 0);
+  const tone = receipts.unconfirmedCount > 0n || fileCount > 0 ? "conflict" : isEverywhere ? "good" : "plain";
   return <span className={`badge badge-${tone}`}>{receipts.summary}</span>;
 }
 

@@ -1,5 +1,4 @@
 /** Implements the methods of `StoreService` for export files. The node never opens a file itself. */
-import type { Store } from "@lattice/kernel";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { daemon, type StoreServiceClient } from "@lattice/proto";
@@ -38,15 +37,24 @@ async function* exportParts(
   signal: AbortSignal,
 ): AsyncIterable<Partial<daemon.ExportPart>> {
   await node.noticeClock();
-  const { header, stores, batches, signer, warnings } = await node.exporter.begin(node.open(store), {
+  const { header, parts, batches, signer, warnings } = await node.exporter.begin(node.open(store), {
     ...options,
     signal,
   });
-  const files = await filesOfExport(node, { header, stores, warnings, since: options.since, signal });
+  const files: AsyncIterable<Uint8Array>[] = [];
+  for (const [at, target] of header.stores.entries()) {
+    const earlier = options.since?.stores.find(({ genesis }) => equalBytes(genesis, target.genesis))?.files;
+    const gathered = await gatherFiles(parts[at]!, { earlier: earlier ?? new Uint8Array(0), signal });
+    target.files = gathered.prefixes;
+    header.missing.push(...gathered.missing);
+    files.push(gathered.blobs);
+  }
+  const { missing } = header;
+  warnings.push(...missing.map((text) => `the export lacks ${text}`));
   const writer = new ExportWriter();
   const totalCount = header.stores.reduce((sum, each) => sum + each.intentionCount, 0n);
   let intentionCount = 0n;
-  yield { data: writer.header(header), totalCount, warnings };
+  yield { data: writer.header(header), totalCount, warnings, missing };
   for await (const batch of batches) {
     intentionCount += BigInt(batch.bodies.length);
     yield { data: writer.batch(batch), intentionCount, totalCount };
@@ -58,35 +66,4 @@ async function* exportParts(
     }
   }
   yield { data: writer.signature(signer), intentionCount, totalCount };
-}
-
-interface BegunExport {
-  readonly header: daemon.ExportHeader;
-  readonly stores: readonly Store[];
-  readonly warnings: string[];
-  readonly since: daemon.ExportHeader | undefined;
-  readonly signal: AbortSignal;
-}
-
-/** Returns the chunks for each store, and notes their files in the header. */
-async function filesOfExport(
-  { files }: Node,
-  { header, stores, warnings, since, signal }: BegunExport,
-): Promise<(AsyncIterable<Uint8Array> | [])[]> {
-  const opened = await Promise.all(stores.map(async (store) => store.type.files && (await files?.of(store))));
-  for (const store of stores) await store.rebuilt();
-  // Fetching takes long, and the states move on meanwhile.
-  const wanted = opened.map((each) => each?.referenced() ?? []);
-  const all: (AsyncIterable<Uint8Array> | [])[] = stores.map(() => []);
-  for (const [at, each] of opened.entries()) {
-    if (each === undefined) continue;
-    const target = header.stores[at]!;
-    const earlier = since?.stores.find(({ genesis }) => equalBytes(genesis, target.genesis))?.files;
-    const wish = { name: target.name, wanted: wanted[at]!, earlier: earlier ?? new Uint8Array(0), signal };
-    const gathered = await gatherFiles(each, wish);
-    target.files = gathered.prefixes;
-    warnings.push(...gathered.warnings);
-    all[at] = gathered.blobs;
-  }
-  return all;
 }

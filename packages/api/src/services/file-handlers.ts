@@ -1,9 +1,9 @@
 /** Implements the methods of `StoreService` for the content of files. The node never opens a client's file itself. */
 import type { FilesStatus, StoreFiles } from "@lattice/files";
-import { assertMayUseSchema, ownRole, type Store } from "@lattice/kernel";
-import { encodeFileRef, isFileRef, LatticeError, type FileRef } from "@lattice/model";
-import type { Node } from "@lattice/node";
-import type { daemon, StoreServiceClient } from "@lattice/proto";
+import type { Store } from "@lattice/kernel";
+import { encodeFileRef, equalBytes, isFileRef, LatticeError, type FileRef } from "@lattice/model";
+import { checkFiles, type Node } from "@lattice/node";
+import { daemon, type StoreServiceClient } from "@lattice/proto";
 import type { Handlers } from "../handlers.ts";
 import { pageOf } from "./list-page.ts";
 import { memberLabel } from "./receipts-reply.ts";
@@ -12,22 +12,35 @@ const NAME_COUNT_MAX = 4;
 
 type FileHandlers = Pick<
   Handlers<StoreServiceClient>,
-  "putChunk" | "putFile" | "readFile" | "listFiles" | "setFileFetching" | "freeFiles"
+  | "putChunk"
+  | "putFile"
+  | "readFile"
+  | "listFiles"
+  | "setFileFetching"
+  | "freeFiles"
+  | "dropFiles"
+  | "checkFiles"
 >;
 
 export function fileHandlers(node: Node): FileHandlers {
   return {
-    putChunk: async ({ store, data }) => ({ hash: await (await writable(node, store)).addBlob(data) }),
-    putFile: async ({ store, size, chunkHashes }) => (await writable(node, store)).addFile(size, chunkHashes),
+    putChunk: async ({ store, data }) => ({
+      hash: await (await node.filesToWrite(node.open(store))).addBlob(data),
+    }),
+    putFile: async ({ store, size, chunkHashes }) =>
+      (await node.filesToWrite(node.open(store))).addFile(size, chunkHashes),
     readFile: (request, { signal }) => readFile(node, request, signal),
     listFiles: (request) => listFiles(node, request),
     setFileFetching: async ({ store, fetch }) => {
       if (fetch !== "always" && fetch !== "on-demand")
         throw new LatticeError("invalid-argument", `cannot fetch files "${fetch}": use always or on-demand`);
-      await (await filesOf(node, node.open(store))).setFetch(fetch);
+      await node.fetchModes.set(node.open(store), fetch);
       return {};
     },
     freeFiles: async ({ store }) => ({ size: BigInt(await (await filesOf(node, node.open(store))).free()) }),
+    dropFiles: (request, { signal }) => dropFiles(node, request, signal),
+    checkFiles: ({ store }, { signal }) =>
+      checkFiles(node.files, node.familyOf(node.open(store)).open[0]!, signal),
   };
 }
 
@@ -42,19 +55,17 @@ export function checkedFile(file: FileRef | undefined): FileRef {
   throw new LatticeError("invalid-argument", "a file needs a hash of 32 bytes and a size of at most 1 GiB");
 }
 
-/** Refuses an upload at once if the write that follows it would be refused. */
-async function writable(node: Node, text: string): Promise<StoreFiles> {
+async function dropFiles(
+  node: Node,
+  { store: text, prefix }: daemon.DropFilesRequest,
+  signal: AbortSignal,
+): Promise<daemon.DropFilesReply> {
   const store = node.open(text);
   const files = await filesOf(node, store);
-  assertInUse(store);
   await store.rebuilt();
-  if (ownRole(store.replica) === "reader")
-    throw new LatticeError(
-      "permission-denied",
-      "this node may only read the store: ask an admin for the role writer",
-    );
-  assertMayUseSchema(store.replica, store.type.type, store.type.files?.schema ?? 1);
-  return files;
+  const hasPrefix = (name: Uint8Array): boolean => equalBytes(name.subarray(0, prefix.length), prefix);
+  const dropped = await files.drop(({ names }) => prefix.length === 0 || names.some(hasPrefix), signal);
+  return { fileCount: dropped.count, size: BigInt(dropped.freedBytes), keptCount: dropped.kept.length };
 }
 
 function assertInUse({ replica: { whyArchived } }: Store): void {
@@ -79,6 +90,9 @@ async function* readFile(
 
 async function listFiles(node: Node, request: daemon.ListFilesRequest): Promise<daemon.ListFilesReply> {
   const store = node.open(request.store);
+  // Its children may have files, and follow its mode.
+  if (store.type.files === undefined)
+    return daemon.ListFilesReply.create({ fetch: node.fetchModes.of(store) });
   const files = await filesOf(node, store);
   await store.rebuilt();
   if (request.refresh) await files.copies.survey(files.referenced());

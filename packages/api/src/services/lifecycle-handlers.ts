@@ -12,7 +12,10 @@ export interface LifecycleHandlers {
   readonly archive: StatusHandler;
   readonly unarchive: StatusHandler;
   readonly destroy: StatusHandler;
-  readonly delete: (request: daemon.DeleteStoreRequest) => Promise<daemon.DeleteStoreReply>;
+  readonly delete: (
+    request: daemon.DeleteStoreRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<daemon.DeleteStoreReply>;
   readonly syncChildren: (request: daemon.SyncChildrenRequest) => Promise<daemon.SyncChildrenReply>;
 }
 
@@ -26,10 +29,8 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
     archive: ({ store }) => setStatus(node, store, "archived"),
     unarchive: ({ store }) => setStatus(node, store, "active"),
     destroy: ({ store }) => setStatus(node, store, "destroyed"),
-    delete: async ({ store, force }) => {
-      const entry = node.resolve(store);
-      if (entry.store !== undefined && !force) await node.holdings.refresh(entry.store);
-      await node.lifecycle.delete(node.resolve(store), { force });
+    delete: async ({ store, force }, { signal }) => {
+      await node.lifecycle.delete(node.resolve(store), { force, signal });
       return {};
     },
     syncChildren: async ({ store, pattern }) => {

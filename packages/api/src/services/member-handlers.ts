@@ -1,22 +1,29 @@
 /** Implements the methods of `StoreService` that change roles. */
 import { LatticeError, type PubKey } from "@lattice/model";
 import { parseRole, type Store } from "@lattice/kernel";
-import type { Node, RoleOutcome } from "@lattice/node";
+import { riskText, type Node, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { Role, roleName } from "@lattice/systemstore";
 import { findMember } from "./find-member.ts";
 import { toReadiness } from "./upgrade-store.ts";
 
 export interface MemberHandlers {
-  readonly setRole: (request: daemon.RoleRequest) => Promise<daemon.RoleReply>;
-  readonly revoke: (request: daemon.RevokeRequest) => Promise<daemon.RoleReply>;
+  readonly setRole: (
+    request: daemon.RoleRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<daemon.RoleReply>;
+  readonly revoke: (
+    request: daemon.RevokeRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<daemon.RoleReply>;
   readonly readmit: (request: daemon.ReadmitRequest) => Promise<daemon.RoleReply>;
 }
 
 export function memberHandlers(node: Node): MemberHandlers {
   return {
-    setRole: async (request) => change(node, request, parseRole(request.role)),
-    revoke: (request) => change(node, request, Role.UNSPECIFIED),
+    setRole: async (request, { signal }) =>
+      change(node, { ...request, force: false }, { role: parseRole(request.role), signal }),
+    revoke: (request, { signal }) => change(node, request, { role: Role.UNSPECIFIED, signal }),
     readmit: async ({ store, member, role }) => {
       const opened = node.open(store);
       const key = keyOf(node, opened, { member, purpose: "readmit" });
@@ -26,7 +33,11 @@ export function memberHandlers(node: Node): MemberHandlers {
   };
 }
 
-async function change(node: Node, request: daemon.RevokeRequest, role: Role): Promise<daemon.RoleReply> {
+async function change(
+  node: Node,
+  request: daemon.RevokeRequest,
+  { role, signal }: { role: Role; signal: AbortSignal },
+): Promise<daemon.RoleReply> {
   await node.noticeClock();
   const store = node.open(request.store);
   const member = keyOf(node, store, {
@@ -38,13 +49,11 @@ async function change(node: Node, request: daemon.RevokeRequest, role: Role): Pr
       "failed-precondition",
       `${request.member} is no longer a member: use "peer readmit"`,
     );
-  const outcome = await node.roles.change(store, {
-    member,
-    role,
-    sinceMs: Number(request.sinceMs) || undefined,
-    keepsAdmitted: request.keepAdmitted,
-    isDryRun: request.dryRun,
-  });
+  const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force } = request;
+  const wish = { member, sinceMs: Number(request.sinceMs) || undefined, keepsAdmitted, isDryRun };
+  const outcome = await (role === Role.UNSPECIFIED
+    ? node.roles.remove(store, { ...wish, force, signal })
+    : node.roles.change(store, { ...wish, role }));
   return toReply(node, store, { member, outcome });
 }
 
@@ -63,7 +72,7 @@ function toReply(
   store: Store,
   { member, outcome }: { member: PubKey; outcome: RoleOutcome },
 ): daemon.RoleReply {
-  const { from, to, cut, raisesFence, outdated } = outcome;
+  const { from, to, cut, raisesFence, outdated, atRisk = [] } = outcome;
   const members = node.membersOf(store);
   return {
     peer: member,
@@ -72,7 +81,7 @@ function toReply(
     roleTo: roleName(to),
     cuts: (cut?.stores ?? []).map((each) => ({
       storeId: each.store.id,
-      name: node.storeName(node.entryOf(each.store)),
+      name: each.name,
       keptCount: BigInt(each.keptCount),
       cutCount: BigInt(each.cutCount),
       elsewhereCount: BigInt(each.elsewhereCount),
@@ -87,6 +96,7 @@ function toReply(
     })),
     openInviteCount: cut?.openInviteCount ?? 0,
     raisesFence,
+    atRisk: atRisk.map(riskText),
     outdated: outdated.map((each) => toReadiness(members, each)),
   };
 }

@@ -8,12 +8,14 @@ import { waiting, type Call } from "./waiting.ts";
 /** The calls that concern only the store that they name. `sync` does not: a node that runs only for it must take the others along. */
 const NEEDS_ONE_STORE = new Set(
   [
-    ["resolve", "status", "describe", "call", "subscribe", "pipeline"],
-    ["wait", "receipts", "listPeers"],
+    ["resolve", "describe", "call", "subscribe", "pipeline"],
     ["history", "log", "floating", "tips", "intention", "forks", "digest", "explain"],
-    ["putChunk", "putFile", "readFile", "listFiles"],
+    ["listPeers", "putChunk", "putFile", "readFile", "listFiles"],
   ].flat(),
 );
+
+/** The calls that also concern the stores below the one that they name. */
+const NEEDS_FAMILY = new Set(["status", "wait", "receipts"]);
 
 /** Returns the handlers of all services of a node, for any transport. */
 export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
@@ -34,5 +36,12 @@ function untilSwitched(node: Node, { isStream, request: { store } }: Call): Prom
 /** While the node starts, a call waits only for the stores that it needs. */
 function untilOpen(node: Node, { name, request }: Call): Promise<void> | undefined {
   if (request.rootsOnly === true) return undefined;
-  return NEEDS_ONE_STORE.has(name) ? node.whenOpen(request.store ?? "") : node.whenStarted();
+  const text = request.store ?? "";
+  if (NEEDS_ONE_STORE.has(name) || request.oneWrite === true) return node.whenOpen(text);
+  return NEEDS_FAMILY.has(name) ? untilFamilyOpen(node, text) : node.whenStarted();
+}
+
+async function untilFamilyOpen(node: Node, text: string): Promise<void> {
+  await node.whenOpen(text);
+  if (node.familyOf(node.open(text)).closed.length > 0) await node.whenStarted();
 }

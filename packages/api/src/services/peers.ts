@@ -22,14 +22,12 @@ import {
 } from "@lattice/systemstore";
 import { findMember } from "./find-member.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
-import { memberSummary } from "./receipts-reply.ts";
+import { toMemberReceipt } from "./receipts-reply.ts";
 
 export function listPeers(node: Node, store: Store, wish: PageWish): daemon.ListPeersReply {
   node.holdings.poll(store);
   const live = new Set(node.livePeers(store).map(bytesKey));
-  const copies = new Map(
-    node.holdings.of(store).members.map((member) => [bytesKey(member.key), memberSummary(member)]),
-  );
+  const copies = copyTexts(node, store);
   const forks = Map.groupBy(store.log.forks(), ({ author }) => bytesKey(author));
   const members = node.membersOf(store);
   const { items, next } = pageOf(members.members(), ({ key }) => key, wish);
@@ -54,6 +52,23 @@ export function listPeers(node: Node, store: Store, wish: PageWish): daemon.List
   });
   const former = wish.cursor.length > 0 ? [] : members.formerMembers();
   return { peers, next, former: former.map((member) => toFormer(members, member)) };
+}
+
+/** By `bytesKey`. A child that is still opening counts as unconfirmed. */
+function copyTexts(node: Node, store: Store): Map<string, string> {
+  if (node.departures.stateOf(store)?.kind === "left") return new Map();
+  const { open, closed } = node.familyOf(store);
+  const children = [
+    ...open.slice(1).map((part) => ({ path: part.path, copies: node.holdings.copies(part.store) })),
+    ...closed.map(({ path }) => ({ path, copies: new Map() })),
+  ];
+  const { members } = node.holdings.of(store);
+  return new Map(
+    members.map((member) => [
+      bytesKey(member.key),
+      toMemberReceipt(member, { children, nowMs: node.nowMs }).summary,
+    ]),
+  );
 }
 
 function outranks(members: SystemState, { admin, member }: { admin: PubKey; member: PubKey }): boolean {

@@ -1,63 +1,73 @@
-/** Describes who holds what of a store. The command line and the page show these texts as they are. */
-import { counted, durationText, toHex } from "@lattice/model";
+/** Puts into words who holds what of a store and those below it. The command line and the page show these texts as they are. */
+import { bytesKey, counted, durationText, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { MemberHolding, Node, StoreHoldings } from "@lattice/node";
-import type { daemon } from "@lattice/proto";
+import type { CustodyReport, MemberHolding, Node, PartReport } from "@lattice/node";
+import { daemon } from "@lattice/proto";
 
-/** A directory of files that cannot be read must not hide the rest of a status. `store files` reports it. */
-export async function onlyHereFileCount(
+const NAMED_STORE_COUNT_MAX = 3;
+
+/** `awayMs` is 0 for the default. */
+export async function receiptsReply(
   node: Node,
   store: Store,
-  how: { asks?: boolean } = {},
-): Promise<number> {
-  return (await node.files?.onlyHereCount(store, how).catch(() => 0)) ?? 0;
-}
-
-/** `awayMs` is 0 for the default. `fileCount` is that of `onlyHereFileCount`. */
-export function receiptsReply(
-  node: Node,
-  store: Store,
-  { awayMs = 0, fileCount }: { awayMs?: number; fileCount: number },
-): daemon.ReceiptsReply {
-  const holdings = node.holdings.of(store, { awayMs: awayMs || undefined });
-  const members = node.membersOf(store);
-  // Members end their sessions before they confirm a step down.
-  const hasLeft = node.departures.stateOf(store)?.kind === "left" && !node.holdings.isOnlyHere(store);
-  const writes = hasLeft ? "the members have all your writes" : storeSummary(holdings, store);
-  const namesFiles = fileCount > 0 && holdings.members.length > 0;
+  { awayMs = 0 } = {},
+): Promise<daemon.ReceiptsReply> {
+  // Members end their sessions with a node that has left, so their receipts say nothing about today.
+  if (node.departures.stateOf(store)?.kind === "left" && node.departures.isHandedOver(store))
+    return daemon.ReceiptsReply.create({ summary: "the members have all your writes" });
+  const report = await node.custody.report(store, { awayMs: awayMs || undefined });
+  const [, ...children] = report.parts;
+  const names = node.membersOf(store);
+  const members = report.holdings.members.map((member) =>
+    toMemberReceipt(member, { children, nowMs: node.nowMs }),
+  );
   return {
-    summary: namesFiles ? `${writes}; ${counted(fileCount, "file")} may exist only on this node` : writes,
-    onlyHereFileCount: fileCount,
-    unconfirmedCount: BigInt(hasLeft ? 0 : holdings.unconfirmedCount),
-    members: holdings.members.map(toMemberReceipt),
-    stableFrontier: holdings.stableFrontier.map(({ author, seq, id }) => ({
+    summary: [writesText(report, members), ...filesTexts(report), ...closedTexts(report)].join("; "),
+    onlyHereFileCount: report.onlyHereFileCount,
+    lostFileCount: report.parts.reduce((sum, part) => sum + part.lostFileCount, 0),
+    unconfirmedCount: BigInt(report.unconfirmedCount),
+    members,
+    children: childrenOf(report),
+    stableFrontier: report.holdings.stableFrontier.map(({ author, seq, id }) => ({
       author,
-      name: members.memberName(author),
+      name: names.memberName(author),
       seq: BigInt(seq),
       id,
     })),
   };
 }
 
-/** Completes a sentence that starts with the member's name. */
-export function memberSummary(member: MemberHolding): string {
-  const { isOnline, activeMs } = member;
-  if (isOnline) return heldText(member);
-  const contact = activeMs === 0 ? "never seen" : `offline for ${durationText(Date.now() - activeMs)}`;
-  return `${heldText(member)}, ${contact}`;
-}
-
 export function memberLabel({ name, key }: Pick<MemberHolding, "name" | "key">): string {
   return name || toHex(key).slice(0, 8);
 }
 
-function toMemberReceipt(member: MemberHolding): daemon.MemberReceipt {
-  const { key, name, lackedCount, hasOwnWrites, isOnline, activeMs, isAway } = member;
+/** Its `summary` completes a sentence that starts with the member's name. */
+export function toMemberReceipt(
+  member: MemberHolding,
+  { children, nowMs }: { children: readonly Pick<PartReport, "path" | "copies">[]; nowMs: number },
+): daemon.MemberReceipt {
+  const { key, name, isOnline, activeMs, isAway } = member;
+  const mapKey = bytesKey(key);
+  let { lackedCount, hasOwnWrites } = member;
+  const [absent, unconfirmed] = [[], []] as [string[], string[]];
+  for (const { path, copies } of lackedCount === undefined ? [] : children) {
+    const copy = copies.get(mapKey);
+    if (copy?.lackedCount === undefined) (copy?.isAbsent === true ? absent : unconfirmed).push(path);
+    lackedCount! += copy?.lackedCount ?? 0;
+    hasOwnWrites &&= copy?.hasOwnWrites === true;
+  }
+  const stores = [...listed("does not keep", absent), ...listed("has not confirmed", unconfirmed)];
+  const held =
+    stores.length > 0 && lackedCount === 0 ? [] : [heldText({ ...member, lackedCount, hasOwnWrites })];
+  const contact =
+    activeMs === 0 ? "never seen" : `offline for ${durationText(Math.max(0, nowMs - activeMs))}`;
   return {
     peer: key,
     name,
-    summary: memberSummary(member),
+    summary: [...held, ...stores, ...(isOnline ? [] : [contact])].join(", "),
     ...(lackedCount !== undefined && { lackedCount: BigInt(lackedCount) }),
+    lackedStores: [...absent, ...unconfirmed],
+    absent: member.isAbsent,
     hasOwnWrites,
     live: isOnline,
     activeMs: BigInt(Math.floor(activeMs)),
@@ -65,7 +75,13 @@ function toMemberReceipt(member: MemberHolding): daemon.MemberReceipt {
   };
 }
 
-function heldText({ lackedCount, isOutdated, hasOwnWrites }: MemberHolding): string {
+function listed(verb: string, paths: readonly string[]): string[] {
+  if (paths.length > NAMED_STORE_COUNT_MAX) return [`${verb} ${paths.length} child stores`];
+  return paths.length === 0 ? [] : [`${verb} ${paths.map((path) => `"${path}"`).join(" and ")}`];
+}
+
+function heldText({ lackedCount, isAbsent, isOutdated, hasOwnWrites }: MemberHolding): string {
+  if (isAbsent) return "does not keep this store";
   if (lackedCount === undefined)
     return `cannot confirm (${isOutdated ? "older software" : "no receipt yet"})`;
   if (lackedCount > 0) return `lacks ${counted(lackedCount, "write")}`;
@@ -73,17 +89,75 @@ function heldText({ lackedCount, isOutdated, hasOwnWrites }: MemberHolding): str
   return hasOwnWrites ? "has everything" : "has not confirmed your latest write";
 }
 
-function storeSummary({ members, unconfirmedCount }: StoreHoldings, { log, author }: Store): string {
-  if (unconfirmedCount > 0) {
-    const isCertain = members.every(({ lackedCount = 0 }) => lackedCount >= unconfirmedCount);
-    return isCertain
-      ? `${counted(unconfirmedCount, "write exists", "writes exist")} only on this node`
-      : `${counted(unconfirmedCount, "write")} may exist only on this node`;
-  }
+function writesText(
+  { parts, holdings, unconfirmedCount }: CustodyReport,
+  members: readonly daemon.MemberReceipt[],
+): string {
+  if (unconfirmedCount > 0) return onlyHereText(parts);
   if (members.length === 0) return "this store exists only on this node";
-  if (log.tipsOf(author).length === 0) return "this node has not written yet";
-  const heldCount = 1 + members.filter(({ hasOwnWrites }) => hasOwnWrites).length;
-  return heldCount > members.length
-    ? "everybody has your latest write"
+  const written = parts.filter(({ store: { log, author } }) => log.tipsOf(author).some(({ seq }) => seq > 0));
+  if (written.length === 0) return "this node has not written yet";
+  const hasAll = ({ key }: MemberHolding): boolean =>
+    written.every(({ copies }) => copies.get(bytesKey(key))?.hasOwnWrites === true);
+  const heldCount = 1 + holdings.members.filter(hasAll).length;
+  if (heldCount > members.length) return "everybody has your latest write";
+  return heldCount === 1
+    ? "each of your writes has a second copy"
     : `${heldCount} of ${members.length + 1} members have confirmed your latest write`;
+}
+
+function onlyHereText(parts: readonly PartReport[]): string {
+  const count = parts.reduce((sum, { unconfirmedCount }) => sum + unconfirmedCount, 0);
+  const isCertain = parts.every(
+    ({ unconfirmedCount, copies, isHeardFromAll }) =>
+      unconfirmedCount === 0 ||
+      (isHeardFromAll &&
+        copies
+          .values()
+          .every(({ isAbsent, lackedCount = 0 }) => isAbsent || lackedCount >= unconfirmedCount)),
+  );
+  return isCertain
+    ? `${counted(count, "write exists", "writes exist")} only on this node`
+    : `${counted(count, "write")} may exist only on this node`;
+}
+
+/** In a store without other members, all files are only here. */
+function filesTexts({ parts, holdings }: Pick<CustodyReport, "parts" | "holdings">): string[] {
+  const sum = (field: "onlyHereFileCount" | "lostFileCount"): number =>
+    parts.reduce((total, part) => total + part[field], 0);
+  const [onlyHere, lost] = [
+    holdings.members.length === 0 ? 0 : sum("onlyHereFileCount"),
+    sum("lostFileCount"),
+  ];
+  const problem = parts.find(({ filesProblem }) => filesProblem !== "")?.filesProblem;
+  return [
+    ...(onlyHere === 0 ? [] : [`${counted(onlyHere, "file")} may exist only on this node`]),
+    ...(lost === 0
+      ? []
+      : [`${counted(lost, "file is", "files are")} damaged or missing here: run "store verify"`]),
+    ...(problem === undefined
+      ? []
+      : [`some files cannot be counted, and may exist only on this node (${problem})`]),
+  ];
+}
+
+function closedTexts({ closed }: CustodyReport): string[] {
+  return closed.map(({ path }) => `"${path}" is not open, and may exist only on this node`);
+}
+
+function childrenOf({
+  parts: [, ...children],
+  holdings,
+  closed,
+  absent,
+}: CustodyReport): daemon.ChildCopies[] {
+  const open = children.map((part) => {
+    const writes = part.unconfirmedCount > 0 && holdings.members.length > 0 ? [onlyHereText([part])] : [];
+    return { path: part.path, summary: [...writes, ...filesTexts({ parts: [part], holdings })].join("; ") };
+  });
+  return [
+    ...open.filter(({ summary }) => summary !== ""),
+    ...closed.map(({ path, problem }) => ({ path, summary: `not open: ${problem}` })),
+    ...absent.map(({ path }) => ({ path, summary: "not on this node" })),
+  ];
 }

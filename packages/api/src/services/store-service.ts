@@ -26,9 +26,10 @@ import { memberHandlers } from "./member-handlers.ts";
 import { pageOf, type PageWish } from "./list-page.ts";
 import { listPeers, why } from "./peers.ts";
 import { pipeline } from "./pipeline.ts";
-import { onlyHereFileCount, receiptsReply } from "./receipts-reply.ts";
+import { receiptsReply } from "./receipts-reply.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
+import { verifyFamily } from "./verify-store.ts";
 import { waitForMembers } from "./wait-for-members.ts";
 
 const PAGE_COUNT = 100;
@@ -65,7 +66,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     resolve: async ({ store }) => toStore(node, node.resolve(store)),
     status: async ({ store }) => {
       await node.noticeClock();
-      return statusOf(node, store, await onlyHereFileCount(node, node.open(store)));
+      return statusOf(node, store, await receiptsReply(node, node.open(store)));
     },
     setName: async ({ store, name }) => {
       checkName(name);
@@ -95,7 +96,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         })),
       };
     },
-    verify: async ({ store }, { signal }) => verify(node, node.open(store), signal),
+    verify: async ({ store }, { signal }) => verifyFamily(node, node.open(store), signal),
     listTasks: async () => ({
       tasks: node.tasks().map((task) => ({ ...task, done: BigInt(task.done), total: BigInt(task.total) })),
     }),
@@ -156,11 +157,10 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     why: (request, { signal }) => why(node, request, signal),
     listPeers: async ({ store, ...wish }) => listPeers(node, node.open(store), wish),
     receipts: async ({ store, awayMs, refresh, brief }) => {
-      if (refresh) await node.holdings.refresh(node.open(store));
+      if (refresh) await node.custody.refresh(node.open(store));
       await node.whenSwitched(store);
-      const fileCount = await onlyHereFileCount(node, node.open(store), { asks: refresh });
       if (brief) return daemon.ReceiptsReply.create();
-      return receiptsReply(node, node.open(store), { awayMs: Number(awayMs), fileCount });
+      return await receiptsReply(node, node.open(store), { awayMs: Number(awayMs) });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
@@ -180,13 +180,12 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
   });
 }
 
-function statusOf(node: Node, text: string, fileCount: number): daemon.StoreStatus {
+function statusOf(node: Node, text: string, receipts: daemon.ReceiptsReply): daemon.StoreStatus {
   const entry = node.resolve(text);
   const store = node.open(text);
   const { log, system, replica } = store;
   const members = node.membersOf(store);
   const tips = log.tips();
-  node.holdings.poll(store);
   return {
     store: toStore(node, entry),
     schema: system.schemaNow(),
@@ -207,40 +206,12 @@ function statusOf(node: Node, text: string, fileCount: number): daemon.StoreStat
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
     writesPaused: node.returns.whyPaused(store),
-    receipts: receiptsReply(node, store, { fileCount }),
+    receipts,
     level: system.levelNow(),
     rebuilding: store.isRebuilding,
     rejected: Object.fromEntries(
       [...store.rejectedByReason].map(([reason, count]) => [reason, BigInt(count)]),
     ),
-  };
-}
-
-const { PeerDigest_Verdict: Verdict } = daemon;
-
-const VERDICTS = {
-  same: Verdict.SAME,
-  "other-set": Verdict.OTHER_SET,
-  different: Verdict.DIFFERENT,
-  partial: Verdict.PARTIAL,
-  unreachable: Verdict.UNREACHABLE,
-} as const;
-
-async function verify(node: Node, store: Store, signal: AbortSignal): Promise<daemon.VerifyReply> {
-  const members = node.membersOf(store);
-  const { intentionCount, stateDigest, rebuiltDigest, problems, peers } = await node.verify(store, {
-    signal,
-  });
-  return {
-    intentionCount: BigInt(intentionCount),
-    stateDigest,
-    rebuiltDigest,
-    problems: [...problems],
-    peers: peers.map(({ peer, verdict }) => ({
-      peer,
-      name: members.memberName(peer),
-      verdict: VERDICTS[verdict],
-    })),
   };
 }
 

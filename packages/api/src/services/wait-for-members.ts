@@ -1,13 +1,13 @@
 /** Implements `StoreService.Wait`. */
-import { bytesKey, counted, equalBytes, LatticeError, type FileRef, type PubKey } from "@lattice/model";
+import { bytesKey, counted, equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Node } from "@lattice/node";
+import type { Node, OpenPart, Waited } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { Member } from "@lattice/systemstore";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "./file-handlers.ts";
 import { findMember } from "./find-member.ts";
-import { memberLabel, memberSummary } from "./receipts-reply.ts";
+import { memberLabel, toMemberReceipt } from "./receipts-reply.ts";
 
 /** Longer numbers are the start of a key. */
 const COUNT = /^-?\d{1,7}$/;
@@ -21,11 +21,6 @@ interface Quorum {
   readonly named: ReadonlySet<string>;
 }
 
-interface WaitLimit {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
-}
-
 export async function waitForMembers(
   node: Node,
   request: daemon.WaitRequest,
@@ -36,50 +31,53 @@ export async function waitForMembers(
   const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
   if (timeoutMs > WAIT_MS_MAX)
     throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
-  const named = request.files.map(checkedFile);
-  if (request.dryRun) return { holders: [] };
-  const isEnough = (holders: readonly PubKey[]): boolean => heldCount(quorum, holders) === quorum.count;
-  const endMs = performance.now() + timeoutMs;
-  const limit = (): WaitLimit => ({ timeoutMs: Math.max(1, endMs - performance.now()), signal });
-  const holders = await node.holdings.wait(store, isEnough, limit());
-  if (isEnough(holders))
-    return { holders: await waitForFiles(node, store, { quorum, holders, named, limit }) };
-  const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
-  throw new LatticeError(
-    "timeout",
-    `written here, held by ${held} of ${wanted}: ${explain(node, store, { quorum, holders })}; the write stays and syncs later, so do not repeat it`,
-    { details: { written: "true", held, wanted } },
-  );
+  const files = request.files.map(checkedFile);
+  if (request.dryRun) return { holders: [], warnings: [] };
+  // It throws if the store cannot hold files.
+  if (files.length > 0) await filesOf(node, store);
+  const shortfall = (holders: readonly PubKey[]): number => quorum.count - heldCount(quorum, holders);
+  const scope = request.oneWrite ? "write" : "family";
+  const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
+  const failed = parts.find(({ short }) => short !== undefined);
+  if (failed !== undefined) throw failureOf(node, failed, { quorum, isTop: failed.store === store });
+  const hasAll = (key: PubKey): boolean =>
+    parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
+  const absent = request.oneWrite ? [] : node.familyOf(store).absent;
+  return {
+    holders: parts[0]!.holders.filter(hasAll),
+    warnings: [
+      ...absent.map(({ path }) => `"${path}" is not on this node, so the wait does not cover it`),
+      ...parts
+        .filter(({ uncoveredFileCount }) => uncoveredFileCount > 0)
+        .map(
+          ({ path, uncoveredFileCount: count }) =>
+            `${counted(count, "file")} in "${path}" may have no second copy; the wait covers only files on this node: see "store files"`,
+        ),
+    ],
+  };
 }
 
-/** A write is worth nothing without its file. Returns those that have both. */
-async function waitForFiles(
+function failureOf(
   node: Node,
-  store: Store,
-  wish: { quorum: Quorum; holders: PubKey[]; named: readonly FileRef[]; limit: () => WaitLimit },
-): Promise<PubKey[]> {
-  const { quorum, named, limit } = wish;
-  const keepsFiles = node.files !== undefined && store.type.files !== undefined;
-  if (quorum.count === 1 || (!keepsFiles && named.length === 0)) return wish.holders;
-  const { copies } = await filesOf(node, store);
-  await store.rebuilt();
-  const files = [...named, ...(await copies.onlyHere())];
-  if (files.length === 0) return wish.holders;
-  const shortfall = (others: readonly PubKey[]): number =>
-    quorum.count - heldCount(quorum, [node.self, ...others]);
-  const keepers = await copies.spread(files, { ...limit(), shortfall });
-  const keeping = (holders: readonly PubKey[]): PubKey[] =>
-    keepers.filter((keeper) => holders.some((key) => equalBytes(key, keeper)));
-  const both = keeping(
-    await node.holdings.wait(store, (holders) => shortfall(keeping(holders)) === 0, limit()),
-  );
-  if (shortfall(both) === 0) return [node.self, ...both];
-  const [held, wanted] = [String(quorum.count - shortfall(both)), String(quorum.count)];
-  throw new LatticeError(
-    "timeout",
-    `written here, but only ${held} of ${wanted} members hold the content of the files; a transfer that has begun goes on: see "store files", or wait longer with "store wait"`,
-    { details: { written: "true", held, wanted } },
-  );
+  part: OpenPart & Waited,
+  { quorum, isTop }: { quorum: Quorum; isTop: boolean },
+): LatticeError {
+  const { store, path, short, holders, full } = part;
+  const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
+  const details = { written: "true", held, wanted };
+  const place = isTop ? "" : ` in "${path}"`;
+  if (short === "writes") {
+    const why = explain(node, store, { quorum, holders });
+    const text = `written here${place}, held by ${held} of ${wanted}: ${why}; the write stays and syncs later, so do not repeat it`;
+    return new LatticeError("timeout", text, { details });
+  }
+  const start = `written here, but only ${held} of ${wanted} members hold the content of the files${place}`;
+  const names = full.map((key) => memberLabel({ key, name: node.membersOf(store).memberName(key) }));
+  const text =
+    full.length === 0
+      ? 'a transfer that has begun goes on: see "store files", or wait longer with "store wait"'
+      : `there is no room for them on ${names.join(", ")}: free some space there, or wait for another member`;
+  return new LatticeError(full.length === 0 ? "timeout" : "unavailable", `${start}; ${text}`, { details });
 }
 
 function parseQuorum(words: readonly string[], members: readonly Member[], self: PubKey): Quorum {
@@ -126,7 +124,10 @@ function explain(
     .members.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
   const texts = missing
     .slice(0, EXPLAINED_COUNT_MAX)
-    .map((member) => `${memberLabel(member)} ${memberSummary(member)}`);
+    .map(
+      (member) =>
+        `${memberLabel(member)} ${toMemberReceipt(member, { children: [], nowMs: node.nowMs }).summary}`,
+    );
   return [
     ...texts,
     ...(missing.length > texts.length ? [`and ${missing.length - texts.length} more`] : []),

@@ -30,16 +30,15 @@ export class HandOver {
   }
 
   async #run(): Promise<void> {
-    const { copies } = await this.#files.of(this.#store);
+    const { copies, spreader } = await this.#files.of(this.#store);
     const files = await copies.onlyHere();
     const round = { hashes: files.map(hashOf).join(), ended: new AbortController() };
     if (round.hashes === this.#round?.hashes) return;
-    // No node takes a file that has been replaced meanwhile.
     this.#round?.ended.abort();
     this.#round = round;
     try {
       const limit = { timeoutMs: HAND_OVER_ROUND_MS, signal: round.ended.signal };
-      if (files.length > 0) await copies.spread(files, { ...limit, shortfall: lacksOne });
+      if (files.length > 0) await spreader.spread(files, { ...limit, shortfall: lacksOne });
     } finally {
       if (this.#round === round) this.#round = undefined;
     }
@@ -50,6 +49,6 @@ export function lacksOne(holders: readonly PubKey[]): number {
   return holders.length === 0 ? 1 : 0;
 }
 
-export function hashOf({ hash }: FileRef): string {
+function hashOf({ hash }: FileRef): string {
   return toHex(hash);
 }

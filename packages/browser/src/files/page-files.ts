@@ -1,11 +1,11 @@
 /** The files of the node in the leading tab, and what tabs can ask of them. Service. */
-import { Files, type FilesHost, type StoreFiles } from "@lattice/files";
-import { assertMayUseSchema, ownRole, type Store } from "@lattice/kernel";
-import { CHUNK_BYTES, formatStoreId, LatticeError, type FileRef } from "@lattice/model";
+import { Files, type FilesHost } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { CHUNK_BYTES, formatStoreId, LatticeError, type FileRef, type PubKey } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
-import { NODE_FETCH_MS, STATUS_BUSY_MS } from "../limits.ts";
+import { NODE_FETCH_MS } from "../limits.ts";
 import type { Lease } from "../storage/lease.ts";
-import { HandOver, hashOf, lacksOne } from "./hand-over.ts";
+import { HandOver, lacksOne } from "./hand-over.ts";
 import { SavedBlobs } from "./saved-blobs.ts";
 
 export class PageFiles extends Files {
@@ -25,27 +25,14 @@ export class PageFiles extends Files {
     if (store.type.files !== undefined) this.#handOvers.set(store, new HandOver(this, store, isOnline));
   }
 
-  override noteMember(store: Store): void {
-    super.noteMember(store);
+  override wake(store: Store, member?: PubKey): void {
+    super.wake(store, member);
     this.#handOvers.get(store)?.wake();
-  }
-
-  /** Refuses an upload at once if the write that follows it would be refused. */
-  async writable(store: Store): Promise<StoreFiles> {
-    const files = await this.of(store);
-    await store.rebuilt();
-    if (ownRole(store.replica) === "reader")
-      throw new LatticeError(
-        "permission-denied",
-        "this page may only read the store: ask an admin for the role writer",
-      );
-    assertMayUseSchema(store.replica, store.type.type, store.type.files?.schema ?? 1);
-    return files;
   }
 
   /** A page reaches only some members. So if its nodes lack the chunk, it asks one of them to fetch the file. */
   async readChunk(store: Store, file: FileRef, start: number, signal: AbortSignal): Promise<Uint8Array> {
-    const { fetcher, copies } = await this.of(store);
+    const { fetcher, spreader } = await this.of(store);
     const read = async (): Promise<Uint8Array> => {
       const end = Math.min(Number(file.size), start + CHUNK_BYTES);
       for await (const bytes of fetcher.read(file, { start, end, signal })) return bytes;
@@ -57,26 +44,10 @@ export class PageFiles extends Files {
       if (!isUnavailable(error)) throw error;
       if (this.#host.connector.sessions(store).length === 0) throw notHere(error);
     }
-    await copies.spread([file], { shortfall: lacksOne, timeoutMs: NODE_FETCH_MS, signal });
+    await spreader.spread([file], { shortfall: lacksOne, timeoutMs: NODE_FETCH_MS, signal });
     return await read().catch((error: unknown) => {
       throw isUnavailable(error) ? notHere(error) : error;
     });
-  }
-
-  /** Waits until each file that is only here now has another holder, or is replaced. `check` may throw to end that. */
-  async untilHeld(store: Store, check: () => void): Promise<void> {
-    const { copies } = await this.of(store);
-    await store.rebuilt();
-    const awaited = new Set((await copies.onlyHere()).map(hashOf));
-    while (awaited.size > 0) {
-      this.#handOvers.get(store)?.wake();
-      await new Promise((resolve) => setTimeout(resolve, STATUS_BUSY_MS));
-      const left = await copies.onlyHere();
-      // A store that has closed refers to no files.
-      await this.of(store);
-      if (store.isOpen && !left.some((file) => awaited.has(hashOf(file)))) return;
-      check();
-    }
   }
 }
 

@@ -51,6 +51,12 @@ export class SavedBlobs implements BlobStorage {
   /** Every write is strict, because no later transaction is bound to flush an earlier one. */
   async flush(): Promise<void> {}
 
+  /** A page fetches files in the background only if a member asks, and then leaves half of its quota alone. */
+  async roomBytes(): Promise<number> {
+    const { quota, usage = 0 } = (await (navigator.storage as StorageManager | undefined)?.estimate()) ?? {};
+    return quota === undefined ? Infinity : quota / 2 - usage;
+  }
+
   readNotes(): Promise<string | undefined> {
     return this.#get<string>(blobKey(this.#store));
   }

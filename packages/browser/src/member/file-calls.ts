@@ -10,7 +10,7 @@ export function fileHandlers(node: Node, files: LazyFiles) {
   const writable = async (id: string): Promise<StoreFiles> => {
     const store = openedStore(node, id);
     assertMember(node, store);
-    return await (await files.load()).writable(store);
+    return await node.filesToWrite(store);
   };
   return {
     putChunk: async ({ store, data }: { store: string; data: Uint8Array }) =>
@@ -21,7 +21,6 @@ export function fileHandlers(node: Node, files: LazyFiles) {
       { store, file, start }: { store: string; file: FileRef; start: number },
       signal: AbortSignal,
     ) => await (await files.load()).readChunk(openedStore(node, store), file, start, signal),
-    freeFiles: async (store: string) =>
-      await (await (await files.load()).of(openedStore(node, store))).free(),
+    freeFiles: async (store: string) => await (await files.of(openedStore(node, store))).free(),
   };
 }

@@ -1,7 +1,7 @@
 /** Stands in for the files of a node, so that a page without any does not load their code. */
-import type { Files, FilesHost } from "@lattice/files";
+import type { Files, FilesHost, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, type PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import type { PageFiles } from "../files/index.ts";
 import { loadFiles } from "../load-files.ts";
@@ -11,7 +11,7 @@ import type { Lease } from "../storage/lease.ts";
 const FILES_PROTOCOL = "/lattice/files/1";
 
 /** A page neither copies nor imports stores. */
-export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
+export class LazyFiles implements Omit<Files, "copy" | "restore"> {
   readonly #host: FilesHost;
   readonly #lease: Lease;
   readonly #stores = new Set<Store>();
@@ -32,7 +32,7 @@ export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
       );
     });
     // Whoever needs the files reports it.
-    this.ifUsed().catch(() => undefined);
+    if (hasContent) this.load().catch(() => undefined);
   }
 
   async load(): Promise<PageFiles> {
@@ -44,9 +44,14 @@ export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
     return this.#loaded;
   }
 
-  /** Undefined if this page has no content. */
-  async ifUsed(): Promise<PageFiles | undefined> {
-    return this.#loaded ?? (this.#hadContent ? await this.load() : undefined);
+  async of(store: Store): Promise<StoreFiles> {
+    return await (await this.load()).of(store);
+  }
+
+  async ifUsed(store: Store): Promise<StoreFiles | undefined> {
+    return this.#loaded !== undefined || this.#hadContent
+      ? await (await this.load()).ifUsed(store)
+      : undefined;
   }
 
   add(store: Store): void {
@@ -54,23 +59,12 @@ export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
     this.#loaded?.add(store);
   }
 
-  noteMember(store: Store): void {
-    this.#loaded?.noteMember(store);
+  wake(store: Store, member?: PubKey): void {
+    this.#loaded?.wake(store, member);
   }
 
-  async onlyHereCount(store: Store, how?: { asks?: boolean }): Promise<number> {
-    return (await (await this.ifUsed())?.onlyHereCount(store, how)) ?? 0;
-  }
-
-  async areElsewhere(store: Store, how: { asks: boolean }): Promise<boolean> {
-    return (await (await this.ifUsed())?.areElsewhere(store, how)) ?? true;
-  }
-
-  handOver(store: Store): Promise<boolean> {
-    return this.ifUsed().then(
-      (files) => files?.handOver(store) ?? true,
-      () => false,
-    );
+  forgetHolder(store: Store, member: PubKey): void {
+    this.#loaded?.forgetHolder(store, member);
   }
 
   async drop(store: Store): Promise<void> {

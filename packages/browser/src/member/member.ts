@@ -2,7 +2,7 @@
 import type { Files } from "@lattice/files";
 import { counted, LatticeError, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
 import type { Transport } from "@lattice/net";
-import { Node } from "@lattice/node";
+import { Node, risksText } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
 import { CONFIRM_ROUND_MS } from "../limits.ts";
 import type { Block } from "../storage/block.ts";
@@ -115,15 +115,7 @@ function handlersOf(
     subscribe: (call: MethodCall, signal: AbortSignal) => streamMethod(node, call, signal),
     status: async (store: string) => await statusOf(node, openedStore(node, store)),
     watchStatus: (store: string, signal: AbortSignal) => watchStatus(node, openedStore(node, store), signal),
-    async confirmed(store: string, signal: AbortSignal): Promise<void> {
-      await untilConfirmed(node, store, signal);
-      await (
-        await files.ifUsed()
-      )?.untilHeld(openedStore(node, store), () => {
-        signal.throwIfAborted();
-        assertMember(node, openedStore(node, store));
-      });
-    },
+    confirmed: (store: string, signal: AbortSignal) => untilConfirmed(node, store, signal),
     leave: async (store: string, signal: AbortSignal) =>
       await node.departures.leave(openedStore(node, store), { signal }),
     async forget({ store, force }: { store: string; force: boolean }): Promise<void> {
@@ -146,11 +138,26 @@ function handlersOf(
 }
 
 async function untilConfirmed(node: Node, id: string, signal: AbortSignal): Promise<void> {
-  const store = openedStore(node, id);
-  const limit = { timeoutMs: CONFIRM_ROUND_MS, signal };
-  while (node.holdings.of(store).unconfirmedCount > 0) {
-    assertMember(node, openedStore(node, id));
-    if ((await node.holdings.wait(store, (holders) => holders.length > 1, limit)).length > 1) return;
+  const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
+  for (;;) {
+    const store = openedStore(node, id);
+    await Promise.all(node.familyOf(store).open.map((part) => part.store.rebuilt()));
+    const { unconfirmedCount, onlyHereFileCount, closed } = await node.custody.report(store);
+    if (unconfirmedCount + onlyHereFileCount + closed.length === 0) return;
+    assertMember(node, store);
+    const parts = await node.custody.wait(store, {
+      shortfall,
+      scope: "family",
+      timeoutMs: CONFIRM_ROUND_MS,
+      signal,
+    });
+    if (parts.every(({ short, store: { isOpen } }) => short === undefined && isOpen)) return;
+    const full = parts.find((part) => part.full.length > 0);
+    if (full !== undefined)
+      throw new LatticeError(
+        "unavailable",
+        `no member that is online has room for the files in "${full.path}": free some space there`,
+      );
   }
 }
 
@@ -158,27 +165,10 @@ async function forget(node: Node, id: string, force: boolean): Promise<void> {
   const root = resolve(node, id);
   if (root.row.parentHash !== undefined)
     throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
-  const infos = node.entries().map((entry) => ({ entry, ...infoOf(node, entry) }));
-  const ids = new Set([infoOf(node, root).id]);
-  for (const { id: child, parent = "" } of infos) if (ids.has(parent)) ids.add(child);
-  const checked = force ? [] : infos.filter((info) => ids.has(info.id));
-  for (const info of checked) {
-    const { store } = info.entry;
-    if (store !== undefined && (await node.files!.onlyHereCount(store, { asks: true })) > 0)
-      throw onlyHere("files", info);
-  }
-  // Writes are checked last, so that none comes between the check and the removal.
-  // A store that has never been open has no writes of this page. Any other that is closed may have some.
-  const unsafe = checked.find(({ entry: { store, row } }) =>
-    store === undefined ? row.genesis === undefined : node.holdings.isOnlyHere(store),
-  );
-  if (unsafe !== undefined) throw onlyHere("writes", unsafe);
-  await node.forget(root);
-}
-
-function onlyHere(what: string, { name, id }: StoreInfo): LatticeError {
-  return new LatticeError(
+  const risks = await node.forget(root, { force });
+  if (risks.length === 0) return;
+  throw new LatticeError(
     "failed-precondition",
-    `some ${what} in "${name || id}" may exist only in this browser: await confirmed() first, or pass { force: true }`,
+    `${risksText(risks)} may exist only in this browser: a member must be online to confirm its copy; await confirmed() first, or pass { force: true }`,
   );
 }

@@ -1,14 +1,16 @@
 /** Tells a page how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
-import type { Node } from "@lattice/node";
+import { counted } from "@lattice/model";
+import type { Node, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS, STATUS_IDLE_MS } from "../limits.ts";
 
+/** Covers the store and all stores below it. */
 export interface StoreStatus {
   /** Whether the page is connected to another member. */
   readonly isOnline: boolean;
   /** Whether a connected member had the same writes in the last comparison. */
   readonly isInSync: boolean;
-  /** The number of this page's latest writes that no other member has confirmed. They may exist only here. */
+  /** The number of writes that no other member has confirmed: this page's, and those whose authors no longer hold them. */
   readonly unconfirmedCount: number;
   /** The number of files whose content no other member is known to hold. */
   readonly unconfirmedFileCount: number;
@@ -24,31 +26,39 @@ export const INSECURE =
 
 export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {
   const isPersistent = (await (navigator.storage as StorageManager | undefined)?.persisted()) ?? false;
-  let filesProblem = "";
-  const unconfirmedFileCount = await node.files!.onlyHereCount(store).catch((error: unknown) => {
-    filesProblem = (error as Error).message;
-    return 0;
-  });
-  const peers = node.livePeers(store);
+  const { parts, closed, unconfirmedCount, onlyHereFileCount } = await node.custody.report(store);
+  const isInSync = (each: Store): boolean => node.livePeers(each).some((peer) => node.isInSync(each, peer));
   return {
-    isOnline: peers.length > 0,
-    isInSync: peers.some((peer) => node.isInSync(store, peer)),
-    unconfirmedCount: node.holdings.of(store).unconfirmedCount,
-    unconfirmedFileCount,
+    isOnline: node.livePeers(store).length > 0,
+    isInSync: closed.length === 0 && parts.every((part) => isInSync(part.store)),
+    unconfirmedCount,
+    unconfirmedFileCount: onlyHereFileCount,
     membership: node.departures.stateOf(store)?.kind ?? "member",
     isPersistent,
     warnings: [
       ...node.storeWarnings(store),
-      node.returns.whyPaused(store),
-      store.diskProblem ?? "",
-      filesProblem,
-      store.replica.projection.paused,
-      store.replica.isCloned
-        ? "another page or node has written with this identity: use it in one place only"
-        : "",
+      ...parts.flatMap((part) =>
+        problemsOf(node, part).map((text) => (part.store === store ? text : `${part.path}: ${text}`)),
+      ),
+      ...closed.map(({ path, problem }) => `${path}: ${problem}`),
       (globalThis.isSecureContext as boolean | undefined) === false ? INSECURE : "",
     ].filter((text) => text !== ""),
   };
+}
+
+function problemsOf(node: Node, { store, filesProblem, lostFileCount }: PartReport): string[] {
+  return [
+    node.returns.whyPaused(store),
+    store.diskProblem ?? "",
+    filesProblem && `its files cannot be counted: ${filesProblem}`,
+    lostFileCount === 0
+      ? ""
+      : `${counted(lostFileCount, "file is", "files are")} damaged or missing in this browser`,
+    store.replica.projection.paused,
+    store.replica.isCloned
+      ? "another page or node has written with this identity: use it in one place only"
+      : "",
+  ].filter((text) => text !== "");
 }
 
 /** Yields the status now, and whenever it has changed. */
@@ -60,11 +70,14 @@ export async function* watchStatus(
   const ended = new AbortController();
   let change = Promise.withResolvers<void>();
   const wake = (): void => change.resolve();
-  const stopListening = store.listen({ witnessed: wake, diskFull: wake, diskRecovered: wake, failed: wake });
+  const listening = new Map<Store, () => void>();
+  const listener = { witnessed: wake, diskFull: wake, diskRecovered: wake, failed: wake };
   void onEach(node.events.subscribe(ended.signal), wake);
   signal.addEventListener("abort", wake);
   try {
     for (let last = ""; !signal.aborted && store.isOpen; change = Promise.withResolvers()) {
+      for (const { store: each } of node.familyOf(store).open)
+        if (!listening.has(each)) listening.set(each, each.listen(listener));
       const status = await statusOf(node, store);
       if (JSON.stringify(status) !== last) yield status;
       last = JSON.stringify(status);
@@ -75,7 +88,7 @@ export async function* watchStatus(
       clearTimeout(timer);
     }
   } finally {
-    stopListening();
+    for (const stop of listening.values()) stop();
     ended.abort();
   }
 }

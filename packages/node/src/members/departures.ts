@@ -1,10 +1,10 @@
 /**
  * Lets this node leave a store, and writes down that a reader has left (weaver.md §7). Service.
  *
- *   member → leaving --(another member has its writes)--> announced --(a member confirms)--> left --(30 days)--> deleted
+ *   member → leaving --(members hold all that it has)--> handed over, announced --(a member confirms)--> left --(30 days)--> deleted
  *
- * It announces only after its writes and files are safe, because members close their sessions at once. If it turns out to have a role
- * after all, as the later of two last owners or after a readmission, it is a member again.
+ * It announces only after the handover, because members close their sessions at once. If it turns out to have a role
+ * after all, as the last owner or after a readmission, it is a member again.
  */
 import {
   durationText,
@@ -16,21 +16,22 @@ import {
   type Random,
   type Signer,
 } from "@lattice/model";
-import type { Files } from "@lattice/files";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import { REMOVED } from "@lattice/sync";
 import { mayWrite, NONCE_BYTES, revocationName, Role, signNotice, verifyNotice } from "@lattice/systemstore";
 import type { Connector } from "../connector.ts";
+import type { Handover } from "../custody/handover.ts";
+import { risksText, type Risk } from "../custody/risk.ts";
 import type { Leaving } from "../inventory.ts";
 import type { Lifecycle } from "../lifecycle.ts";
 import { LEAVE_WAIT_MS, LEFT_KEEP_MS } from "../limits.ts";
 import type { Membership } from "../membership.ts";
 import { syncWithPeer } from "../peer-sync.ts";
-import type { Holdings } from "../receipts/holdings.ts";
+import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../store-catalog.ts";
 import type { Stores } from "../stores.ts";
-import { assertNotLastOwner } from "./role-changes.ts";
+import { assertNotLastOwner, isLastOwner } from "./role-changes.ts";
 
 export interface DeparturesOptions {
   readonly clock: Clock;
@@ -40,13 +41,16 @@ export interface DeparturesOptions {
   readonly stores: Stores;
   readonly membership: Membership;
   readonly connector: Connector;
-  readonly holdings: Holdings;
+  readonly receipts: Receipts;
+  readonly handover: Handover;
   readonly lifecycle: Lifecycle;
-  readonly files?: Files | undefined;
 }
 
 export class Departures {
   readonly #options: DeparturesOptions;
+  readonly #handovers = new WeakMap<Store, Promise<void>>();
+  /** What the last handover has left open. */
+  readonly #risks = new WeakMap<Store, readonly Risk[]>();
 
   constructor(options: DeparturesOptions) {
     this.#options = options;
@@ -96,48 +100,54 @@ export class Departures {
   async advance(store: Store): Promise<void> {
     const root = this.#options.catalog.rootOf(store)?.store;
     if (root === undefined || this.#leaving(root) === undefined) return;
-    const { files, catalog } = this.#options;
-    const stores = [root, ...catalog.below(root)];
-    const hasLeft = this.#leaving(root)?.leftMs !== undefined;
-    const isSafe = (each: Store): Promise<boolean> | undefined =>
-      hasLeft ? files?.areElsewhere(each, { asks: false }).catch(() => false) : files?.handOver(each);
-    const handed =
-      files === undefined ? [] : await Promise.all(stores.map(async (each) => await isSafe(each)));
-    const leaving = this.#leaving(root);
-    const areFilesSafe = !handed.includes(false);
-    if (leaving !== undefined) await this.#advance(root, leaving, { areFilesSafe }).catch(() => undefined);
+    await this.#advance(root).catch(() => undefined);
   }
 
-  async #advance(root: Store, leaving: Leaving, { areFilesSafe }: { areFilesSafe: boolean }): Promise<void> {
-    const { catalog, connector, holdings, lifecycle, clock, signer } = this.#options;
-    const { nonce, leftMs } = leaving;
+  async #advance(root: Store): Promise<void> {
+    const { catalog, connector, lifecycle, clock, signer } = this.#options;
+    const leaving = this.#leaving(root);
+    if (leaving === undefined) return;
+    const { nonce, leftMs, isHandedOver } = leaving;
     const role = root.system.roleNow(root.author);
     const isAnnounced = hasStepDown(root, root.author, nonce);
-    if (isAnnounced && role !== Role.UNSPECIFIED) return await this.#save(root, undefined);
-    // A store of an unknown type has no writes here. Any other that is closed may have some.
-    const stores = catalog
-      .subtree(catalog.entryOf(root)!)
-      .filter(({ row }) => row.genesis === undefined)
-      .map(({ store }) => store);
+    if ((isAnnounced && role !== Role.UNSPECIFIED) || isLastOwner(root))
+      return await this.#save(root, undefined);
     const sessions = connector.sessions(root);
     if (leftMs !== undefined) {
       // A node that was removed before it could announce anything has no step down that a readmission would lift.
       const isReadmitted = role !== Role.UNSPECIFIED && sessions.some(({ isSame }) => isSame);
       if (isReadmitted && this.#refusedBy(root) === undefined) return await this.#save(root, undefined);
-      const isDue =
-        clock.now() - leftMs >= LEFT_KEEP_MS && stores.every((each) => each && !holdings.isOnlyHere(each));
-      return isDue && areFilesSafe
-        ? await lifecycle.delete(catalog.entryOf(root)!, { force: true })
-        : undefined;
+      const isDue = isHandedOver === true && clock.now() - leftMs >= LEFT_KEEP_MS;
+      return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: false }) : undefined;
     }
     const isTold = isAnnounced ? this.#refusedBy(root) !== undefined : this.#isShutOut(root);
     if (isTold || (isAnnounced && sessions.some(({ isSame }) => isSame)))
-      return await this.#save(root, { nonce, leftMs: clock.now() });
-    if (role === Role.UNSPECIFIED || stores.some((each) => !each || holdings.hasUnsentWrites(each))) return;
-    if (!areFilesSafe) return;
+      return await this.#save(root, { ...leaving, leftMs: clock.now() });
+    if (role === Role.UNSPECIFIED) return;
+    if (isHandedOver !== true) return sessions.length === 0 ? undefined : await this.#handOver(root, leaving);
     if (mayWrite(role)) return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of sessions) session.sendLeave({ nonce, signature });
+  }
+
+  /** Callers share one attempt, which takes the next step too. */
+  #handOver(root: Store, leaving: Leaving): Promise<void> {
+    const { catalog, handover } = this.#options;
+    const letGo = async (): Promise<void> => {
+      if (this.#leaving(root) === leaving) await this.#save(root, { ...leaving, isHandedOver: true });
+    };
+    const attempt = async (): Promise<void> => {
+      const open = await handover.offer(root);
+      const risks = open.length > 0 ? open : await handover.release(catalog.entryOf(root)!, { letGo });
+      this.#risks.set(root, risks);
+      if (this.#leaving(root)?.isHandedOver === true) await this.#advance(root);
+    };
+    if (!this.#handovers.has(root))
+      this.#handovers.set(
+        root,
+        attempt().finally(() => this.#handovers.delete(root)),
+      );
+    return this.#handovers.get(root)!;
   }
 
   /** Writes the notice of a reader, which cannot write itself. Never rejects; the reader sends it again. */
@@ -154,6 +164,11 @@ export class Departures {
     return isLeft || root.system.isFormerMember(root.author) || this.#isShutOut(root);
   }
 
+  /** Whether members have confirmed that they hold all that this node had when it began to leave. */
+  isHandedOver(store: Store): boolean {
+    return this.#options.catalog.rootOf(store)?.row.leaving?.isHandedOver === true;
+  }
+
   /** Undefined while this node is an ordinary member. */
   stateOf(store: Store): { kind: "leaving" | "left" | "removed"; text: string } | undefined {
     const { catalog, membership, clock } = this.#options;
@@ -163,16 +178,19 @@ export class Departures {
     if (leaving?.leftMs !== undefined) {
       const inMs = leaving.leftMs + LEFT_KEEP_MS - clock.now();
       const copy =
-        inMs > 0
-          ? `its copy is deleted in ${durationText(inMs)}`
-          : "its copy stays, because some writes may exist only here";
+        leaving.isHandedOver === true
+          ? `its copy is deleted in ${durationText(Math.max(0, inMs))}`
+          : "its copy stays, because no member has confirmed that it holds everything";
       return { kind: "left", text: `this node has left the store; ${copy}` };
     }
-    if (leaving !== undefined)
-      return {
-        kind: "leaving",
-        text: "this node leaves the store as soon as it has synced with a member that can record that",
-      };
+    if (leaving !== undefined) {
+      const risks = leaving.isHandedOver === true ? [] : (this.#risks.get(root) ?? []);
+      const condition =
+        risks.length === 0
+          ? "it has synced with a member that can record that"
+          : `another member has taken ${risksText(risks)}`;
+      return { kind: "leaving", text: `this node leaves the store as soon as ${condition}` };
+    }
     const refusal = this.#refusedBy(root);
     const why =
       membership.whyRemoved(root, root.author) ||
@@ -199,9 +217,10 @@ export class Departures {
     return this.#options.catalog.entryOf(root)?.row.leaving;
   }
 
-  #save(root: Store, leaving: Leaving | undefined): Promise<void> {
-    const { catalog, stores } = this.#options;
-    return stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving });
+  async #save(root: Store, leaving: Leaving | undefined): Promise<void> {
+    const { catalog, stores, receipts } = this.#options;
+    await stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving });
+    receipts.announce([root, ...catalog.below(root)]);
   }
 }
 

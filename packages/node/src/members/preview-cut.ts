@@ -17,6 +17,8 @@ export interface PreviewPorts {
 /** Counts of the member's intentions in one store. If it has forked, they are those of its longest branch. */
 export interface StoreCut {
   readonly store: Store;
+  /** The store may be gone again by the time this is shown. */
+  readonly name: string;
   readonly keptCount: number;
   /** They are on this node, and lose their effect. */
   readonly cutCount: number;
@@ -68,7 +70,7 @@ export function previewCut(
 function countWrites(
   store: Store,
   { member, sinceMs }: { member: PubKey; sinceMs: number | undefined },
-  { membership, receipts }: PreviewPorts,
+  { catalog, membership, receipts }: PreviewPorts,
 ): StoreCut {
   const topOf = (tips: readonly { author: PubKey; seq: number }[]): number =>
     tips.reduce((top, { author, seq }) => (equalBytes(author, member) ? Math.max(top, seq) : top), 0);
@@ -79,6 +81,7 @@ function countWrites(
   const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
   return {
     store,
+    name: catalog.nameOf(catalog.entryOf(store)!),
     keptCount,
     cutCount: here - keptCount,
     elsewhereCount: elsewhere - here,

@@ -10,7 +10,16 @@ import {
   writeStepDown,
   type Store,
 } from "@lattice/kernel";
-import { mayAdminister, NONCE_BYTES, revocationName, Role, roleName } from "@lattice/systemstore";
+import {
+  mayAdminister,
+  NONCE_BYTES,
+  revocationName,
+  Role,
+  roleName,
+  type Member,
+} from "@lattice/systemstore";
+import type { Rescue } from "../custody/rescue.ts";
+import { risksText, type Risk } from "../custody/risk.ts";
 import { mayAdmit, oneOf } from "../invites.ts";
 import type { StoreCatalog } from "../store-catalog.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade.ts";
@@ -37,6 +46,8 @@ export interface RoleOutcome {
   readonly raisesFence: boolean;
   /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
   readonly outdated: readonly MemberReadiness[];
+  /** Only from `remove`: what no other member was known to hold. Unless it was a dry run, this node holds it now. */
+  readonly atRisk?: readonly Risk[];
 }
 
 export interface RoleChangesOptions extends PreviewPorts {
@@ -45,6 +56,7 @@ export interface RoleChangesOptions extends PreviewPorts {
   readonly catalog: StoreCatalog;
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
+  readonly rescue: Rescue;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -71,6 +83,34 @@ export class RoleChanges {
     if (role > from) await this.#grant(root, request);
     else if (role < from) await this.#stepDown(root, request);
     return { from, to: role, raisesFence: false, outdated: [] };
+  }
+
+  /** Removes a member. Unless `force` is set, first fetches what only that member holds, and throws if it cannot. */
+  async remove(
+    store: Store,
+    {
+      force,
+      signal,
+      ...rest
+    }: Omit<RoleRequest, "role"> & { readonly force: boolean; readonly signal: AbortSignal },
+  ): Promise<RoleOutcome> {
+    const { catalog, membership, rescue } = this.#options;
+    const [root, request] = [catalog.openRootOf(store), { ...rest, role: Role.UNSPECIFIED }];
+    const { member } = request;
+    let outcome = await this.change(root, { ...request, isDryRun: true });
+    const isHolder = outcome.from !== Role.UNSPECIFIED;
+    if (request.isDryRun === true)
+      return { ...outcome, atRisk: isHolder ? await rescue.plan(root, { member, signal }) : [] };
+    if (force || !isHolder) return await this.change(root, request);
+    const { fetched, risks } = await rescue.run(root, { member, signal }, async () => {
+      outcome = await this.change(root, request);
+    });
+    if (risks.length === 0) return { ...outcome, atRisk: fetched };
+    const name = membership.labelOf(root, member);
+    throw new LatticeError(
+      "failed-precondition",
+      `only ${name} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online and this disk has room, or add --force`,
+    );
   }
 
   /** Gives a former member a role again; by default, the last one that it was granted. */
@@ -161,14 +201,19 @@ export class RoleChanges {
 }
 
 /** Throws `failed-precondition` if the store would have no owner without this node. */
-export function assertNotLastOwner({ system, author }: Store): void {
-  const owners = system.members().filter(({ role }) => role === Role.OWNER);
-  if (owners.some(({ key }) => !equalBytes(key, author))) return;
+export function assertNotLastOwner(root: Store): void {
+  if (!isLastOwner(root)) return;
+  const { system } = root;
   const remedy =
     system.memberKeys().length === 1
       ? 'use "store destroy" to end the store'
       : 'name another one first, with "peer role MEMBER owner"';
   throw new LatticeError("failed-precondition", `this node is the only owner: ${remedy}`);
+}
+
+export function isLastOwner({ system, author }: Store): boolean {
+  const isOther = ({ key, role }: Member): boolean => role === Role.OWNER && !equalBytes(key, author);
+  return system.roleNow(author) === Role.OWNER && !system.members().some(isOther);
 }
 
 /** At most the role of this node, so that an admin can let a former owner back in. */

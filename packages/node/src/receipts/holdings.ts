@@ -1,5 +1,12 @@
-/** Answers who holds which writes of a store, from the receipts of its present members (weaver.md §10). Service. */
+/**
+ * Answers who holds which writes of one store, from the receipts of its present members (weaver.md §10). Service.
+ *
+ * Every write has a node that answers for its second copy. That is its author, as long as the author holds it. After that,
+ * it is every node that has the write. These are a node's *entrusted* writes.
+ */
 import {
+  bytesFromKey,
+  bytesKey,
   equalBytes,
   hlcFromMs,
   hlcToMs,
@@ -10,32 +17,41 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { durableTips, type Store, type Tip } from "@lattice/kernel";
-import type { Receipt } from "@lattice/sync";
+import { fitTips, type Receipt } from "@lattice/sync";
 import { Role, type Member } from "@lattice/systemstore";
 import type { Connector } from "../connector.ts";
 import type { Inventory } from "../inventory.ts";
-import { AWAY_MS, RECEIPTS_REFRESH_MS } from "../limits.ts";
+import { AWAY_MS, RECEIPT_LAG_MS, RECEIPTS_REFRESH_MS } from "../limits.ts";
 import type { Membership } from "../membership.ts";
+import type { StoreCatalog } from "../store-catalog.ts";
 import { commonFrontier, confirms, lackedCount, unconfirmedCount } from "./receipt-counts.ts";
 import type { Receipts, WaitLimit } from "./receipts.ts";
 
 export interface HoldingsOptions {
   readonly clock: Clock;
   readonly receipts: Receipts;
+  readonly catalog: StoreCatalog;
   readonly membership: Membership;
   readonly inventory: Inventory;
   readonly connector: Connector;
   readonly seenMs: (peer: PubKey) => number;
 }
 
-/** The part of this node's log that another member holds. */
-export interface MemberHolding extends Member {
+/** What another member is known to hold of one store. */
+export interface Copy {
   /** Undefined if the member cannot confirm anything, because there is no receipt from it. */
   readonly lackedCount: number | undefined;
   /** It has confirmed all writes of this node. */
   readonly hasOwnWrites: boolean;
+  /** It is known not to have the store. */
+  readonly isAbsent: boolean;
+}
+
+/** The part of this node's log that another member holds. */
+export interface MemberHolding extends Member, Copy {
   /** Its software sends no receipts. */
   readonly isOutdated: boolean;
+  /** It has a session about the store or about its root. */
   readonly isOnline: boolean;
   /** Its last session, receipt or write; 0 if there was none. */
   readonly activeMs: number;
@@ -47,9 +63,9 @@ export interface MemberHolding extends Member {
 export interface StoreHoldings {
   /** All members except this node. */
   readonly members: readonly MemberHolding[];
-  /** The number of this node's writes that no other member has confirmed. */
+  /** The number of entrusted writes that no other member has confirmed. */
   readonly unconfirmedCount: number;
-  /** The latest intentions that this node and all members that are not away have on disk. */
+  /** The latest intentions that this node and all members that have the store and are not away have on disk. */
   readonly stableFrontier: readonly Tip[];
 }
 
@@ -62,7 +78,7 @@ export class Holdings {
 
   /** A member is away after `awayMs` of silence. */
   of(store: Store, { awayMs = AWAY_MS }: { awayMs?: number | undefined } = {}): StoreHoldings {
-    const { log, author, durableWseq } = store;
+    const { log, durableWseq } = store;
     const awayBeforeMs = Math.max(0, this.#options.clock.now() - awayMs);
     const awayBefore = u64be(hlcFromMs(awayBeforeMs)) as IntentionId;
     const roster = this.#options.membership.of(store);
@@ -72,45 +88,72 @@ export class Holdings {
       const isSilent = !holding.isOnline && holding.activeMs < awayBeforeMs;
       return { ...holding, isAway: isSilent && roster.roleAt(member.key, awayBefore) !== Role.UNSPECIFIED };
     });
-    const receipts = members.flatMap(({ key }) => this.#receipt(store, key) ?? []);
     const active = members
-      .filter(({ isAway }) => !isAway)
+      .filter(({ isAway, isAbsent }) => !isAway && !isAbsent)
       .map(({ key }) => this.#receipt(store, key)?.tips ?? []);
     return {
       members,
-      unconfirmedCount: unconfirmedCount(log, author, receipts),
+      unconfirmedCount: this.unconfirmedCount(store),
       stableFrontier: commonFrontier(log, [durableTips(log, log.tips(), durableWseq), ...active]),
     };
   }
 
+  /** The copies of the members that this node has heard from, by `bytesKey`. In a large team, that is far cheaper than `of`. */
+  copies(store: Store): Map<string, Copy> {
+    const writes = ownWrites(store);
+    return new Map(this.#heardFrom(store).map((key) => [bytesKey(key), this.#copy(store, key, writes)]));
+  }
+
+  /** See `StoreHoldings`. */
+  unconfirmedCount(store: Store): number {
+    const receipts = this.#heardFrom(store).flatMap((key) => this.#receipt(store, key) ?? []);
+    const open = this.entrusted(store).filter(
+      (tip) => !receipts.some((each) => confirms(store.log, each, [tip])),
+    );
+    const authors = new Map(
+      [store.author, ...open.map(({ author }) => author)].map((key) => [bytesKey(key), key]),
+    );
+    return authors.values().reduce((sum, author) => sum + unconfirmedCount(store.log, author, receipts), 0);
+  }
+
+  /** The latest entrusted writes that are durable. */
+  entrusted(store: Store): Tip[] {
+    const { membership, receipts } = this.#options;
+    const members = membership.of(store);
+    const isOrphan = (tip: Tip): boolean => {
+      if (tip.seq === 0 || equalBytes(tip.author, store.author)) return false;
+      if (members.roleNow(tip.author) === Role.UNSPECIFIED || receipts.isAbsent(store, tip.author))
+        return true;
+      // The author has lost its disk, or has deleted the store and fetches it again.
+      const receipt = this.#receipt(store, tip.author);
+      return (
+        receipt !== undefined &&
+        receipt.timeMs > hlcToMs(idTimestamp(tip.id)) + RECEIPT_LAG_MS &&
+        !confirms(store.log, receipt, [tip])
+      );
+    };
+    return [...ownWrites(store), ...fitTips(store.durableTips()).filter(isOrphan)];
+  }
+
+  /** Whether this node has just begun its copy of a child, and has not caught up with a member that may have it. */
+  isBehind(store: Store): boolean {
+    const { catalog, connector, membership, receipts } = this.#options;
+    const { log, author, parent } = store;
+    const isFresh = log.head.wseq === 1 && !equalBytes(log.at(1).intention.author, author);
+    if (parent === undefined || (!isFresh && catalog.entryOf(store)?.row.isReturning !== true)) return false;
+    if (connector.sessions(store).some(({ isLive }) => isLive)) return false;
+    const holders = membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer));
+    const isEmptyAt = (peer: PubKey): boolean =>
+      receipts.of(store, peer)?.tips.every(({ seq }) => seq === 0) === true;
+    return holders.length > 0 && !(isFresh && holders.some(isEmptyAt));
+  }
+
   /** Whether this node has writes that no other member is known to hold. */
   hasUnsentWrites(store: Store): boolean {
-    return this.#isUnconfirmed(store, store.log.tipsOf(store.author));
-  }
-
-  /** Whether deleting this copy could lose a write. Present members hold their own, and a step down is not worth keeping. */
-  isOnlyHere(store: Store): boolean {
-    const { log, system, author } = store;
-    const members = this.#options.membership.of(store);
-    const tips = log
-      .tips()
-      .filter((tip) => equalBytes(tip.author, author) || members.isFormerMember(tip.author));
-    const isStepDown = ({ id }: Tip): boolean => system.op(id)?.op?.op.oneofKind === "stepDown";
-    const before = ({ id }: Tip): Tip => log.get(log.get(id)!.intention.storePrev)!.intention;
-    return this.#isUnconfirmed(
-      store,
-      tips.map((tip) => (isStepDown(tip) ? before(tip) : tip)),
-    );
-  }
-
-  #isUnconfirmed(store: Store, tips: readonly Tip[]): boolean {
-    if (
-      this.#options.connector.sessions(store).some(({ isSame }) => isSame) &&
-      store.replica.offered.unoffered === undefined
-    )
-      return false;
-    const others = this.#others(store);
-    return tips.some((tip) => tip.seq > 0 && !others.some(({ key }) => this.#confirms(store, key, [tip])));
+    const isSame = this.#options.connector.sessions(store).some((session) => session.isSame);
+    if (isSame && store.replica.offered.unoffered === undefined) return false;
+    const others = this.#heardFrom(store);
+    return ownWrites(store).some((tip) => !others.some((key) => this.#confirms(store, key, [tip])));
   }
 
   /** Call this when somebody looks at the holdings, so that the next look is up to date even in a large store. */
@@ -123,6 +166,7 @@ export class Holdings {
     const { receipts, connector } = this.#options;
     const peers = connector.sessions(store).map(({ peer }) => peer);
     const isCurrent = (peer: PubKey): boolean => {
+      if (receipts.isAbsent(store, peer)) return true;
       const receipt = this.#receipt(store, peer);
       return receipt === undefined ? this.#isOutdated(store, peer) : lackedCount(store.log, receipt) === 0;
     };
@@ -130,7 +174,7 @@ export class Holdings {
   }
 
   /**
-   * Waits until enough members hold all writes that this node has acknowledged so far, or until the time is up. Returns
+   * Waits until enough members hold the writes that are entrusted to this node now, or until the time is up. Returns
    * the members that hold them, with this node first.
    */
   async wait(
@@ -140,12 +184,11 @@ export class Holdings {
   ): Promise<PubKey[]> {
     const { log, author } = store;
     // Positions stay the same if withheld writes are redated, but ids do not.
-    const wseqs = ownWrites(store).map(({ id }) => log.wseqOf(id)!);
+    const wseqs = this.entrusted(store).map(({ id }) => log.wseqOf(id)!);
     let holders = [author];
     const isDone = (): boolean => {
       const writes = wseqs.map((wseq) => log.at(wseq).intention);
-      const others = this.#others(store).map(({ key }) => key);
-      holders = [author, ...others.filter((key) => this.#confirms(store, key, writes))];
+      holders = [author, ...this.#heardFrom(store).filter((key) => this.#confirms(store, key, writes))];
       return isEnough(holders);
     };
     const { connector, receipts } = this.#options;
@@ -156,14 +199,23 @@ export class Holdings {
 
   #holding(store: Store, member: Member, writes: readonly Tip[]): Omit<MemberHolding, "isAway"> {
     const { key } = member;
-    const receipt = this.#receipt(store, key);
+    const { catalog, connector } = this.#options;
+    const root = catalog.rootOf(store)?.store ?? store;
     return {
       ...member,
-      lackedCount: receipt && lackedCount(store.log, receipt),
-      hasOwnWrites: this.#confirms(store, key, writes),
+      ...this.#copy(store, key, writes),
       isOutdated: this.#isOutdated(store, key),
-      isOnline: this.#options.connector.session(store, key) !== undefined,
+      isOnline: [store, root].some((each) => connector.session(each, key) !== undefined),
       activeMs: this.#activeMs(store, key),
+    };
+  }
+
+  #copy(store: Store, member: PubKey, writes: readonly Tip[]): Copy {
+    const receipt = this.#receipt(store, member);
+    return {
+      lackedCount: receipt && lackedCount(store.log, receipt),
+      hasOwnWrites: receipt !== undefined && confirms(store.log, receipt, writes),
+      isAbsent: this.#options.receipts.isAbsent(store, member),
     };
   }
 
@@ -182,7 +234,9 @@ export class Holdings {
   }
 
   #receipt(store: Store, member: PubKey): Receipt | undefined {
-    return this.#isOutdated(store, member) ? undefined : this.#options.receipts.of(store, member);
+    const { receipts } = this.#options;
+    const isVoid = this.#isOutdated(store, member) || receipts.isAbsent(store, member);
+    return isVoid ? undefined : receipts.of(store, member);
   }
 
   /** A member that went back to the first release cannot replace its last receipt, so that one does not count. */
@@ -191,6 +245,15 @@ export class Holdings {
     if (inventory.software(member)?.level !== 0) return false;
     const receipt = receipts.of(store, member);
     return receipt === undefined || receipts.signedMs(receipt) <= seenMs(member);
+  }
+
+  /** The present members among `Receipts.heardFrom`. */
+  #heardFrom(store: Store): PubKey[] {
+    const members = this.#options.membership.of(store);
+    const keys = [...this.#options.receipts.heardFrom(store)]
+      .sort()
+      .map((key) => bytesFromKey(key) as PubKey);
+    return keys.filter((key) => members.roleNow(key) !== Role.UNSPECIFIED);
   }
 
   #others(store: Store): Member[] {

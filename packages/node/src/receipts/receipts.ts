@@ -1,10 +1,11 @@
 /** The receipts of all stores of a node: runs their exchanges, saves them, and lets callers wait for them. Service. */
 import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signer } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { ReceiptExchange, type Receipt } from "@lattice/sync";
+import { isWithdrawal, ReceiptExchange, type Receipt } from "@lattice/sync";
 import type { Inventory } from "../inventory.ts";
 import { HURRY_AGAIN_MS, HURRY_AGAIN_MS_MAX } from "../limits.ts";
 import type { Membership } from "../membership.ts";
+import type { StoreCatalog } from "../store-catalog.ts";
 import { SavedReceipts } from "./saved-receipts.ts";
 
 export interface ReceiptsOptions {
@@ -13,7 +14,10 @@ export interface ReceiptsOptions {
   readonly signer: Signer;
   readonly clock: Clock;
   readonly inventory: Inventory;
+  readonly catalog: StoreCatalog;
   readonly membership: Membership;
+  /** Called when a member turns out not to have a store. */
+  readonly onAbsent: (store: Store, member: PubKey) => void;
 }
 
 export interface WaitLimit {
@@ -31,6 +35,10 @@ export class Receipts {
   readonly #options: ReceiptsOptions;
   readonly #saved: SavedReceipts;
   readonly #exchanges = new WeakMap<Store, ReceiptExchange>();
+  /** See `Inventory.refusals`. */
+  readonly #refusals = new WeakMap<Store, Map<string, number>>();
+  /** The stores of each running `withdraw`. */
+  readonly #withdrawals = new Set<ReadonlySet<Store>>();
   readonly #waiters = new Set<Waiter>();
 
   constructor(options: ReceiptsOptions) {
@@ -46,8 +54,15 @@ export class Receipts {
       store,
       saved: this.#saved.load(store.id),
       members: () => this.#options.membership.peersOf(store),
+      isWithdrawn: () => this.isWithdrawn(store),
       onReceipt: (receipt) => {
         this.#saved.add(store.id, receipt);
+        if (!isWithdrawal(receipt)) return;
+        // After a crash, the receipt before it would count again.
+        this.#saved.save();
+        this.#options.onAbsent(store, receipt.member);
+      },
+      onFrame: () => {
         for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
       },
     });
@@ -59,6 +74,59 @@ export class Receipts {
   of(store: Store, member: PubKey): Receipt | undefined {
     if (equalBytes(member, store.author)) return this.#exchanges.get(store)?.book.own;
     return this.exchangeOf(store).book.others.get(bytesKey(member));
+  }
+
+  /** The members of which this node has a receipt or a refusal, by `bytesKey`. */
+  heardFrom(store: Store): Set<string> {
+    return new Set([...this.exchangeOf(store).book.others.keys(), ...this.#refusalsOf(store).keys()]);
+  }
+
+  /** Whether a member is known not to have a store: it has withdrawn its receipt, or has refused a session since. */
+  isAbsent(store: Store, member: PubKey): boolean {
+    const receipt = this.of(store, member);
+    return (
+      isWithdrawal(receipt) || (this.#refusalsOf(store).get(bytesKey(member)) ?? -1) >= (receipt?.serial ?? 0)
+    );
+  }
+
+  /** To be called when a member refuses or accepts a session. A member that has deleted a store can only refuse. */
+  noteAnswer(store: Store, member: PubKey, answer: "refused" | "accepted"): void {
+    const refusals = this.#refusalsOf(store);
+    const serial = answer === "refused" ? (this.of(store, member)?.serial ?? 0) : undefined;
+    if (serial === refusals.get(bytesKey(member))) return;
+    if (serial === undefined) refusals.delete(bytesKey(member));
+    else refusals.set(bytesKey(member), serial);
+    this.#options.inventory.putRefusal(store.id, member, serial);
+    if (serial !== undefined) this.#options.onAbsent(store, member);
+  }
+
+  #refusalsOf(store: Store): Map<string, number> {
+    if (!this.#refusals.has(store)) this.#refusals.set(store, this.#options.inventory.refusals(store.id));
+    return this.#refusals.get(store)!;
+  }
+
+  /** Whether this node has stopped counting as a holder of a store. */
+  isWithdrawn(store: Store): boolean {
+    if (this.#withdrawals.values().some((stores) => stores.has(store))) return true;
+    return this.#options.catalog.rootOf(store)?.row.leaving?.isHandedOver === true;
+  }
+
+  /** Withdraws this node's receipts while `work` runs. */
+  async withdraw<T>(stores: readonly Store[], work: () => Promise<T>): Promise<T> {
+    const withdrawal = new Set(stores);
+    this.#withdrawals.add(withdrawal);
+    try {
+      this.announce(stores);
+      return await work();
+    } finally {
+      this.#withdrawals.delete(withdrawal);
+      this.announce(stores);
+    }
+  }
+
+  /** Must be called when `isWithdrawn` may have changed. */
+  announce(stores: readonly Store[]): void {
+    for (const store of stores) if (store.isOpen) this.#exchanges.get(store)?.announce();
   }
 
   /** See `SavedReceipts.signedMs`. */

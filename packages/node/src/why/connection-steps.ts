@@ -10,6 +10,8 @@ export interface ConnectionFacts extends Omit<LinkStatus, "session"> {
   readonly nameOf: (member: PubKey) => string;
   readonly isConnected: boolean;
   readonly isPage?: boolean;
+  /** The store is a child that the member does not have, although it syncs the root. */
+  readonly lacksChild?: boolean;
   readonly hasDiscovery: boolean;
   readonly isNearby: boolean;
   /** Connected members that are connected to this one. */
@@ -28,6 +30,7 @@ const ELSEWHERE = 'forward its port and run "peer connect HOST:PORT", or add a m
 
 export function routeText(facts: ConnectionFacts): string {
   const { isConnected, route, nextTryInMs, nameOf, neighbours } = facts;
+  if (facts.lacksChild === true) return "online, without this store";
   if (facts.isPage === true) {
     if (isConnected) return "page";
     return neighbours.length > 0 ? `page, connected to ${nameOf(neighbours[0]!.peer)}` : "page, offline";
@@ -40,6 +43,15 @@ export function routeText(facts: ConnectionFacts): string {
 
 /** Without a connection, the last step is the one that fails. */
 export function connectionSteps(facts: ConnectionFacts): Step[] {
+  if (facts.lacksChild === true)
+    return [
+      ok("dial", "it is online, and syncs the root store"),
+      warning(
+        "frontier",
+        "it does not keep this child store, or does not have it open yet",
+        `see "store sync-children" and "store list" on ${facts.name}`,
+      ),
+    ];
   // Pages come and go, and this node can do nothing about it.
   if (
     facts.isPage === true &&

@@ -9,6 +9,8 @@ import type { Departures } from "../members/departures.ts";
 import type { Membership } from "../membership.ts";
 import type { PeerStates } from "../peer-states.ts";
 import type { Reach } from "../reach/reach.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { StoreCatalog } from "../store-catalog.ts";
 import type { RootClocks } from "../root-clocks.ts";
 import type { Warnings } from "../warnings.ts";
 import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
@@ -20,6 +22,8 @@ export interface DiagnosisOptions {
   readonly clock: Clock;
   readonly connector: Connector;
   readonly reach: Reach;
+  readonly catalog: StoreCatalog;
+  readonly receipts: Receipts;
   readonly membership: Membership;
   readonly departures: Departures;
   readonly clocks: RootClocks;
@@ -63,7 +67,7 @@ export class Diagnosis {
     // A session can turn out to be dead, or move to another path.
     const compared = (await this.#compare(store, peer, signal)) ?? (await this.#compare(store, peer, signal));
     const { route, steps } = this.ofConnection(store, peer);
-    if (compared === undefined || compared === "unreachable" || steps.at(-1)!.verdict === "problem")
+    if (compared === undefined || compared === "unreachable" || steps.at(-1)!.verdict !== "ok")
       return { route, steps };
     const way = connector.linkTo(store, peer).route;
     const relay = way?.kind === "relayed" ? membership.labelOf(store, way.relay) : undefined;
@@ -100,11 +104,20 @@ export class Diagnosis {
     return await withTimeout({ clock, timeoutMs: WHY_WAIT_MS, signal }, (over) => compare(session, over));
   }
 
+  #lacksChild(store: Store, peer: PubKey): boolean {
+    const { catalog, connector, receipts } = this.#options;
+    const root = store.parent && catalog.rootOf(store)?.store;
+    return (
+      root !== undefined && connector.session(root, peer)?.isLive === true && receipts.isAbsent(store, peer)
+    );
+  }
+
   #facts(store: Store, peer: PubKey): ConnectionFacts {
     const { transport, connector, membership, reach } = this.#options;
     const { session, ...link } = connector.linkTo(store, peer);
     return {
       ...link,
+      lacksChild: session?.isLive !== true && this.#lacksChild(store, peer),
       name: membership.labelOf(store, peer),
       nameOf: (member) => membership.labelOf(store, member),
       isConnected: session !== undefined,

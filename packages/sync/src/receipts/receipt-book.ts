@@ -16,6 +16,8 @@ export interface ReceiptBookOptions {
   readonly clock: Clock;
   /** The receipts of other members from before the store was opened. */
   readonly saved: readonly Receipt[];
+  /** While this returns true, this node's receipt names nothing. */
+  readonly isWithdrawn?: () => boolean;
 }
 
 export class ReceiptBook {
@@ -45,8 +47,8 @@ export class ReceiptBook {
 
   /** Signs a new receipt unless the latest one describes the log. Throws if the store is closed. */
   renew(): void {
-    const { store, signer, clock } = this.#options;
-    const tips = fitTips(store.durableTips());
+    const { store, signer, clock, isWithdrawn } = this.#options;
+    const tips = isWithdrawn?.() === true ? [] : fitTips(store.durableTips());
     if (!this.#isContradicted && this.#ownNames(tips)) return;
     const timeMs = Math.max(0, Math.floor(clock.now()));
     // The time makes the first receipt after a restart or a restored backup the latest one, unless the clock went back.

@@ -22,13 +22,23 @@ import {
 } from "../limits.ts";
 import { ReceiptBook, type ReceiptBookOptions } from "./receipt-book.ts";
 import { ReceiptLink } from "./receipt-link.ts";
-import { decodeReceipt, equalTips, fitTips, type Receipt, verifyReceipt, withTips } from "./receipt.ts";
+import {
+  decodeReceipt,
+  equalTips,
+  fitTips,
+  isWithdrawal,
+  type Receipt,
+  verifyReceipt,
+  withTips,
+} from "./receipt.ts";
 
 export interface ReceiptExchangeOptions extends ReceiptBookOptions {
   /** The present members except this node. */
   readonly members: () => readonly PubKey[];
   /** Called with each new receipt of another member. */
   readonly onReceipt: (receipt: Receipt) => void;
+  /** Called after each frame of receipts, even if none was new. */
+  readonly onFrame?: () => void;
 }
 
 export class ReceiptExchange {
@@ -92,12 +102,25 @@ export class ReceiptExchange {
     if (asks === true) link.noteAsked();
     if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, link);
     if (this.#cancelTimer === undefined && (asks === true || link.hasNews)) this.#schedule();
+    this.#options.onFrame?.();
   }
 
   noteCompared(link: ReceiptLink, isSame: boolean): void {
     // A program that only syncs once closes the session next.
     if (isSame) this.#flush();
     link.sendOwn(isSame && this.#isLarge ? "short" : "whole");
+  }
+
+  /** Sends a new receipt to all peers at once. Must be called when `isWithdrawn` changes. */
+  announce(): void {
+    if (this.#links.size === 0) return;
+    this.book.renew();
+    for (const link of this.#links) link.sendOwn("whole");
+  }
+
+  /** The receipt that a peer has sent of itself in its present session, so not an old one. */
+  presentReceipt(peer: PubKey): Receipt | undefined {
+    return this.#links.values().find((link) => equalBytes(link.peer, peer))?.peerReceipt;
   }
 
   /** Asks the members to send receipts without delay for a short time. */
@@ -177,6 +200,8 @@ export class ReceiptExchange {
     if (receipt === undefined)
       throw new LatticeError("invalid-argument", "the peer sent a malformed receipt");
     const key = bytesKey(receipt.member);
+    // A withdrawal may come before this node has listed the members that it has no session with.
+    if (!this.#accepted.has(key) && isWithdrawal(receipt)) this.#unconnected();
     if (!this.#accepted.has(key)) return;
     link.noteReceived(receipt);
     if (!this.book.add(receipt, link.peer)) return;

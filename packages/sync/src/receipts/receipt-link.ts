@@ -6,7 +6,7 @@ import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { RECEIPT_BYTES_MAX, RECEIPTS_COUNT_MAX } from "../limits.ts";
 import type { ReceiptBook } from "./receipt-book.ts";
-import { isLater, type Receipt, shorten } from "./receipt.ts";
+import { isLater, isWithdrawal, type Receipt, shorten } from "./receipt.ts";
 
 export interface ReceiptLinkOptions {
   readonly peer: PubKey;
@@ -27,6 +27,7 @@ export class ReceiptLink {
   #ownForm: "whole" | "short" | undefined;
   #asks = false;
   #isDue = false;
+  #peerReceipt: Receipt | undefined;
   /** This node waits for the whole receipt that it has asked for. */
   isAsked = false;
   /** When the peer last asked for receipts without delay. */
@@ -40,8 +41,13 @@ export class ReceiptLink {
     return this.#options.peer;
   }
 
+  /** The last receipt that the peer has sent of itself in this session. */
+  get peerReceipt(): Receipt | undefined {
+    return this.#peerReceipt;
+  }
+
   noteReceived(receipt: Receipt): void {
-    if (equalBytes(receipt.member, this.peer)) this.isAsked = false;
+    if (equalBytes(receipt.member, this.peer)) [this.isAsked, this.#peerReceipt] = [false, receipt];
     this.#known.set(bytesKey(receipt.member), { receipt, isFromPeer: true });
   }
 
@@ -89,6 +95,7 @@ export class ReceiptLink {
       known?.isFromPeer === true && this.#wanted.some((member) => equalBytes(member, receipt.member));
     return (
       isWayBack ||
+      this.#passesOn(receipt) ||
       this.#wantedByPeer.has(key) ||
       (known !== undefined && equalBytes(receipt.member, this.peer))
     );
@@ -137,11 +144,16 @@ export class ReceiptLink {
 
   #news(): Receipt[] {
     const news: Receipt[] = [];
-    const { others } = this.#options.book;
+    const { others, own } = this.#options.book;
     for (const key of this.#known.keys()) if (this.needs(key)) news.push(others.get(key)!);
-    for (const key of this.#wantedByPeer)
+    for (const key of isWithdrawal(own) ? others.keys() : this.#wantedByPeer)
       if (!this.#known.has(key) && this.needs(key)) news.push(others.get(key)!);
     return news;
+  }
+
+  /** The peer may end up with the last copy, so it must know of all members that have withdrawn before this node. */
+  #passesOn(receipt: Receipt): boolean {
+    return isWithdrawal(receipt) && isWithdrawal(this.#options.book.own);
   }
 
   #request(): void {

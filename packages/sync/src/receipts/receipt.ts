@@ -78,6 +78,11 @@ export function withTips({ body, signature }: sync.SignedReceipt, tips: readonly
   return decodeReceipt({ body: concatBytes(body, rest), signature });
 }
 
+/** A receipt without tips says that its member no longer has the store, or is about to delete it. */
+export function isWithdrawal(receipt: Receipt | undefined): boolean {
+  return receipt?.tips.length === 0;
+}
+
 /** Orders the receipts of one member in the same way on all nodes. */
 export function isLater(receipt: Receipt, other: Receipt | undefined): boolean {
   if (receipt === other) return false;

@@ -499,6 +499,12 @@ export interface ExportPart {
      * @generated from protobuf field: repeated string warnings = 4
      */
     warnings: string[];
+    /**
+     * As in ExportHeader. It comes with the first part, and each entry is also a warning.
+     *
+     * @generated from protobuf field: repeated string missing = 5
+     */
+    missing: string[];
 }
 /**
  * The first frame of an export file.
@@ -528,6 +534,12 @@ export interface ExportHeader {
      * @generated from protobuf field: repeated lattice.daemon.v1.ExportedPeer peers = 4
      */
     peers: ExportedPeer[];
+    /**
+     * The child stores, writes and files that the export lacks, for people. Empty if it is complete.
+     *
+     * @generated from protobuf field: repeated string missing = 5
+     */
+    missing: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExportedStore
@@ -908,6 +920,65 @@ export interface FreeFilesReply {
     size: bigint;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.DropFilesRequest
+ */
+export interface DropFilesRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Only files with a name, such as a key, that starts with this.
+     *
+     * @generated from protobuf field: bytes prefix = 2
+     */
+    prefix: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.DropFilesReply
+ */
+export interface DropFilesReply {
+    /**
+     * Files dropped, and bytes freed.
+     *
+     * @generated from protobuf field: uint32 file_count = 1
+     */
+    fileCount: number;
+    /**
+     * @generated from protobuf field: uint64 size = 2
+     */
+    size: bigint;
+    /**
+     * Files that stay, because no connected member has confirmed an intact copy.
+     *
+     * @generated from protobuf field: uint32 kept_count = 3
+     */
+    keptCount: number;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.CheckFilesReply
+ */
+export interface CheckFilesReply {
+    /**
+     * Files that are intact on this node.
+     *
+     * @generated from protobuf field: uint32 file_count = 1
+     */
+    fileCount: number;
+    /**
+     * Files that are damaged or missing, one line for each kind of problem.
+     *
+     * @generated from protobuf field: repeated string problems = 2
+     */
+    problems: string[];
+    /**
+     * Files that only a member that is offline can have.
+     *
+     * @generated from protobuf field: repeated string warnings = 3
+     */
+    warnings: string[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.CopyStoreRequest
  */
 export interface CopyStoreRequest {
@@ -1207,7 +1278,7 @@ export interface VerifyReply {
      */
     rebuiltDigest: Uint8Array;
     /**
-     * One line per problem.
+     * One line per problem, also of files and of child stores. The fields above and `peers` are about the store itself.
      *
      * @generated from protobuf field: repeated string problems = 4
      */
@@ -1216,6 +1287,22 @@ export interface VerifyReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.PeerDigest peers = 5
      */
     peers: PeerDigest[];
+    /**
+     * The child stores and the intact files that were checked.
+     *
+     * @generated from protobuf field: uint32 child_count = 6
+     */
+    childCount: number;
+    /**
+     * @generated from protobuf field: uint32 file_count = 7
+     */
+    fileCount: number;
+    /**
+     * What could not be checked, because it is not on this node.
+     *
+     * @generated from protobuf field: repeated string warnings = 8
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListTasksRequest
@@ -1959,6 +2046,12 @@ export interface RevokeRequest {
      * @generated from protobuf field: bool keep_admitted = 5
      */
     keepAdmitted: boolean;
+    /**
+     * Do not fetch the files and child stores that only the member holds. Without it, the call fails if that is not possible.
+     *
+     * @generated from protobuf field: bool force = 6
+     */
+    force: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ReadmitRequest
@@ -2037,6 +2130,12 @@ export interface RoleReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 10
      */
     outdated: MemberReadiness[];
+    /**
+     * Files and child stores that only the removed member may hold, for people. Unless this is a dry run, this node has fetched them.
+     *
+     * @generated from protobuf field: repeated string at_risk = 11
+     */
+    atRisk: string[];
 }
 /**
  * Counts of one member's writes in one store.
@@ -2124,7 +2223,7 @@ export interface DeleteStoreRequest {
      */
     store: string;
     /**
-     * Delete it even if some writes may exist only on this node.
+     * Delete it even if some writes or files may exist only on this node.
      *
      * @generated from protobuf field: bool force = 2
      */
@@ -2361,6 +2460,8 @@ export interface ReceiptsRequest {
     brief: boolean;
 }
 /**
+ * Covers the store and all stores below it, except for the stable frontier.
+ *
  * @generated from protobuf message lattice.daemon.v1.ReceiptsReply
  */
 export interface ReceiptsReply {
@@ -2371,7 +2472,7 @@ export interface ReceiptsReply {
      */
     summary: string;
     /**
-     * Writes of this node that no other member has confirmed.
+     * Writes that no other member has confirmed: those of this node, and those whose authors no longer hold them.
      *
      * @generated from protobuf field: uint64 unconfirmed_count = 2
      */
@@ -2394,6 +2495,35 @@ export interface ReceiptsReply {
      * @generated from protobuf field: uint32 only_here_file_count = 5
      */
     onlyHereFileCount: number;
+    /**
+     * Files that this node had, and that are damaged or missing now.
+     *
+     * @generated from protobuf field: uint32 lost_file_count = 6
+     */
+    lostFileCount: number;
+    /**
+     * The stores below that need attention.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ChildCopies children = 7
+     */
+    children: ChildCopies[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ChildCopies
+ */
+export interface ChildCopies {
+    /**
+     * Such as "team/photos".
+     *
+     * @generated from protobuf field: string path = 1
+     */
+    path: string;
+    /**
+     * One line to show to people, such as "not on this node".
+     *
+     * @generated from protobuf field: string summary = 2
+     */
+    summary: string;
 }
 /**
  * The writes that a member holds, according to its latest receipt.
@@ -2443,6 +2573,18 @@ export interface MemberReceipt {
      * @generated from protobuf field: bool away = 8
      */
     away: boolean;
+    /**
+     * The paths of the stores that this node has and the member does not, or has not confirmed.
+     *
+     * @generated from protobuf field: repeated string lacked_stores = 9
+     */
+    lackedStores: string[];
+    /**
+     * It is known not to keep the store itself.
+     *
+     * @generated from protobuf field: bool absent = 10
+     */
+    absent: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.WaitRequest
@@ -2471,22 +2613,34 @@ export interface WaitRequest {
      */
     dryRun: boolean;
     /**
-     * The members must also hold these files, and those that exist only on this node. They are asked to fetch them.
+     * The members must hold these files, and all that are on this node. They are asked to fetch them. If they have no room, the call fails with `unavailable` and the same details.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.File files = 5
      */
     files: File[];
+    /**
+     * For the wait after one write: leaves out child stores, and files that already have a second copy.
+     *
+     * @generated from protobuf field: bool one_write = 6
+     */
+    oneWrite: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.WaitReply
  */
 export interface WaitReply {
     /**
-     * Keys of the members that have the writes; this node comes first.
+     * Keys of the members that have everything; this node comes first. They are fewer than wanted if different members hold different parts.
      *
      * @generated from protobuf field: repeated bytes holders = 1
      */
     holders: Uint8Array[];
+    /**
+     * What the wait does not cover, because it is not on this node.
+     *
+     * @generated from protobuf field: repeated string warnings = 2
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.InviteRequest
@@ -3093,7 +3247,8 @@ class ExportPart$Type extends MessageType<ExportPart> {
             { no: 1, name: "data", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "total_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "missing", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -3108,7 +3263,8 @@ class ExportHeader$Type extends MessageType<ExportHeader> {
             { no: 1, name: "exporter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "created_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedStore },
-            { no: 4, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedPeer }
+            { no: 4, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedPeer },
+            { no: 5, name: "missing", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -3390,6 +3546,47 @@ class FreeFilesReply$Type extends MessageType<FreeFilesReply> {
  */
 export const FreeFilesReply = /* @__PURE__ */ new FreeFilesReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class DropFilesRequest$Type extends MessageType<DropFilesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.DropFilesRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.DropFilesRequest
+ */
+export const DropFilesRequest = /* @__PURE__ */ new DropFilesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DropFilesReply$Type extends MessageType<DropFilesReply> {
+    constructor() {
+        super("lattice.daemon.v1.DropFilesReply", [
+            { no: 1, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "kept_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.DropFilesReply
+ */
+export const DropFilesReply = /* @__PURE__ */ new DropFilesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CheckFilesReply$Type extends MessageType<CheckFilesReply> {
+    constructor() {
+        super("lattice.daemon.v1.CheckFilesReply", [
+            { no: 1, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "problems", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CheckFilesReply
+ */
+export const CheckFilesReply = /* @__PURE__ */ new CheckFilesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.CopyStoreRequest", [
@@ -3543,7 +3740,10 @@ class VerifyReply$Type extends MessageType<VerifyReply> {
             { no: 2, name: "state_digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "rebuilt_digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "problems", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 5, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerDigest }
+            { no: 5, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerDigest },
+            { no: 6, name: "child_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 8, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -3953,7 +4153,8 @@ class RevokeRequest$Type extends MessageType<RevokeRequest> {
             { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -3988,7 +4189,8 @@ class RoleReply$Type extends MessageType<RoleReply> {
             { no: 7, name: "admitted", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AdmittedMember },
             { no: 8, name: "open_invite_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 9, name: "raises_fence", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+            { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
+            { no: 11, name: "at_risk", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -4227,7 +4429,9 @@ class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
             { no: 2, name: "unconfirmed_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReceipt },
             { no: 4, name: "stable_frontier", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip },
-            { no: 5, name: "only_here_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 5, name: "only_here_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "lost_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildCopies }
         ]);
     }
 }
@@ -4235,6 +4439,19 @@ class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ReceiptsReply
  */
 export const ReceiptsReply = /* @__PURE__ */ new ReceiptsReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChildCopies$Type extends MessageType<ChildCopies> {
+    constructor() {
+        super("lattice.daemon.v1.ChildCopies", [
+            { no: 1, name: "path", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "summary", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ChildCopies
+ */
+export const ChildCopies = /* @__PURE__ */ new ChildCopies$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class MemberReceipt$Type extends MessageType<MemberReceipt> {
     constructor() {
@@ -4246,7 +4463,9 @@ class MemberReceipt$Type extends MessageType<MemberReceipt> {
             { no: 5, name: "has_own_writes", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 6, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 7, name: "active_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 8, name: "away", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 8, name: "away", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "lacked_stores", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 10, name: "absent", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -4262,7 +4481,8 @@ class WaitRequest$Type extends MessageType<WaitRequest> {
             { no: 2, name: "members", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "timeout_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => File }
+            { no: 5, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => File },
+            { no: 6, name: "one_write", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -4274,7 +4494,8 @@ export const WaitRequest = /* @__PURE__ */ new WaitRequest$Type();
 class WaitReply$Type extends MessageType<WaitReply> {
     constructor() {
         super("lattice.daemon.v1.WaitReply", [
-            { no: 1, name: "holders", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 1, name: "holders", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -4514,7 +4735,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Status", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the status of a store" }, I: StoreRequest, O: StoreStatus },
     { name: "SetName", options: { "lattice.options.v1.summary": "Rename a store" }, I: SetStoreNameRequest, O: SetStoreNameReply },
     { name: "Sync", options: { "lattice.options.v1.summary": "Sync with every reachable member now" }, I: StoreRequest, O: SyncReply },
-    { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log and the state, and compare them with other members" }, I: StoreRequest, O: VerifyReply },
+    { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log, the state and the files of a store and its children, and compare with other members" }, I: StoreRequest, O: VerifyReply },
     { name: "Rebuild", options: { "lattice.options.v1.summary": "Rebuild a store from the intact part of its log" }, I: StoreRequest, O: RebuildReply },
     { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds" }, I: ListTasksRequest, O: ListTasksReply },
     { name: "Copy", options: { "lattice.options.v1.summary": "Write what a store and those below it hold into a new root store, as this node's, dated now" }, I: CopyStoreRequest, O: Store },
@@ -4527,8 +4748,10 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "PutFile", options: { "lattice.options.v1.summary": "Make a file of stored chunks" }, I: PutFileRequest, O: File },
     { name: "ReadFile", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a file, and fetch what this node lacks" }, I: ReadFileRequest, O: FilePart },
     { name: "ListFiles", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the files of a store, and who holds them" }, I: ListFilesRequest, O: ListFilesReply },
-    { name: "SetFileFetching", options: { "lattice.options.v1.summary": "Choose when this node fetches files" }, I: FileFetchingRequest, O: FileFetchingReply },
+    { name: "SetFileFetching", options: { "lattice.options.v1.summary": "Choose when this node fetches the files of a store and its children" }, I: FileFetchingRequest, O: FileFetchingReply },
     { name: "FreeFiles", options: { "lattice.options.v1.summary": "Free unused files now" }, I: StoreRequest, O: FreeFilesReply },
+    { name: "DropFiles", options: { "lattice.options.v1.summary": "Free this node's copies of files that other members hold" }, I: DropFilesRequest, O: DropFilesReply },
+    { name: "CheckFiles", options: { "lattice.options.v1.summary": "Read all files of one store on this node, and fetch damaged ones again" }, I: StoreRequest, O: CheckFilesReply },
     { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
     { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions, latest first" }, I: PageRequest, O: IntentionPage },
     { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },
@@ -4541,7 +4764,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Why", options: { "lattice.options.v1.summary": "Try to sync with members, and name the step that fails and what to do" }, I: WhyRequest, O: WhyReply },
     { name: "ListPeers", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the members of a store" }, I: ListRequest, O: ListPeersReply },
     { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold" }, I: ReceiptsRequest, O: ReceiptsReply },
-    { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have all earlier writes of this node on disk" }, I: WaitRequest, O: WaitReply },
+    { name: "Wait", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Wait until other members have the writes and files of this node on disk, also in child stores" }, I: WaitRequest, O: WaitReply },
     { name: "Invite", options: { "lattice.options.v1.summary": "Create an invite" }, I: InviteRequest, O: InviteReply },
     { name: "SetRole", options: { "lattice.options.v1.summary": "Change the role of a member that this node outranks, or lower its own" }, I: RoleRequest, O: RoleReply },
     { name: "Revoke", options: { "lattice.options.v1.summary": "Remove a member; only its writes that this node has keep their effect" }, I: RevokeRequest, O: RoleReply },

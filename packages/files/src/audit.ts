@@ -1,0 +1,84 @@
+/** Compares the content that a node should have with what is on its disk. */
+import type { Blobs } from "./blobs.ts";
+import { keyOf } from "./chunk-list.ts";
+import type { Copies } from "./copies.ts";
+import type { Fetcher } from "./fetcher.ts";
+import type { Notes } from "./notes.ts";
+import type { Reference, StoreHost } from "./store-host.ts";
+
+interface AuditOptions {
+  readonly host: StoreHost;
+  readonly blobs: Blobs;
+  readonly notes: Notes;
+  readonly copies: Copies;
+  readonly fetcher: Fetcher;
+}
+
+/** Lists of files that the state refers to. */
+export interface FilesCheck {
+  readonly intactCount: number;
+  /** They were damaged or missing here, and a member has sent them again. */
+  readonly repaired: readonly Reference[];
+  /** They are damaged or missing here, and no connected member has sent them. */
+  readonly damaged: readonly Reference[];
+  /** They were never here, and every other member says that it lacks them too. */
+  readonly nowhere: readonly Reference[];
+  /** They were never here, and only a member that does not answer now can have them. */
+  readonly unreachable: readonly Reference[];
+}
+
+export class Audit {
+  readonly #options: AuditOptions;
+
+  constructor(options: AuditOptions) {
+    this.#options = options;
+  }
+
+  /** The files that were complete here and no longer are, as far as it shows without reading them. */
+  async lost(): Promise<Reference[]> {
+    const { host, blobs, notes } = this.#options;
+    const lost: Reference[] = [];
+    for (const key of notes.held) {
+      const reference = host.references().get(key);
+      if (reference !== undefined && !(await blobs.isComplete(reference.file))) lost.push(reference);
+    }
+    return lost;
+  }
+
+  /** Reads every chunk, and fetches again what is damaged. */
+  async check(signal: AbortSignal): Promise<FilesCheck> {
+    const { host, blobs, notes, fetcher } = this.#options;
+    const [repaired, damaged, absent] = [[], [], []] as [Reference[], Reference[], Reference[]];
+    let intactCount = 0;
+    for (const [key, reference] of host.references()) {
+      const { file } = reference;
+      if (await blobs.isComplete(file)) notes.held.add(key);
+      let isIntact = await blobs.isComplete(file);
+      for await (const isSound of blobs.reread(file)) {
+        signal.throwIfAborted();
+        isIntact &&= isSound;
+      }
+      if (isIntact) intactCount += 1;
+      else if (!notes.held.has(key)) absent.push(reference);
+      else ((await fetcher.tryFetch(file, { signal, isPassive: true })) ? repaired : damaged).push(reference);
+    }
+    return { intactCount, repaired, damaged, ...(await this.#locate(absent, signal)) };
+  }
+
+  async #locate(
+    absent: readonly Reference[],
+    signal: AbortSignal,
+  ): Promise<Pick<FilesCheck, "nowhere" | "unreachable">> {
+    const { host, copies } = this.#options;
+    const files = absent.map(({ file }) => file);
+    const rest = new Set(await copies.unconfirmed(files, { vouch: false, signal }));
+    const keepers = host.keepers();
+    const isEverybodyOnline = keepers.length <= host.connected().length;
+    const answers = isEverybodyOnline
+      ? await Promise.all(keepers.map((peer) => copies.ask(peer, [...rest])))
+      : [];
+    const isCertain = isEverybodyOnline && answers.every(({ lacked }) => lacked.length === rest.size);
+    const unheld = absent.filter(({ file }) => rest.has(file) && host.references().has(keyOf(file)));
+    return isCertain ? { nowhere: unheld, unreachable: [] } : { nowhere: [], unreachable: unheld };
+  }
+}

@@ -1,0 +1,196 @@
+/**
+ * Makes sure that other members hold a store, its children and its files before this node gives up its copy
+ * (weaver.md §10). Service.
+ *
+ * Invariants
+ *  1. Only what a member says during the step counts. An old receipt does not: the member may have deleted its copy.
+ *  2. The node withdraws its own receipts before it asks. Sessions keep the order of frames, so of two nodes that ask each
+ *     other at once, at least one gets a withdrawal for an answer.
+ */
+import type { Files } from "@lattice/files";
+import type { Store, Tip } from "@lattice/kernel";
+import { bytesKey, nextAbort, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { fitTips, isWithdrawal, type SyncSession } from "@lattice/sync";
+import { Role } from "@lattice/systemstore";
+import type { Connector } from "../connector.ts";
+import type { Inventory } from "../inventory.ts";
+import { CONFIRM_MS, HAND_OVER_MS } from "../limits.ts";
+import type { Membership } from "../membership.ts";
+import { confirms } from "../receipts/receipt-counts.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { Entry, StoreCatalog } from "../store-catalog.ts";
+import { familyOf, type OpenPart } from "./family.ts";
+import type { Risk } from "./risk.ts";
+
+export interface HandoverOptions {
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly inventory: Inventory;
+  readonly membership: Membership;
+  readonly connector: Connector;
+  readonly receipts: Receipts;
+  readonly files?: Files | undefined;
+}
+
+export interface ReleaseOptions {
+  /** Gives up the copy. It is called only if nothing is at risk. */
+  readonly letGo: () => Promise<void>;
+  /** Lets go without asking. The members still get the withdrawal. */
+  readonly force?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export class Handover {
+  readonly #options: HandoverOptions;
+
+  constructor(options: HandoverOptions) {
+    this.#options = options;
+  }
+
+  /** Returns what keeps this node from giving up a store and those below it; empty if it has done so. */
+  async release(top: Entry, { letGo, force = false, signal }: ReleaseOptions): Promise<Risk[]> {
+    const { catalog, receipts } = this.#options;
+    const stores = catalog.subtree(top).flatMap(({ store }) => store ?? []);
+    return await receipts.withdraw(stores, async () => {
+      if (force) await Promise.all(stores.map((store) => this.#callRoll(store, signal)));
+      const risks = force ? [] : await this.#ask(top, signal);
+      if (risks.length === 0) await letGo();
+      return risks;
+    });
+  }
+
+  /** Gets members to take what they lack, without withdrawing anything. Returns what is still at risk. */
+  async offer(top: Store): Promise<Risk[]> {
+    const offering = familyOf(this.#options.catalog, top).open.map(
+      async ({ store, path }): Promise<Risk[]> => {
+        if (!(await this.#awaitReceipts(store, writesOf(store), undefined)))
+          return [{ path, kind: "writes" }];
+        const files = await this.#options.files?.ifUsed(store);
+        if (files === undefined) return [];
+        const wanted = await files.copies.unconfirmed(await files.copies.here(), { vouch: false });
+        const wish = {
+          shortfall: ({ length }: readonly PubKey[]) => Number(length === 0),
+          timeoutMs: HAND_OVER_MS,
+        };
+        if (wanted.length === 0 || (await files.spreader.spread(wanted, wish)).isDone) return [];
+        return [
+          { path, kind: "files", files: files.references().filter(({ file }) => wanted.includes(file)) },
+        ];
+      },
+    );
+    return (await Promise.all(offering)).flat();
+  }
+
+  async #ask(top: Entry, signal: AbortSignal | undefined): Promise<Risk[]> {
+    const { catalog } = this.#options;
+    if (top.store === undefined) return top.row.genesis ? [] : [{ path: catalog.pathOf(top), kind: "store" }];
+    const ownTips = new Map(familyOf(catalog, top.store).open.map(({ store }) => [store, ownTipOf(store)]));
+    const asking = familyOf(catalog, top.store).open.map(async (part) => {
+      const [areHeld, ofFiles] = await Promise.all([
+        this.#areWritesHeld(part.store, signal),
+        this.#filesAtRisk(part, signal),
+      ]);
+      return { store: part.store, areHeld, ofFiles };
+    });
+    const answers = new Map((await Promise.all(asking)).map((answer) => [answer.store, answer]));
+    // From here on nothing waits, so no write and no child comes between this look and the caller's step.
+    const { open, closed } = familyOf(catalog, top.store);
+    const risks = open.flatMap(({ store, path }): Risk[] => {
+      const { areHeld = false, ofFiles = [] } = answers.get(store) ?? {};
+      return areHeld && ownTips.get(store) === ownTipOf(store)
+        ? ofFiles
+        : [{ path, kind: "writes" }, ...ofFiles];
+    });
+    return [...risks, ...closed.map(({ path }): Risk => ({ path, kind: "store" }))];
+  }
+
+  /** Writes that arrive later need no check: this node has never confirmed them to anybody. */
+  async #areWritesHeld(store: Store, signal: AbortSignal | undefined): Promise<boolean> {
+    const tips = writesOf(store);
+    this.#options.connector.retryNow(store);
+    await this.#awaitReceipts(store, tips, signal);
+    const present = await this.#callRoll(store, signal);
+    if (tips.every((tip) => present.some(({ peer }) => this.#confirms(store, peer, tip)))) return true;
+    // The first release has no receipts and cannot delete a store. A receipt may also be too small for all forks.
+    return present.some(({ peer, hasSameSet }) => hasSameSet && this.#staysWithoutReceipt(store, peer));
+  }
+
+  async #filesAtRisk({ store, path }: OpenPart, signal: AbortSignal | undefined): Promise<Risk[]> {
+    const files = await this.#options.files?.ifUsed(store);
+    if (files === undefined) return [];
+    await store.rebuilt();
+    // Sessions that are being dialled would be missed.
+    await this.#awaitReceipts(store, writesOf(store), signal);
+    const unvouched = files.isUncounted ? [] : await files.unvouched(signal);
+    return unvouched.length > 0 || files.isUncounted ? [{ path, kind: "files", files: unvouched }] : [];
+  }
+
+  /** Returns whether connected members seem to hold all these writes. */
+  async #awaitReceipts(
+    store: Store,
+    tips: readonly Tip[],
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> {
+    const { receipts, membership } = this.#options;
+    const areHeld = (): boolean => {
+      const sessions = this.#sessions(store);
+      if (
+        sessions.some(
+          ({ peer, isSame }) => isSame && this.#staysWithoutReceipt(store, peer) && this.#isOld(peer),
+        )
+      )
+        return true;
+      return fitTips(tips).every((tip) => sessions.some(({ peer }) => this.#confirms(store, peer, tip)));
+    };
+    if (membership.peersOf(store).length > 0)
+      await receipts.until(store, areHeld, { timeoutMs: CONFIRM_MS, signal });
+    return areHeld();
+  }
+
+  /** Returns the members that answer. Each has handled all that this node has sent before. */
+  async #callRoll(
+    store: Store,
+    signal: AbortSignal | undefined,
+  ): Promise<{ peer: PubKey; hasSameSet: boolean }[]> {
+    const present: { peer: PubKey; hasSameSet: boolean }[] = [];
+    const asking = this.#sessions(store).map(async (session) =>
+      present.push({ peer: session.peer, hasSameSet: (await session.peerDigest()).sameSet }),
+    );
+    const limit = { clock: this.#options.clock, timeoutMs: CONFIRM_MS, signal };
+    await withTimeout(limit, (over) => Promise.race([Promise.allSettled(asking), nextAbort(over)]));
+    signal?.throwIfAborted();
+    return [...present];
+  }
+
+  #confirms(store: Store, peer: PubKey, tip: Tip): boolean {
+    const receipt = this.#options.receipts.exchangeOf(store).presentReceipt(peer);
+    return receipt !== undefined && confirms(store.log, receipt, [tip]);
+  }
+
+  #staysWithoutReceipt(store: Store, peer: PubKey): boolean {
+    const receipt = this.#options.receipts.exchangeOf(store).presentReceipt(peer);
+    const isCut = fitTips(store.log.tips()).length < store.log.tips().length;
+    return receipt === undefined ? this.#isOld(peer) : isCut && !isWithdrawal(receipt);
+  }
+
+  #isOld(peer: PubKey): boolean {
+    return this.#options.inventory.software(peer)?.level === 0;
+  }
+
+  #sessions(store: Store): SyncSession[] {
+    const { connector, membership } = this.#options;
+    const members = membership.of(store);
+    return connector
+      .sessions(store)
+      .filter(({ peer, isClosed }) => !isClosed && members.roleNow(peer) !== Role.UNSPECIFIED);
+  }
+}
+
+/** Every copy has the genesis, and so has the parent. */
+function writesOf({ log }: Store): Tip[] {
+  return log.tips().filter(({ seq }) => seq > 0);
+}
+
+function ownTipOf({ replica }: Store): string {
+  return bytesKey(replica.ownTip().id);
+}
