@@ -1094,12 +1094,18 @@ importers:
 
   packages/sim:
     dependencies:
+      '@lattice/api':
+        specifier: workspace:*
+        version: link:../api
       '@lattice/check':
         specifier: workspace:*
         version: link:../check
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../etcd-proto
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel

@@ -61,9 +61,6 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
     http: ["model", "proto", "store", "api"],
     "http-client": ["model", "store", "api"],
-  },
-  {
-    api: ["model", "proto", "store", "systemstore", "kernel", "files", "node"],
     sim: [
       "model",
       "proto",
@@ -75,7 +72,9 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "kernel",
       "sync",
       "net",
+      "files",
       "node",
+      "api",
       "raft",
       "raft-log",
       "raft-net",
@@ -84,6 +83,9 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "mvcc",
       "check",
     ],
+  },
+  {
+    api: ["model", "proto", "store", "systemstore", "kernel", "files", "node"],
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {

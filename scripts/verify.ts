@@ -22,7 +22,7 @@ if (values.long) process.env["LATTICE_LONG_TESTS"] = "1";
 process.env["NODE_COMPILE_CACHE"] ??= join(root, "node_modules/.cache/node");
 // The compiler and the linter are written in Go. They take more memory with this, and a quarter less time.
 process.env["GOGC"] ??= "400";
-/** For meshes. Churn gets half of that, and Raft and clusters a third each. */
+/** For meshes, and for a team's life. Churn gets half of that, and Raft and clusters a third each. */
 const searchSeconds = values.long ? 48 : 6;
 
 interface Step {
@@ -49,6 +49,7 @@ const steps: readonly (readonly Step[])[] = [
   [{ name: "tests", run: verifyTests }],
   [{ name: "simulation", run: () => verifySimulation([], searchSeconds) }],
   [{ name: "simulation of churn", run: () => verifySimulation(["--churn"], searchSeconds / 2) }],
+  [{ name: "simulation of a team", run: () => verifySimulation(["life"], searchSeconds) }],
   [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },

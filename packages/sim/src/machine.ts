@@ -9,7 +9,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { INVENTORY_TABLES, Node } from "@lattice/node";
+import { INVENTORY_TABLES, Node, type NodeOptions } from "@lattice/node";
 import type { Store } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
 import { SimDisk } from "./disk/sim-disk.ts";
@@ -36,6 +36,8 @@ export interface MachineOptions {
   readonly onDeleted: (id: StoreId) => void;
   /** Called with each channel before the node gets it. */
   readonly onChannel: (channel: Channel) => void;
+  /** Default: the node keeps no content of files. */
+  readonly openFiles?: NodeOptions["openFiles"];
 }
 
 /** One process. Its clock and transport end with it. */
@@ -135,6 +137,7 @@ export class Machine {
         types: this.isUpdated ? types : olderTypes,
         clock,
         random: random.fork(`life ${running.number}`),
+        openFiles: this.#options.openFiles,
       });
       if (this.#running !== running) return undefined;
       running.node = node;

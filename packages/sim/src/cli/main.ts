@@ -1,13 +1,15 @@
 /** `pnpm sim`: searches for seeds that break a rule, or repeats one seed. */
 import { readArguments } from "./arguments.ts";
+import { lifeSimulation } from "./life.ts";
 import { simMesh } from "./mesh.ts";
 import { clusterSimulation } from "./cluster.ts";
 import { raftSimulation } from "./raft.ts";
 import { runSimulation } from "./simulation.ts";
 
-const HELP = `Usage: pnpm sim [raft | cluster] [options]
+const HELP = `Usage: pnpm sim [life | raft | cluster] [options]
 
-Searches simulated networks for bugs: replicated stores by default, Raft members (raft), or whole cluster servers (cluster).
+Searches simulated networks for bugs: replicated stores by default, a team's life through the API (life),
+Raft members (raft), or whole cluster servers (cluster).
 
   --seeds N       try N seeds (default: 100)
   --start S       first seed: a number or a commit hash (default: 1)
@@ -36,6 +38,8 @@ try {
 
 function simulated([kind, ...rest]: readonly string[]): Promise<boolean> {
   switch (kind) {
+    case "life":
+      return runSimulation(lifeSimulation, readArguments(rest));
     case "raft":
       return runSimulation(raftSimulation, readArguments(rest));
     case "cluster":

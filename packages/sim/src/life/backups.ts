@@ -1,0 +1,105 @@
+/** Rule 3: an export restores everything that it claims, on any node. A copy of a store has the same duty. */
+import { importExport, verifyExport } from "@lattice/api/backup";
+import { equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { Violation } from "../violation.ts";
+import { isReadable } from "./data-commands.ts";
+import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
+import type { Person } from "./person.ts";
+import { about, allOf, picked, rootOf, type Step } from "./step.ts";
+import { isDone, type Backup, type Team } from "./team.ts";
+
+export async function exportRoot({ team, person, pick }: Step): Promise<void> {
+  const root = rootOf(team);
+  const earlier = pick % 3 === 0 ? picked(team.backups, pick) : undefined;
+  const since = earlier && (await verifyExport(streamOf(earlier.files.at(-1)!)));
+  const items = visibleItems(team, person, root);
+  const listed = await childrenKnownTo(team, person);
+  const parts = await team.ask(person, "export", (client) =>
+    allOf(client.store.export({ ...about(root), ...(since && { since }) })),
+  );
+  if (!isDone(parts)) return;
+  const file = parts.map(({ data }) => data);
+  const header = await verifyExport(streamOf(file));
+  const missing = (header.missing ?? []).join("; ");
+  if (missing !== "") team.tell(person, `the export lacks: ${missing}`);
+  const left = listed.find((store) => !contains(header, store) && !missing.includes(`"${store.path}"`));
+  if (left !== undefined) throw new Violation("export", `the export lacks ${left.path}, and does not say so`);
+  const claimed = items.filter(
+    (item) => contains(header, item.store) && !(item.file && isNamed(item, missing)),
+  );
+  const backup = { files: [...(earlier?.files ?? []), file], items: claimed };
+  team.backups.push(backup);
+  const stranger = await team.stranger();
+  await restore(team, stranger, backup);
+  for (const item of backup.items.filter((each) => team.ledger.items().includes(each)))
+    if ((await isReadable(stranger, item).catch(isClosedStore)) === false)
+      throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
+  await stranger.stop();
+}
+
+export async function importBackup({ team, person, pick }: Step): Promise<void> {
+  const backup = picked(team.backups, pick);
+  if (backup !== undefined) await restore(team, person, backup);
+}
+
+export async function restore(team: Team, person: Person, { files, items }: Backup): Promise<void> {
+  for (const file of files) {
+    const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
+    if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
+    if (reply === undefined) return;
+  }
+  const lacked = items.find((item) => team.ledger.items().includes(item) && !holds(person, item));
+  if (lacked !== undefined) throw new Violation("import", `${person.name} still lacks ${labelOf(lacked)}`);
+}
+
+/** The copy has the current data and nothing older, and is complete or absent. */
+export async function copy({ team, person, store }: Step): Promise<void> {
+  const items = visibleItems(team, person, store).filter((item) => item.store === store);
+  const name = `copy${team.queue.stepCount}`;
+  const reply = await team.ask(person, `copy ${store.path}`, (client) =>
+    client.store.copy({ ...about(store), name }),
+  );
+  if (reply === undefined) await person.start();
+  const { stores } = await person.client!.store.list({ rootsOnly: true });
+  const made = stores.filter(({ id }) => !equalBytes(id, rootOf(team).id));
+  if (made.some((each) => each.name !== name) || (reply instanceof LatticeError && made.length > 0))
+    throw new Violation("copy", `${person.name} has a store that a copy has left behind`);
+  for (const { id } of made) {
+    for (const item of items)
+      if (!(await isReadable(person, item, id as StoreId).catch(() => false)))
+        throw new Violation("copy", `the copy lacks ${labelOf(item)}`);
+    const made = about({ ...store, id: id as StoreId });
+    await person.client!.store.destroy(made);
+    await person.client!.store.delete(made);
+  }
+}
+
+function visibleItems({ ledger }: Team, person: Person, top: KnownStore): Item[] {
+  return ledger.items(top).filter(({ store, id }) => person.hasWrite(store.id, id));
+}
+
+/** The children that the node's stores list, and that are not destroyed. */
+async function childrenKnownTo({ ledger, destroyed }: Team, { client }: Person): Promise<KnownStore[]> {
+  const lists = await Promise.all(
+    ledger.stores.map(async (store) => await client?.store.syncChildren(about(store)).catch(() => undefined)),
+  );
+  const ids = lists.flatMap((list) => list?.children ?? []).map(({ storeId }) => storeId);
+  return ledger.stores.filter(
+    (store) =>
+      ids.some((id) => equalBytes(id, store.id)) && ![...destroyed].some((top) => isWithin(store, top)),
+  );
+}
+
+function contains({ stores }: daemon.ExportHeader, { id }: KnownStore): boolean {
+  return stores.some(({ genesis }) => equalBytes(storeIdOf(sha256(genesis)), id));
+}
+
+/** An archived store refuses reads, and `restore` has looked at its disk. */
+export function isClosedStore(error: unknown): boolean {
+  return LatticeError.from(error).message.includes("store unarchive");
+}
+
+async function* streamOf(parts: readonly Uint8Array[]): AsyncIterable<Uint8Array> {
+  yield* parts;
+}

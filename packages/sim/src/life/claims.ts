@@ -1,0 +1,111 @@
+/**
+ * Rule 2: what a node says about copies is true.
+ *
+ * "Another member has it" must hold at all times, except while a lost disk is not known yet. Which members have it, and
+ * how many, must be right once all nodes have been connected for a while.
+ */
+import { equalBytes } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { Violation } from "../violation.ts";
+import { holds, isWithin, labelOf, serves, type Item } from "./ledger.ts";
+import type { Person } from "./person.ts";
+import { about, type Step } from "./step.ts";
+import { isDone, type Team } from "./team.ts";
+
+const WAIT_MS = 4_000n;
+
+export async function wait(step: Step): Promise<void> {
+  const { team, person, store, pick } = step;
+  const whom = ["2", "2", "2", "3", "all"][pick % 5]!;
+  const items = heldBy(step);
+  const reply = await team.ask(person, `wait ${store.path} ${whom}`, (client) =>
+    client.store.wait({ ...about(store), members: [whom], timeoutMs: WAIT_MS }),
+  );
+  if (!isDone(reply) || (whom === "all" && reply.holders.length === 1)) return;
+  assertSecondCopy(step, items, `wait ${whom}`);
+  if (!team.isCalm) return;
+  const named = team.people.filter((each) => reply.holders.some((key) => equalBytes(key, each.machine.key)));
+  for (const item of items.filter(({ author, file }) => author === person || file !== undefined)) {
+    const holders = team.ledger.holders(item);
+    if (holders.length < Number(whom) || named.some((each) => !holders.includes(each)))
+      throw new Violation("claim", `wait ${whom} is met, but ${holders.length} have ${labelOf(item)}`);
+  }
+}
+
+export async function status(step: Step): Promise<void> {
+  const { team, person, store, pick } = step;
+  const items = heldBy(step);
+  const reply = await team.ask(person, `status ${store.path}`, async (client) =>
+    pick % 2 === 0
+      ? (await client.store.status(about(store))).receipts!
+      : await client.store.receipts({ ...about(store), refresh: true }),
+  );
+  if (!isDone(reply)) return;
+  team.tell(
+    person,
+    [reply.summary, ...reply.members.map(({ name, summary }) => `${name} ${summary}`)].join(" | "),
+  );
+  if (!reply.summary.includes("only on this node")) assertSecondCopy(step, items, `"${reply.summary}"`);
+  if (reply.summary.includes("all your writes") && reply.members.some(({ lackedCount }) => lackedCount))
+    throw new Violation("contradiction", `"${reply.summary}", but a member lacks some`);
+  if (team.isCalm) for (const member of reply.members) await checkMember(step, member, items);
+  await checkFileList(step);
+}
+
+async function checkMember(
+  { team, person, store }: Step,
+  { peer, summary, hasOwnWrites, live }: daemon.MemberReceipt,
+  items: readonly Item[],
+): Promise<void> {
+  const member = personOf(team, peer);
+  if (team.outsiders.has(person) || team.outsiders.has(member) || person.isLeaving) return;
+  const isClaimed = ({ author, file }: Item): boolean =>
+    file === undefined && (/^has everything(,|$)/.test(summary) || (hasOwnWrites && author === person));
+  const lacked = items.find((item) => isClaimed(item) && !holds(member, item));
+  if (lacked !== undefined)
+    throw new Violation("claim", `${member.name} "${summary}", but lacks ${labelOf(lacked)}`);
+  const { peers } = await person.client!.store.listPeers(about(team.ledger.stores[0]!));
+  if (!live && peers.some((each) => each.live && equalBytes(each.peer, peer)))
+    throw new Violation("contradiction", `${member.name} is online, but in ${store.path} it "${summary}"`);
+}
+
+async function checkFileList(step: Step): Promise<void> {
+  const { team, person, store } = step;
+  const items = heldBy(step);
+  const { files } = await person.client!.store.listFiles(about(store));
+  for (const item of items) {
+    const listed = files.find(({ file }) => item.file && equalBytes(file!.hash, item.file.hash));
+    if (listed === undefined || listed.holders.length === 0) continue;
+    assertSecondCopy(step, [item], "the list of files");
+    const wrong = team.people.find((each) => listed.holders.includes(each.name) && !holds(each, item));
+    if (team.isCalm && wrong !== undefined && !team.outsiders.has(person) && !person.isLeaving)
+      throw new Violation("claim", `${person.name} says that ${wrong.name} has ${labelOf(item)}`);
+  }
+}
+
+export async function verify({ team, person, store }: Step): Promise<void> {
+  const reply = await team.ask(person, `verify ${store.path}`, (client) => client.store.verify(about(store)));
+  if (!isDone(reply) || reply.problems.length > 0) return;
+  const missed = [...(team.damaged.get(person) ?? [])].find(
+    (item) => isWithin(item.store, store) && team.ledger.items().includes(item) && !holds(person, item),
+  );
+  if (missed !== undefined)
+    throw new Violation("verify", `${person.name} finds no problem, but has lost ${labelOf(missed)}`);
+}
+
+/** Destroying this node must lose none of the items. */
+function assertSecondCopy({ team, person }: Step, items: readonly Item[], claim: string): void {
+  // A node outside the team hears no news.
+  if (team.hasHiddenLoss || team.outsiders.has(person) || person.isLeaving) return;
+  const alone = items.find((item) => team.ledger.holders(item).every((holder) => holder === person));
+  if (alone !== undefined)
+    throw new Violation("claim", `${person.name} says ${claim}, but has the only copy of ${labelOf(alone)}`);
+}
+
+function heldBy({ team, person, store }: Step): Item[] {
+  return team.ledger.items(store).filter((item) => serves(person, item));
+}
+
+function personOf({ people }: Team, key: Uint8Array): Person {
+  return people.find(({ machine }) => equalBytes(machine.key, key))!;
+}

@@ -1,0 +1,98 @@
+/** The commands that write and read values and files, and create stores. */
+import { downloadFile, uploadFile } from "@lattice/api";
+import {
+  CHUNK_BYTES,
+  concatBytes,
+  equalBytes,
+  LatticeError,
+  toHex,
+  utf8,
+  type IntentionId,
+  type StoreId,
+} from "@lattice/model";
+import { Violation } from "../violation.ts";
+import { labelOf, type Item } from "./ledger.ts";
+import type { Person } from "./person.ts";
+import { about, allOf, picked, type Step } from "./step.ts";
+import { isDone } from "./team.ts";
+
+/** One in this many writes replaces a key, and one in this many files has two chunks. */
+const REPLACE_EVERY = 5;
+const LARGE_EVERY = 60;
+
+export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<void> {
+  const { team, person, store, pick } = step;
+  const old = pick % REPLACE_EVERY === 0 ? replacedKey(step) : undefined;
+  const key = old ?? `k${team.queue.stepCount}`;
+  const text = utf8(`secret ${team.queue.stepCount}.`);
+  // Large files share their first chunk.
+  const content = isFile && pick % LARGE_EVERY === 1 ? concatBytes(new Uint8Array(CHUNK_BYTES), text) : text;
+  const reply = await team.ask(
+    person,
+    `${isFile ? "putFile" : "put"} ${store.path} ${key}`,
+    async (client) => {
+      const file = isFile ? await uploadFile(client, { ...about(store), content: [content] }) : undefined;
+      const { hash } = await person
+        .keys(store.id)
+        .put({ key: utf8(key), ...(file ? { file } : { value: content }) });
+      const { id } = await client.store.intention({ ...about(store), prefix: toHex(hash) });
+      return { id: id as IntentionId, ...(file && { file }) };
+    },
+  );
+  if (reply instanceof LatticeError && team.isCalm && reply.message.includes("schema"))
+    throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
+  if (!isDone(reply) || team.outsiders.has(person)) return;
+  team.ledger.add({ store, key, author: person, content, ...reply });
+  team.trace.count("writes acknowledged");
+}
+
+export async function deleteKey(step: Step): Promise<void> {
+  const { team, person, store } = step;
+  const key = replacedKey(step) ?? "none";
+  await team.ask(person, `deleteKey ${store.path} ${key}`, () =>
+    person.keys(store.id).delete({ key: utf8(key) }),
+  );
+}
+
+/** Its earlier values need not stay readable, even if the write fails half way. */
+function replacedKey({ team, store, pick }: Step): string | undefined {
+  const items = team.ledger.items().filter((item) => item.store === store);
+  const key = picked(items, pick)?.key;
+  team.ledger.retire((item) => item.key === key);
+  return key;
+}
+
+export async function read({ team, person, store, pick }: Step): Promise<void> {
+  const files = team.ledger.items(store).filter(({ file }) => file !== undefined);
+  const item = picked(files, pick);
+  if (item !== undefined) await team.ask(person, `read ${item.key}`, () => isReadable(person, item));
+}
+
+/** Reads an item as a user would, from the store or from a copy of it. Wrong content is a violation. */
+export async function isReadable(
+  person: Person,
+  item: Item,
+  store: StoreId = item.store.id,
+): Promise<boolean> {
+  const { heads } = await person.keys(store).inspect({ key: utf8(item.key) });
+  const head = heads.find(({ value, file }) =>
+    item.file
+      ? file && equalBytes(file.hash, item.file.hash)
+      : (file ?? (value && equalBytes(value, item.content))),
+  );
+  if (head === undefined || item.file === undefined) return head !== undefined;
+  const request = { ...about({ ...item.store, id: store }), file: item.file };
+  if (equalBytes(concatBytes(...(await allOf(downloadFile(person.client!, request)))), item.content))
+    return true;
+  throw new Violation("content", `${person.name} reads other bytes for ${labelOf(item)}`);
+}
+
+export async function createChild({ team, person, store: parent, pick }: Step): Promise<void> {
+  const name = `c${team.queue.stepCount}`;
+  const creator = pick % 3 === 0 ? person : team.people[0]!;
+  const child = await team.ask(creator, `createChild ${parent.path}/${name}`, (client) =>
+    client.store.create({ name, parent: about(parent).store }),
+  );
+  if (isDone(child) && !team.outsiders.has(creator))
+    team.ledger.stores.push({ id: child.id as StoreId, path: `${parent.path}/${name}`, parent });
+}

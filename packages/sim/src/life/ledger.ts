@@ -1,0 +1,104 @@
+/** The model of a team's data: every value and file that was acknowledged, and which disks really have it. */
+import {
+  CHUNK_BYTES,
+  equalBytes,
+  sha256,
+  toHex,
+  type FileRef,
+  type IntentionId,
+  type StoreId,
+} from "@lattice/model";
+import { Violation } from "../violation.ts";
+import type { Person } from "./person.ts";
+
+export interface KnownStore {
+  readonly id: StoreId;
+  /** As messages name it, such as `team/c1`. */
+  readonly path: string;
+  readonly parent: KnownStore | undefined;
+}
+
+/** A write, or the content of the file that it names. */
+export interface Item {
+  readonly store: KnownStore;
+  readonly key: string;
+  readonly id: IntentionId;
+  readonly author: Person;
+  readonly content: Uint8Array;
+  /** Set if the item is the content. */
+  readonly file?: FileRef;
+}
+
+export class Ledger {
+  readonly #people: readonly Person[];
+  readonly stores: KnownStore[] = [];
+  /** What must stay readable. */
+  #items: Item[] = [];
+
+  constructor(people: readonly Person[]) {
+    this.#people = people;
+  }
+
+  add({ file, ...write }: Item): void {
+    this.#items.push(write, ...(file === undefined ? [] : [{ ...write, file }]));
+  }
+
+  /** Without a store, all. */
+  items(top?: KnownStore): Item[] {
+    return this.#items.filter(({ store }) => top === undefined || isWithin(store, top));
+  }
+
+  /** For items that were replaced, destroyed or cut on purpose, or were lost with an excuse. */
+  retire(isRetired: (item: Item) => boolean): void {
+    const writes = new Set(this.#items.filter((item) => isRetired(item) && !item.file).map(({ id }) => id));
+    this.#items = this.#items.filter((item) => !isRetired(item) && !writes.has(item.id));
+  }
+
+  holders(item: Item): Person[] {
+    return this.#people.filter((person) => holds(person, item));
+  }
+
+  /** The items that no disk has, except that of a node that has given them up. */
+  orphans(): Item[] {
+    return this.#items.filter((item) => this.holders(item).every(({ isLeaving }) => isLeaving));
+  }
+
+  /** Rule 1. */
+  assertNothingLost(): void {
+    const lost = this.#items.find((item) => this.holders(item).length === 0);
+    if (lost !== undefined) throw new Violation("loss", `no node has ${labelOf(lost)}`);
+  }
+}
+
+export function holds(person: Person, { store, id, file, content }: Item): boolean {
+  if (file === undefined) return person.hasWrite(store.id, id);
+  const blobs = person.blobs.of(store.id);
+  const list = blobs.get(toHex(file.hash));
+  if (list === undefined || !equalBytes(sha256(list), file.hash)) return false;
+  return chunksOf(content).every((chunk) => equalBytes(blobs.get(toHex(sha256(chunk))) ?? list, chunk));
+}
+
+/** Whether the node has both the write and, for a file, the content. */
+export function serves(person: Person, item: Item): boolean {
+  return person.hasWrite(item.store.id, item.id) && holds(person, item);
+}
+
+export function chunksOf(content: Uint8Array): Uint8Array[] {
+  const count = Math.ceil(content.length / CHUNK_BYTES);
+  return Array.from({ length: count }, (_, at) => content.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES));
+}
+
+export function isWithin(store: KnownStore | undefined, top: KnownStore): boolean {
+  return store !== undefined && (store === top || isWithin(store.parent, top));
+}
+
+/** Whether a message names the item's store, or a store above it that stands for all below. */
+export function isNamed({ store }: Item, message: string): boolean {
+  for (let each: KnownStore | undefined = store; each !== undefined; each = each.parent)
+    if ((each === store || each.parent !== undefined) && message.includes(`"${each.path}"`)) return true;
+  return false;
+}
+
+export function labelOf({ file, key, store, author }: Item): string {
+  return `the ${file === undefined ? "write" : "file"} ${key} of ${author.name} in ${store.path}`;
+}

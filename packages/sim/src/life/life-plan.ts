@@ -1,0 +1,100 @@
+/** The plan of a team's life: commands that people run one after the other, and what happens to their machines. */
+import { Prng } from "../prng.ts";
+
+/** How often each kind is drawn, before a plan chooses its favourites. */
+const WEIGHTS = {
+  put: 8,
+  putFile: 10,
+  deleteKey: 1,
+  read: 3,
+  createChild: 4,
+  keepChildren: 2,
+  fetchAlways: 1,
+  dropFiles: 4,
+  freeFiles: 1,
+  deleteCopy: 8,
+  leave: 2,
+  archive: 1,
+  unarchive: 1,
+  destroy: 1,
+  revoke: 2,
+  readmit: 2,
+  export: 4,
+  import: 2,
+  copy: 1,
+  wait: 6,
+  status: 6,
+  verify: 3,
+  stop: 2,
+  kill: 2,
+  start: 5,
+  disconnect: 2,
+  reconnect: 3,
+  loseDisk: 1,
+  loseFolder: 1,
+  rot: 1,
+  fillDisk: 1,
+  days: 1,
+  calm: 3,
+} as const;
+
+export type CommandKind = keyof typeof WEIGHTS;
+
+export interface Command {
+  /** Only orders the commands. Each starts when the one before has ended. */
+  readonly atMs: number;
+  readonly kind: CommandKind;
+  /** Numbers of people and stores wrap around, so that a plan stays valid if commands are left out. */
+  readonly who: number;
+  readonly store: number;
+  /** Chooses among whatever else the command needs, such as a key, a member or a backup. */
+  readonly pick: number;
+  /** Whether the person repeats a refused command with `--force`. */
+  readonly insists: boolean;
+  readonly pauseMs: number;
+  /** Another person runs the same command at the same moment. */
+  readonly twin?: number;
+  /** The machine loses power this long after the command has started. */
+  readonly diesAfterMs?: number;
+}
+
+export interface LifePlan {
+  readonly seed: string;
+  /** The roles of the others. The first person owns the store. */
+  readonly roles: readonly string[];
+  readonly actions: readonly Command[];
+  readonly untilMs: number;
+}
+
+/** They give up a copy, so two at once could each rely on the other. */
+const RACES: readonly CommandKind[] = ["deleteCopy", "dropFiles", "leave"];
+const INTERRUPTED: readonly CommandKind[] = [...RACES, "putFile", "createChild", "revoke", "import", "copy"];
+const OPENING: readonly CommandKind[] = ["createChild", "putFile", "put", "putFile"];
+
+export function makeLifePlan(seed: string): LifePlan {
+  const random = new Prng(BigInt(`0x${seed}`)).fork("plan");
+  const roles = Array.from({ length: random.between(1, 3) }, () =>
+    random.pick(["writer", "writer", "writer", "admin", "reader"]),
+  );
+  // A plan that leaves out some kinds meets the others more often.
+  const kinds = (Object.keys(WEIGHTS) as CommandKind[]).flatMap((kind) =>
+    Array.from({ length: WEIGHTS[kind] * random.pick([0, 1, 1, 3]) }, () => kind),
+  );
+  const drawn = Array.from({ length: random.between(15, 45) }, () => random.pick(kinds));
+  const actions = [...OPENING, ...drawn].map((kind, at) => drawCommand(random, kind, at));
+  return { seed, roles, actions, untilMs: 0 };
+}
+
+function drawCommand(random: Prng, kind: CommandKind, at: number): Command {
+  return {
+    atMs: at * 1_000,
+    kind,
+    who: random.below(12),
+    store: random.below(12),
+    pick: random.below(60),
+    insists: random.chance(0.2),
+    pauseMs: random.pick([0, 0, 30, 1_500, 1_500, 6_000]),
+    ...(RACES.includes(kind) && random.chance(0.3) && { twin: random.below(12) }),
+    ...(INTERRUPTED.includes(kind) && random.chance(0.12) && { diesAfterMs: random.spread(0.5, 60) }),
+  };
+}

@@ -1,0 +1,102 @@
+/** What happens to machines, disks and the network, and the time that passes. */
+import { sha256, toHex } from "@lattice/model";
+import { restore } from "./backups.ts";
+import { chunksOf, holds, serves, type Item } from "./ledger.ts";
+import { noteReadmissions } from "./parting-commands.ts";
+import { about, allOf, picked, rootOf, type Step } from "./step.ts";
+import { isDone, type Team } from "./team.ts";
+
+const DAY_MS = 24 * 3_600_000;
+/** Longer than the longest pause between two dials. */
+const CALM_MS = 75_000;
+
+export function disconnect({ team, person }: Step): void {
+  team.tell(person, "goes offline");
+  for (const { name } of team.people) {
+    team.network.cut(person.name, name);
+    team.network.cut(name, person.name);
+  }
+}
+
+/** The person returns with a backup, or with a link from another member. */
+export async function loseDisk({ team, person, pick }: Step): Promise<void> {
+  team.tell(person, "loses the disk");
+  person.loseDisk();
+  team.excuseLoss();
+  await person.start();
+  const backup = pick % 2 === 0 ? picked(team.backups, pick) : undefined;
+  if (backup !== undefined) return await restore(team, person, backup);
+  for (const other of team.people.filter((each) => each !== person)) {
+    const reply = await team.ask(other, "link", (client) => client.store.link(about(rootOf(team))));
+    if (!isDone(reply)) continue;
+    if (isDone(await team.ask(person, "join", (client) => allOf(client.node.join({ token: reply.link })))))
+      return;
+  }
+}
+
+/** The node is moved to another machine without the content of one store. */
+export async function loseFolder(step: Step): Promise<void> {
+  const { team, person, store } = step;
+  await person.start();
+  await team.pause(1_000);
+  await person.stop();
+  team.tell(person, `loses the files of ${store.path}`);
+  const files = filesOf(step);
+  person.blobs.of(store.id).clear();
+  noteDamage(step, files);
+  await person.start();
+}
+
+export function rot(step: Step): void {
+  const { team, person, store, pick } = step;
+  const item = picked(filesOf(step), pick);
+  if (item === undefined) return;
+  team.tell(person, `has a damaged chunk of ${item.key}`);
+  const chunk = chunksOf(item.content).at(-1)!;
+  person.blobs.of(store.id).set(
+    toHex(sha256(chunk)),
+    chunk.map((byte) => byte ^ 1),
+  );
+  noteDamage(step, [item]);
+}
+
+function filesOf({ team, person, store }: Step): Item[] {
+  return team.ledger.items().filter((item) => item.store === store && item.file && serves(person, item));
+}
+
+function noteDamage({ team, person }: Step, items: readonly Item[]): void {
+  team.damaged.set(person, new Set([...(team.damaged.get(person) ?? []), ...items]));
+  team.excuseLoss();
+}
+
+/** Forgets damage that was repaired, or that went away with its copy. */
+export function forgetRepaired({ damaged }: Team): void {
+  for (const [person, items] of damaged)
+    for (const item of items)
+      if (holds(person, item) || !person.hasWrite(item.store.id, item.id)) items.delete(item);
+}
+
+export async function passDays({ team, pick }: Step): Promise<void> {
+  const dayCount = pick % 2 === 0 ? 8 : 31;
+  team.tell(undefined, `${dayCount} days pass`);
+  const running = team.people.filter(({ client }) => client !== undefined);
+  await Promise.all(running.map((person) => person.stop()));
+  team.skipTime(dayCount * DAY_MS);
+  await Promise.all(running.map((person) => person.start()));
+  await team.pause(16_000);
+}
+
+/** Everybody is online for a while. */
+export async function calm(team: Team): Promise<void> {
+  team.tell(undefined, "are online for a while");
+  team.network.healAll();
+  await Promise.all(team.people.map((person) => person.start()));
+  await team.pause(CALM_MS);
+  await noteReadmissions(team);
+  forgetRepaired(team);
+  // Nobody hears of damage that its node has not noticed, or of what happens outside the team.
+  const isSilent = [...team.damaged.values()].some(({ size }) => size > 0);
+  const isSplit = team.outsiders.size > 0 || team.people.some(({ isLeaving }) => isLeaving);
+  team.hasHiddenLoss &&= isSilent || isSplit;
+  team.isCalm = !team.hasHiddenLoss && !isSplit;
+}

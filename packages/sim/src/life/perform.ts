@@ -1,0 +1,84 @@
+/** Runs one command of a plan. */
+import { copy, exportRoot, importBackup } from "./backups.ts";
+import { status, verify, wait } from "./claims.ts";
+import { createChild, deleteKey, put, read } from "./data-commands.ts";
+import type { Command, CommandKind } from "./life-plan.ts";
+import { calm, disconnect, forgetRepaired, loseDisk, loseFolder, passDays, rot } from "./mishaps.ts";
+import { deleteCopy, destroy, dropFiles, leave, readmit, revoke } from "./parting-commands.ts";
+import { about, picked, type Step } from "./step.ts";
+import type { Team } from "./team.ts";
+
+const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
+  put: (step) => put(step, { isFile: false }),
+  putFile: (step) => put(step, { isFile: true }),
+  deleteKey,
+  read,
+  createChild,
+  keepChildren: ({ team, person, store, pick }) => {
+    const pattern = pick % 3 === 0 ? "none" : "all";
+    return team.ask(person, `keepChildren ${store.path} ${pattern}`, (client) =>
+      client.store.syncChildren({ ...about(store), pattern }),
+    );
+  },
+  fetchAlways: ({ team, person, store, pick }) => {
+    const fetch = pick % 3 === 0 ? "on-demand" : "always";
+    return team.ask(person, `fetch ${store.path} ${fetch}`, (client) =>
+      client.store.setFileFetching({ ...about(store), fetch }),
+    );
+  },
+  dropFiles,
+  freeFiles: ({ team, person, store }) =>
+    team.ask(person, `freeFiles ${store.path}`, (client) => client.store.freeFiles(about(store))),
+  deleteCopy,
+  leave,
+  archive: ({ team, store }) =>
+    team.ask(team.people[0]!, `archive ${store.path}`, (client) => client.store.archive(about(store))),
+  unarchive: ({ team, store }) =>
+    team.ask(team.people[0]!, `unarchive ${store.path}`, (client) => client.store.unarchive(about(store))),
+  destroy,
+  revoke,
+  readmit,
+  export: exportRoot,
+  import: importBackup,
+  copy,
+  wait,
+  status,
+  verify,
+  stop: ({ team, person }) => (team.tell(person, "stops"), person.stop()),
+  kill: ({ team, person }) => (team.tell(person, "loses power"), person.losePower()),
+  start: ({ team }) => Promise.all(team.people.map((person) => person.start())),
+  disconnect,
+  reconnect: ({ team }) => (team.tell(undefined, "are connected again"), team.network.healAll()),
+  loseDisk,
+  loseFolder,
+  rot,
+  fillDisk: ({ person }) => (person.blobs.isTight = !person.blobs.isTight),
+  days: passDays,
+  calm: ({ team }) => calm(team),
+};
+
+/** They leave everybody's knowledge as good as it was. */
+const QUIET: ReadonlySet<CommandKind> = new Set(["status", "wait", "calm", "start", "reconnect"]);
+
+export async function perform(team: Team, command: Command): Promise<void> {
+  const { kind, who, twin, diesAfterMs } = command;
+  const store = picked(team.ledger.stores, command.store)!;
+  const people = [...new Set([who, twin ?? who].map((number) => picked(team.people, number)!))];
+  const victim = kind === "revoke" ? team.people[0]! : people[0]!;
+  const spare =
+    diesAfterMs === undefined
+      ? undefined
+      : team.queue.after(
+          diesAfterMs,
+          "power",
+          () => void COMMANDS.kill({ ...command, team, store, person: victim }),
+        );
+  // With two people at once, a loss could not be laid at the door of one `--force`.
+  const insists = command.insists && people.length === 1;
+  await Promise.all(people.map((person) => COMMANDS[kind]({ ...command, insists, team, store, person })));
+  spare?.();
+  team.isCalm &&= QUIET.has(kind);
+  await team.pause(command.pauseMs);
+  forgetRepaired(team);
+  team.ledger.assertNothingLost();
+}

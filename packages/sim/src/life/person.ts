@@ -1,0 +1,96 @@
+/** One person's machine, with a client for its node. It also shows what is really on the disk. */
+import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
+import { Files } from "@lattice/files";
+import { kvstore, KvStoreClient } from "@lattice/kvstore";
+import { bytesKey, equalBytes, type IntentionId, type StoreId } from "@lattice/model";
+import type { Methods } from "@lattice/store";
+import { SimBlobs } from "../disk/sim-blobs.ts";
+import { Machine, type MachineOptions } from "../machine.ts";
+
+export class Person {
+  readonly name: string;
+  readonly machine: Machine;
+  readonly blobs: SimBlobs;
+  /** Undefined while the node is down. */
+  client: LatticeClient | undefined;
+  /** Resolves when the present process ends. Its calls may never return. */
+  death = Promise.withResolvers<undefined>();
+  /** Whether the node was leaving the team, or had left it, when it last ran. */
+  #wasLeaving = false;
+  /** The durable writes of each store when the node last ran. */
+  #lastWrites = new Map<string, Set<string>>();
+
+  constructor(options: Pick<MachineOptions, "name" | "scheduler" | "network" | "random">) {
+    this.name = options.name;
+    this.machine = new Machine({
+      ...options,
+      types: [kvstore],
+      olderTypes: [kvstore],
+      isUpdated: true,
+      onDeleted: (id) => this.blobs.remove(id),
+      onChannel: () => undefined,
+      openFiles: (host) => {
+        const { lives } = this.machine;
+        const isAlive = (): boolean => this.machine.isOn && this.machine.lives === lives;
+        return new Files(host, (id) => this.blobs.storage(id, isAlive));
+      },
+    });
+    this.blobs = new SimBlobs(this.machine.disk);
+  }
+
+  async start(): Promise<void> {
+    const node = await this.machine.start();
+    if (node === undefined) return;
+    this.death = Promise.withResolvers();
+    this.client = inProcessClient(nodeHandlers(node, { dataDirectory: "", version: "", pid: 0 }));
+  }
+
+  async stop(): Promise<void> {
+    this.#noteEnd();
+    await this.machine.stop();
+  }
+
+  losePower(): void {
+    this.#noteEnd();
+    this.machine.crash({ machine: true });
+    this.blobs.losePower();
+  }
+
+  /** The identity survives. */
+  loseDisk(): void {
+    this.losePower();
+    this.machine.disk.wipe();
+    this.blobs.wipe();
+    this.#lastWrites.clear();
+    this.#wasLeaving = false;
+  }
+
+  keys(store: StoreId): Methods<KvStoreClient> {
+    return methodsOfStore(this.client!, { store, service: KvStoreClient });
+  }
+
+  hasWrite(store: StoreId, id: IntentionId): boolean {
+    if (this.client === undefined) return this.#lastWrites.get(bytesKey(store))?.has(bytesKey(id)) === true;
+    const opened = this.machine.stores().find((each) => equalBytes(each.id, store));
+    return opened !== undefined && (opened.log.wseqOf(id) ?? Infinity) <= opened.durableWseq;
+  }
+
+  /** Such a node has handed its copy over, or is about to, and deletes it later. */
+  get isLeaving(): boolean {
+    const entries = this.client && this.machine.node!.entries();
+    return entries?.some(({ row }) => row.leaving !== undefined) ?? this.#wasLeaving;
+  }
+
+  #noteEnd(): void {
+    if (this.client === undefined) return;
+    this.#wasLeaving = this.isLeaving;
+    this.#lastWrites = new Map(
+      this.machine.stores().map(({ id, log, durableWseq }) => {
+        const durable = [...log.ids()].filter((each) => log.wseqOf(each)! <= durableWseq);
+        return [bytesKey(id), new Set(durable.map(bytesKey))];
+      }),
+    );
+    this.client = undefined;
+    this.death.resolve(undefined);
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Simulates the whole life of a team through the API of its nodes, beside a model of what they have acknowledged.
+ *
+ * Rules
+ *  1. No acknowledged value or file becomes unreadable everywhere, unless a disk was lost, or somebody gave `--force`
+ *     after a warning that named it (ledger.ts, parting-commands.ts).
+ *  2. What `wait`, `status`, `receipts` and `verify` say is true (claims.ts).
+ *  3. An export restores everything that it claims, on any node (backups.ts).
+ */
+import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
+import { settled } from "../scheduler.ts";
+import type { TimelineEntry } from "../trace.ts";
+import { Violation } from "../violation.ts";
+import { isClosedStore } from "./backups.ts";
+import { isReadable } from "./data-commands.ts";
+import { labelOf, serves } from "./ledger.ts";
+import type { LifePlan } from "./life-plan.ts";
+import { calm } from "./mishaps.ts";
+import { perform } from "./perform.ts";
+import type { Person } from "./person.ts";
+import { about, allOf } from "./step.ts";
+import { Team } from "./team.ts";
+
+export interface LifeFigures {
+  readonly stepCount: number;
+  readonly counts: ReadonlyMap<string, number>;
+}
+
+export interface LifeOutcome extends LifeFigures {
+  readonly traceHash: string;
+  readonly violation: Violation | undefined;
+  readonly timeline: readonly TimelineEntry[];
+}
+
+export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
+  const team = new Team(plan, { keepsTimeline });
+  let violation: Violation | undefined;
+  const fail = (error: unknown): void => {
+    violation ??=
+      error instanceof Violation ? error : new Violation("exception", String((error as Error)?.stack));
+  };
+  process.on("unhandledRejection", fail);
+  const forgetVerdicts = cacheSignatureVerdicts();
+  try {
+    await team.finish(found(team, plan));
+    for (const command of plan.actions) await team.finish(perform(team, command));
+    await team.finish(readEverything(team));
+  } catch (error) {
+    fail(error);
+  } finally {
+    await settled();
+    forgetVerdicts();
+    process.off("unhandledRejection", fail);
+  }
+  if (violation !== undefined) team.tell(undefined, `VIOLATION ${violation.message}`);
+  const { trace, queue } = team;
+  const { counts, timeline } = trace;
+  return { traceHash: trace.digest(), stepCount: queue.stepCount, violation, counts, timeline };
+}
+
+/** The first person creates the store, and the others join it. */
+export async function found(team: Team, { roles }: LifePlan): Promise<void> {
+  const [owner, ...others] = team.people as [Person, ...Person[]];
+  for (const person of team.people) {
+    await person.start();
+    await person.client!.node.setName({ name: person.name });
+  }
+  const { id } = await owner.client!.store.create({ name: "team" });
+  const root = { id: id as StoreId, path: "team", parent: undefined };
+  team.ledger.stores.push(root);
+  for (const [at, { client }] of others.entries()) {
+    const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });
+    await allOf(client!.node.join({ token }));
+  }
+  await team.pause(2_000);
+  team.isCalm = true;
+}
+
+/** What is on a disk must also come out of the API. */
+async function readEverything(team: Team): Promise<void> {
+  await calm(team);
+  team.ledger.assertNothingLost();
+  for (const item of team.ledger.items())
+    for (const person of team.people.filter((each) => serves(each, item)))
+      if (!(await isReadable(person, item).catch(isClosedStore)))
+        throw new Violation("unreadable", `${person.name} has ${labelOf(item)}, but cannot read it`);
+}

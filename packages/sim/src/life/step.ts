@@ -1,0 +1,32 @@
+/** One command of a plan, with its person and its store. */
+import { formatStoreId } from "@lattice/model";
+import type { KnownStore } from "./ledger.ts";
+import type { Command } from "./life-plan.ts";
+import type { Person } from "./person.ts";
+import type { Team } from "./team.ts";
+
+export interface Step extends Pick<Command, "pick" | "insists"> {
+  readonly team: Team;
+  readonly person: Person;
+  readonly store: KnownStore;
+}
+
+/** The field `store` of a request. */
+export function about({ id }: KnownStore): { store: string } {
+  return { store: formatStoreId(id) };
+}
+
+/** Undefined if there is nothing to choose from. */
+export function picked<T>(from: readonly T[], pick: number): T | undefined {
+  return from[pick % from.length];
+}
+
+export function rootOf({ ledger }: Team): KnownStore {
+  return ledger.stores[0]!;
+}
+
+export async function allOf<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}

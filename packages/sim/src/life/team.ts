@@ -1,0 +1,132 @@
+/** The people of a simulated team, their network and their time. */
+import type { LatticeClient } from "@lattice/api";
+import { LatticeError } from "@lattice/model";
+import { SimNetwork } from "../network/sim-network.ts";
+import { Prng } from "../prng.ts";
+import { EventQueue, settled } from "../scheduler.ts";
+import { Trace } from "../trace.ts";
+import { Violation } from "../violation.ts";
+import { Ledger, type Item, type KnownStore } from "./ledger.ts";
+import type { LifePlan } from "./life-plan.ts";
+import { Person } from "./person.ts";
+
+const NAMES = ["ann", "ben", "cara", "dan"];
+/** No command may take longer. */
+const STUCK_MS = 10 * 60_000;
+
+/** A chain of exports, the full one first. */
+export interface Backup {
+  readonly files: readonly (readonly Uint8Array[])[];
+  /** What it claims to contain. */
+  readonly items: readonly Item[];
+}
+
+export class Team {
+  readonly queue = new EventQueue();
+  readonly trace: Trace;
+  readonly random: Prng;
+  readonly network: SimNetwork;
+  readonly people: readonly Person[];
+  readonly ledger: Ledger;
+  readonly backups: Backup[] = [];
+  /** They were removed, or do not know of their readmission yet, so their writes may be cut. */
+  readonly outsiders = new Set<Person>();
+  readonly destroyed = new Set<KnownStore>();
+  /** Content that was damaged, and that its node should miss. */
+  readonly damaged = new Map<Person, Set<Item>>();
+  /** Whether a disk, or a copy that was deleted by force, may be gone without everybody knowing. */
+  hasHiddenLoss = false;
+  /** Whether all nodes have been connected for a while, and nothing has changed since. */
+  isCalm = false;
+  #skippedMs = 0;
+  #strangerCount = 0;
+
+  constructor(plan: LifePlan, options: { keepsTimeline: boolean }) {
+    this.trace = new Trace(options);
+    this.random = new Prng(BigInt(`0x${plan.seed}`));
+    const { queue: scheduler, trace } = this;
+    this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
+    this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
+    this.ledger = new Ledger(this.people);
+  }
+
+  /** Somebody with a new identity and an empty node. */
+  async stranger(): Promise<Person> {
+    const person = this.#newPerson(`guest${++this.#strangerCount}`);
+    await person.start();
+    return person;
+  }
+
+  tell(who: Person | undefined, text: string): void {
+    this.trace.tell(this.queue.nowMs, who?.name ?? "all", text);
+  }
+
+  /** Runs the simulation until the work has ended. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    const state = { isOver: false };
+    const ending = work.finally(() => (state.isOver = true));
+    ending.catch(() => undefined);
+    const endMs = this.queue.nowMs + STUCK_MS;
+    await settled();
+    while (!state.isOver) {
+      const label = await this.queue.step();
+      if (label === undefined || this.queue.nowMs > endMs)
+        throw new Violation("stuck", "a command does not end");
+      this.trace.note(this.queue.nowMs, label);
+    }
+    return await ending;
+  }
+
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.queue.after(ms, "pause", resolve));
+  }
+
+  /** Moves the date forward. All machines must be off. */
+  skipTime(ms: number): void {
+    this.#skippedMs += ms;
+    for (const { machine } of this.people) machine.clockError.skippedMs = this.#skippedMs;
+  }
+
+  /** Returns the reply, or the error if the node may refuse like that. Undefined if the node is down or dies. */
+  async ask<T>(
+    person: Person,
+    what: string,
+    call: (client: LatticeClient) => Promise<T>,
+  ): Promise<T | LatticeError | undefined> {
+    const { client, death } = person;
+    if (client === undefined) return undefined;
+    const calling = call(client).catch((error: unknown) =>
+      person.client === client ? declared(error, `${person.name}: ${what}`) : undefined,
+    );
+    const reply = await Promise.race([calling, death.promise]);
+    const isRefused = reply instanceof LatticeError;
+    this.tell(person, `${what}: ${isRefused ? reply.message : reply === undefined ? "interrupted" : "ok"}`);
+    if (reply !== undefined) this.trace.count(`${isRefused ? "refused" : "done"} ${what.split(" ")[0]}`);
+    return reply;
+  }
+
+  /** Call this after an accident or `--force`. Retires what was lost in it. */
+  excuseLoss(): void {
+    const orphans = new Set(this.ledger.orphans());
+    this.ledger.retire((item) => orphans.has(item));
+    this.hasHiddenLoss = true;
+  }
+
+  #newPerson(name: string): Person {
+    const { queue: scheduler, network } = this;
+    const person = new Person({ name, scheduler, network, random: this.random.fork(name) });
+    person.machine.clockError.skippedMs = this.#skippedMs;
+    return person;
+  }
+}
+
+export function isDone<T>(reply: T | LatticeError | undefined): reply is T {
+  return reply !== undefined && !(reply instanceof LatticeError);
+}
+
+function declared(error: unknown, what: string): LatticeError {
+  if (error instanceof Violation) throw error;
+  const known = LatticeError.from(error);
+  if (known.code !== "internal" && known.code !== "corrupt") return known;
+  throw new Violation("error", `${what} failed with ${String(((known.cause ?? error) as Error).stack)}`);
+}

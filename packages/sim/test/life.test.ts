@@ -1,0 +1,46 @@
+import { describe, expect, it } from "vitest";
+import { Regressions } from "../src/cli/regressions.ts";
+import { makeLifePlan, type LifePlan } from "../src/life/life-plan.ts";
+import { simulateLife } from "../src/life/simulate-life.ts";
+import { seedOf, seedsFrom } from "../src/seed.ts";
+
+const COMMANDS = [
+  ...["put", "putFile", "read", "createChild", "keepChildren", "dropFiles", "deleteCopy", "force", "leave"],
+  ...[
+    "archive",
+    "destroy",
+    "revoke",
+    "readmit",
+    "export",
+    "import",
+    "copy",
+    "join",
+    "wait",
+    "status",
+    "verify",
+  ],
+];
+
+describe("the life of a team", () => {
+  it("gets every command done, and breaks no rule", async () => {
+    const missing = new Set(COMMANDS.map((name) => `done ${name}`));
+    for (const seed of seedsFrom(seedOf(1n), 200)) {
+      const { violation, counts } = await simulateLife(makeLifePlan(seed));
+      expect([seed, violation]).toEqual([seed, undefined]);
+      for (const what of counts.keys()) missing.delete(what);
+      if (missing.size === 0) break;
+    }
+    expect([...missing]).toEqual([]);
+  });
+
+  it("depends only on its plan, which can be converted to JSON and back", async () => {
+    const plan = makeLifePlan(seedOf(4n));
+    const { traceHash } = await simulateLife(plan);
+    expect((await simulateLife(JSON.parse(JSON.stringify(plan)) as LifePlan)).traceHash).toBe(traceHash);
+  });
+
+  it("passes in all plans that once failed", async () => {
+    for (const { about, plan } of new Regressions<LifePlan>("life-regressions.json").all())
+      expect([about, (await simulateLife(plan)).violation]).toEqual([about, undefined]);
+  });
+});
