@@ -1,7 +1,9 @@
 /** Finds heads by the first hex digits of their hashes. */
 import type { Head } from "./registers/head.ts";
 import { idHash, LatticeError, toHex } from "@lattice/model";
+import { isSameContent } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
+import { HEAD_COUNT_MAX } from "./limits.ts";
 
 const SHORT_DIGITS = 12;
 
@@ -29,6 +31,7 @@ export function chooseHead(of: HeadsOfKey, prefix: string): Head {
 
 /**
  * Throws `conflict` unless `names` are exactly the key's heads, each given by the first digits of its hash.
+ * If the heads are equal, one is enough, because readers see only one.
  * No names mean no condition; `none` requires that no head has a value.
  */
 export function checkCondition(of: HeadsOfKey, names: readonly string[]): void {
@@ -46,7 +49,12 @@ export function checkCondition(of: HeadsOfKey, names: readonly string[]): void {
     if (second !== undefined) throw ambiguous(of, name);
     named.add(head);
   }
-  if (named.size !== of.heads.length) throw conflict(of);
+  if (named.size !== of.heads.length && !areEqual(of.heads)) throw conflict(of);
+}
+
+/** False if the list is so long that the key may have other heads. */
+export function areEqual(heads: readonly Head[]): boolean {
+  return heads.length < HEAD_COUNT_MAX && heads.every((head) => isSameContent(head, heads[0]!));
 }
 
 function matching(heads: readonly Head[], prefix: string): readonly Head[] {

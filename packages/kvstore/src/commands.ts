@@ -1,13 +1,13 @@
 /**
  * Commands. They submit before their first `await`, so the heads that they read are current.
  */
-import { readHeads, readRegister } from "./registers/read-registers.ts";
+import { isConflicted, readHeads, readRegister } from "./registers/read-registers.ts";
 import { readRegisters } from "./registers/register-tables.ts";
 import type { Head } from "./registers/head.ts";
 import { LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
 import { checkFile, checkKey, checkValue, checkWrites } from "./check-request.ts";
-import { checkCondition, chooseHead } from "./choose-head.ts";
+import { areEqual, checkCondition, chooseHead } from "./choose-head.ts";
 import { contentFields, REMOVAL, type Content } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
 import type {
@@ -69,7 +69,7 @@ export function resolve(context: Context, request: ResolveRequest): Promise<Writ
   }
   if (value !== undefined) checkValue(key, value);
   const heads = headsOf(context, key);
-  if (heads.length < 2) {
+  if (!isConflicted(readRegister(readRegisters(context.read, KEYS), key))) {
     throw new LatticeError("failed-precondition", `${formatBytes(key)} has no conflict to resolve`);
   }
   const kept = value === undefined ? chooseHead({ key, heads }, head) : { value };
@@ -93,7 +93,7 @@ function headsOf(context: Context, key: Uint8Array): readonly Head[] {
 }
 
 function isGone(heads: readonly Head[]): boolean {
-  return heads.length === 0 || (heads.length === 1 && heads[0]!.value === undefined);
+  return heads[0]?.value === undefined && areEqual(heads);
 }
 
 function replace(key: Uint8Array, heads: readonly Head[], { value, file }: Content): KvWrite {

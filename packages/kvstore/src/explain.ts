@@ -1,4 +1,4 @@
-import { readHeads } from "./registers/read-registers.ts";
+import { readChoices } from "./registers/read-registers.ts";
 import { readRegisters } from "./registers/register-tables.ts";
 import type { Head } from "./registers/head.ts";
 import { idHash, sizeText, toHex, utf8, type FileRef } from "@lattice/model";
@@ -7,7 +7,6 @@ import { checkKey } from "./check-request.ts";
 import type { KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS } from "./kv-op.ts";
 import { formatBytes } from "./format-bytes.ts";
-import { HEAD_COUNT_MAX } from "./limits.ts";
 
 const RULE =
   "a value wins over a delete that had not seen it. Among several values, the latest wins; if the times are " +
@@ -18,7 +17,7 @@ const SHORT_DIGITS = 8;
 
 export function explain(context: QueryContext<KvOp>, key: Uint8Array): Contest {
   checkKey(key);
-  const heads = readHeads(readRegisters(context.read, KEYS), key, HEAD_COUNT_MAX);
+  const heads = readChoices(readRegisters(context.read, KEYS), key);
   return {
     heads: heads.map(({ id, value, file }) => ({
       id,

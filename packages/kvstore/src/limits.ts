@@ -23,6 +23,10 @@ export const PAGE_BYTES_MAX = 3 << 20;
  * these are the shown one and the latest others.
  */
 export const HEAD_COUNT_MAX = 1024;
+/** Equal heads count as a conflict if their values exceed this together, or if they exceed `HEAD_COUNT_MAX`. */
+export const COMPARED_BYTES_MAX = 32 << 20;
+/** Equal heads that one page of `conflicts` skips before it ends. Each KiB of their values counts as another head. */
+export const PAGE_COMPARED_COUNT_MAX = 20_000;
 /** Pending writes in a cursor of `history`. Only forged writes need more. */
 export const HISTORY_PENDING_COUNT_MAX = 1024;
 

@@ -26,7 +26,7 @@ export interface MapChange {
   readonly conflicted: boolean;
 }
 
-/** A key that was changed at several places at once. */
+/** A key that got different values at several places at once. */
 export interface MapConflict {
   readonly key: string;
   /**

@@ -4,7 +4,7 @@ import {
   isConflicted,
   rangeConflicts,
   rangeRegisters,
-  readHeads,
+  readChoices,
   readValue,
 } from "./registers/read-registers.ts";
 import { readRegisters, type RegisterReader } from "./registers/register-tables.ts";
@@ -14,6 +14,7 @@ import type { QueryContext } from "@lattice/store";
 import { checkKey, checkKeyBound } from "./check-request.ts";
 import { contentFields } from "./content.ts";
 import type {
+  Conflict,
   ConflictsReply,
   ConflictsRequest,
   CountReply,
@@ -28,7 +29,7 @@ import type {
   ListRequest,
 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS } from "./kv-op.ts";
-import { HEAD_COUNT_MAX } from "./limits.ts";
+import { PAGE_BYTES_MAX, PAGE_COMPARED_COUNT_MAX } from "./limits.ts";
 import { pageCount, prefixRange, stateRange, takePage, type KeyRange, type KeyRow } from "./page.ts";
 
 type Context = QueryContext<KvOp>;
@@ -72,18 +73,30 @@ export function conflicts(context: Context, request: ConflictsRequest): Conflict
   for (const [what, bytes] of Object.entries({ prefix, cursor })) checkKeyBound(what, bytes);
   const limits = stateRange(prefixRange(prefix, cursor));
   const found = limits === undefined ? [] : rangeConflicts(readRegisters(context.read, KEYS), limits);
-  const { rows, next } = takePage(found, { countMax: pageCount(request.limit), withValues: false });
-  const entries = rows.map(([key, { loserCount, shown }]) => ({
-    key,
-    heads: loserCount + 1,
-    deleted: shown.value === undefined,
-  }));
-  return { conflicts: entries, next: next ?? new Uint8Array() };
+  return conflictsPage(found, pageCount(request.limit));
+}
+
+function conflictsPage(rows: Iterable<KeyRow>, countMax: number): ConflictsReply {
+  const page: Conflict[] = [];
+  let last: Uint8Array = new Uint8Array();
+  let bytes = 0;
+  let comparedCount = 0;
+  for (const [key, { loserCount, shown, conflicted }] of rows) {
+    const isFull = page.length === countMax || bytes >= PAGE_BYTES_MAX;
+    if ((isFull && conflicted) || comparedCount >= PAGE_COMPARED_COUNT_MAX)
+      return { conflicts: page, next: last, partial: !isFull };
+    if (conflicted) {
+      page.push({ key, heads: loserCount + 1, deleted: shown.value === undefined });
+      bytes += key.length;
+    } else comparedCount += (loserCount + 1) * (1 + ((shown.value?.length ?? 0) >> 10));
+    last = key;
+  }
+  return { conflicts: page, next: new Uint8Array(), partial: false };
 }
 
 export function inspect(context: Context, request: InspectRequest): InspectReply {
   checkKey(request.key);
-  const heads = readHeads(readRegisters(context.read, KEYS), request.key, HEAD_COUNT_MAX);
+  const heads = readChoices(readRegisters(context.read, KEYS), request.key);
   return { heads: heads.map(headMessage) };
 }
 

@@ -81,21 +81,6 @@ describe("a key that was deleted and edited concurrently", () => {
   });
 });
 
-describe("a key that was deleted twice concurrently", () => {
-  it("is in conflict until it is deleted again", async () => {
-    const alice = replica("alice");
-    const bob = replica("bob");
-    await put(alice, "plan", "x");
-    bob.pull(alice);
-    for (const each of [alice, bob]) await remove(each, "plan");
-    alice.pull(bob);
-    expect(await headHashes(alice, "plan")).toHaveLength(2);
-    await remove(alice, "plan");
-    expect(await headHashes(alice, "plan")).toHaveLength(1);
-    expect((await remove(alice, "plan")).hash).toHaveLength(0);
-  });
-});
-
 describe("a key with more heads than one write can supersede", () => {
   function crowded(): KvReplica {
     const alice = replica("alice");

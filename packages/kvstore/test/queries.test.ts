@@ -159,7 +159,7 @@ describe("conflicts", () => {
   async function inMany(names: readonly string[]): Promise<KvReplica> {
     const alice = replica("alice");
     const bob = replica("bob");
-    for (const name of names) for (const each of [alice, bob]) await put(each, name, "x");
+    for (const name of names) for (const [at, each] of [alice, bob].entries()) await put(each, name, `${at}`);
     alice.pull(bob);
     return alice;
   }
@@ -169,13 +169,13 @@ describe("conflicts", () => {
     return conflicts.map(({ key, heads, deleted }) => `${text(key)} ${heads}${deleted ? " deleted" : ""}`);
   }
 
-  it("lists all keys with several heads, including deleted ones", async () => {
+  it("lists a key that was edited and deleted, but not one that was deleted twice", async () => {
     const { alice, bob } = await editedAndRemoved("plan");
     await put(alice, "both", "x");
     bob.pull(alice);
     for (const each of [alice, bob]) await remove(each, "both");
     alice.pull(bob);
-    expect(await found(alice)).toEqual(["both 2 deleted", "plan 2"]);
+    expect(await found(alice)).toEqual(["plan 2"]);
     expect(await keys(alice)).toEqual(["later", "plan"]);
   });
 

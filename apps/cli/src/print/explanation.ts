@@ -24,7 +24,7 @@ export function explanationLines(reply: daemon.ExplainReply, options: Explanatio
     rows[index]!,
     `    ${paint("faint", seenText(head, heads))}`,
   ]);
-  if (heads.length < 2) return [...lines, "No conflict: every later write had seen the earlier ones."];
+  if (heads.length < 2) return [...lines, "No conflict: this is the only current version."];
   return [
     `${heads.length} concurrent writes:`,
     ...lines,

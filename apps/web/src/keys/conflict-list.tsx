@@ -1,4 +1,4 @@
-/** Lists the keys in conflict, including deleted ones. */
+/** Lists the keys in conflict. */
 import type { ReactNode } from "react";
 import { Icon } from "../parts/icon.tsx";
 import { Problem } from "../parts/notice.tsx";

@@ -44,7 +44,7 @@ export interface CountReply {
   readonly count: bigint;
 }
 
-/** A key with more than one head. */
+/** A key whose heads differ. */
 export interface Conflict {
   readonly key: Uint8Array;
   readonly heads: number;
@@ -55,6 +55,8 @@ export interface Conflict {
 export interface ConflictsReply {
   readonly conflicts: readonly Conflict[];
   readonly next: Uint8Array;
+  /** Whether the page has ended before its limit. */
+  readonly partial: boolean;
 }
 
 export const WATCH = { PUT: 1, DELETE: 2, READY: 3, GAP: 4 } as const;

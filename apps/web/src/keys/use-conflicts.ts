@@ -4,9 +4,11 @@ import { keys } from "../data/queries.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
-import type { Conflict, ConflictsReply } from "./kv-messages.ts";
+import type { Conflict } from "./kv-messages.ts";
+import { readConflicts } from "./read-conflicts.ts";
 
-const PAGE_CONFLICTS = 100;
+/** For each call that the first page takes, so that a long search does not keep the node busy. */
+const POLL_MS = 3_000;
 
 export interface Conflicts {
   readonly found: readonly Conflict[];
@@ -28,15 +30,10 @@ interface ConflictsUse {
 export function useConflicts({ id, methods, prefix }: ConflictsUse): Conflicts {
   const { data, error, hasNextPage, isFetchingNextPage, fetchNextPage, refetch } = useInfiniteQuery({
     queryKey: [...keys.store(id), "conflicts", toHex(prefix)],
-    queryFn: ({ pageParam, signal }) =>
-      methods.call<ConflictsReply>(
-        "Conflicts",
-        { prefix, limit: PAGE_CONFLICTS, cursor: pageParam },
-        { signal },
-      ),
+    queryFn: ({ pageParam, signal }) => readConflicts(methods, { prefix, cursor: pageParam }, signal),
     initialPageParam: new Uint8Array(0),
     getNextPageParam: ({ next }) => (next.length === 0 ? undefined : (next as Uint8Array<ArrayBuffer>)),
-    refetchInterval: 3_000,
+    refetchInterval: ({ state }) => POLL_MS * (state.data?.pages[0]?.callCount ?? 1),
   });
   return {
     found: data?.pages.flatMap((page) => page.conflicts) ?? [],

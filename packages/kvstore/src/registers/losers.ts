@@ -5,7 +5,7 @@
  *   rivals  SHA-256(key) ‖ HLC ‖ author ‖ hash → id; losers with a value, in the order in which they would win
  *
  * If the winner is a removal, one lookup in the rivals finds the value to show. One author can create any
- * number of heads, so reads and writes must never iterate over losers.
+ * number of heads, so reads and writes must never iterate over losers without a limit.
  */
 import { concatBytes, ID_BYTES, idHash, PUBKEY_BYTES, sha256, type IntentionId } from "@lattice/model";
 import { damagedState, type StateTable, type StateTableReader } from "@lattice/store";

@@ -12,7 +12,7 @@ import { damagedState } from "@lattice/store";
 import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
 import { addHeadFile, removeHeadFile } from "./head-files.ts";
 import { addLoser, losersOf, removeLoser } from "./losers.ts";
-import { isConflicted, toRegister, type Register } from "./read-registers.ts";
+import { toRegister, type Register } from "./read-registers.ts";
 import type { Registers } from "./register-tables.ts";
 
 /** A side is undefined if the key has no write that counts. */
@@ -170,12 +170,16 @@ function isRemoved(register: Register): boolean {
   return register.winner.value === undefined;
 }
 
+function hasLosers(register: Register): boolean {
+  return register.loserCount > 0;
+}
+
 function isRevived(register: Register): boolean {
   return isRemoved(register) && register.shown.value !== undefined;
 }
 
 /** Tables of keys, and which keys belong in them. */
-const KEY_TABLES = { removed: isRemoved, conflicts: isConflicted, revived: isRevived };
+const KEY_TABLES = { removed: isRemoved, conflicts: hasLosers, revived: isRevived };
 
 function noteKey(
   registers: Registers,

@@ -1,6 +1,8 @@
 /** Reads registers. Core; no I/O. */
 import { equalBytes, type FileRef } from "@lattice/model";
 import { damagedState, type StateRange, type StateReader } from "@lattice/store";
+import { isSameContent } from "../content.ts";
+import { COMPARED_BYTES_MAX, HEAD_COUNT_MAX } from "../limits.ts";
 import { compareHeads, decodeRow, rowFile, rowLoserCount, rowValue, type Head, type Row } from "./head.ts";
 import { greatestRival, losersOf, type LoserReader } from "./losers.ts";
 import { readRegisters, type RegisterReader } from "./register-tables.ts";
@@ -9,6 +11,8 @@ import { readRegisters, type RegisterReader } from "./register-tables.ts";
 export interface Register extends Row {
   /** The greatest head that has a value, or the winner if none has one. */
   readonly shown: Head;
+  /** Whether its heads differ. It is not stored, so that it does not change the digest. */
+  readonly conflicted: boolean;
 }
 
 /** Undefined if the key was never written. A removed key shows no value. */
@@ -23,7 +27,16 @@ export function toRegister(losers: LoserReader, key: Uint8Array, row: Row): Regi
     winner: row.winner,
     loserCount: row.loserCount,
     shown: isSettled ? row.winner : (greatestRival(losers, key) ?? row.winner),
+    conflicted: row.loserCount > 0 && headsDiffer(losers, key, row),
   };
+}
+
+/** One author can create any number of heads, so too many count as different without a look at them. */
+function headsDiffer({ losers }: LoserReader, key: Uint8Array, { winner, loserCount }: Row): boolean {
+  const bytes = loserCount * (winner.value?.length ?? 0);
+  if (loserCount >= HEAD_COUNT_MAX || bytes > COMPARED_BYTES_MAX) return true;
+  for (const loser of losersOf(losers, key)) if (!isSameContent(loser, winner)) return true;
+  return false;
 }
 
 export interface ShownValue {
@@ -34,19 +47,25 @@ export interface ShownValue {
 
 const ABSENT: ShownValue = { value: undefined, file: undefined, conflicted: false };
 
-/** The hot path: without a conflict, it decodes only the value. `name` is that of the registers. */
+/** The hot path: with a single head, it decodes only the value. `name` is that of the registers. */
 export function readValue(state: StateReader, name: string, key: Uint8Array): ShownValue {
   const stored = state.table(name).get(key);
   if (stored === undefined) return ABSENT;
   const value = rowValue(stored);
-  const conflicted = rowLoserCount(stored) > 0;
-  if (value !== undefined || !conflicted) return { value, file: rowFile(stored), conflicted };
-  const rival = greatestRival(readRegisters(state, name), key);
-  return { value: rival?.value, file: rival?.file, conflicted };
+  if (rowLoserCount(stored) === 0) return { value, file: rowFile(stored), conflicted: false };
+  const { shown, conflicted } = toRegister(readRegisters(state, name), key, decodeRow(stored));
+  return { value: shown.value, file: shown.file, conflicted };
 }
 
-export function isConflicted(row: Row | undefined): boolean {
-  return row !== undefined && row.loserCount > 0;
+export function isConflicted(register: Register | undefined): boolean {
+  return register?.conflicted === true;
+}
+
+/** Returns the heads that people choose from: only the shown one, unless the key is in conflict. */
+export function readChoices(registers: RegisterReader, key: Uint8Array): readonly Head[] {
+  const register = readRegister(registers, key);
+  if (register === undefined) return [];
+  return register.conflicted ? readHeads(registers, key, HEAD_COUNT_MAX) : [register.shown];
 }
 
 /**
@@ -77,7 +96,7 @@ export function* rangeRegisters(
   }
 }
 
-/** Returns keys with more than one head in order, including removed ones. */
+/** Returns keys with more than one head in order, including those whose heads are equal. */
 export function* rangeConflicts(
   registers: RegisterReader,
   range: StateRange,

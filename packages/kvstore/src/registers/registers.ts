@@ -8,7 +8,7 @@
  *            SHA-256(key) ‖ id ‖ 01 → ids; a dormant write and what it supersedes
  *   removed  key → nothing; keys whose winner is a removal, so that counting keys is free
  * and four indexes, which are not part of the digest:
- *   conflicts  key → nothing; keys with more than one head
+ *   conflicts  key → nothing; keys with more than one head; readers skip those whose heads are equal
  *   rivals     the losers that have a value; see losers.ts
  *   revived    key → nothing; keys that show a value although their winner is a removal
  *   files      the heads that are files; see head-files.ts

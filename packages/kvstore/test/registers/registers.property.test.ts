@@ -62,7 +62,8 @@ describe("registers with random writes", () => {
           const heads = readHeads(registers, utf8(key), 1000);
           expect(heads.map((head) => toHex(head.id))).toEqual(expected.map((write) => toHex(write.id)));
           expect(heads.map((head) => head.value)).toEqual(expected.map((write) => write.value));
-          expect(isConflicted(readRegister(registers, utf8(key)))).toBe(expected.length > 1);
+          const values = new Set(expected.map(({ value }) => value && toHex(value)));
+          expect(isConflicted(readRegister(registers, utf8(key)))).toBe(values.size > 1);
           expect(readValue(state, "r", utf8(key)).value).toEqual(expected[0]?.value);
           expect(readRegister(registers, utf8(key))?.shown.value).toEqual(expected[0]?.value);
         }

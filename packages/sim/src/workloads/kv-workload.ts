@@ -95,18 +95,22 @@ async function check(
     const values = heads.filter(({ value }) => value !== undefined);
     if (values.length === 0) return [];
     const shown = values.reduce((a, b) => (isAbove(b, a) ? b : a));
-    return [rowText(bytesFromKey(key), shown.value!, heads.length > 1)];
+    return [rowText(bytesFromKey(key), shown.value!, differ(heads))];
   });
   assertSameLines("keys", found, wanted);
   const { count } = await methods.count({});
   assertSameLines("number of keys", [`${count}`], [`${wanted.length}`]);
   const { conflicts } = await methods.conflicts({ limit: 1000 });
-  const several = inOrder.filter(([, heads]) => heads.length > 1);
+  const several = inOrder.filter(([, heads]) => differ(heads));
   assertSameLines(
     "conflicts",
     conflicts.map(({ key, heads }) => `${toHex(key)} ${heads}`),
     several.map(([key, heads]) => `${toHex(bytesFromKey(key))} ${heads.length}`),
   );
+}
+
+function differ(heads: readonly NaiveHead[]): boolean {
+  return new Set(heads.map(({ value }) => value && bytesKey(value))).size > 1;
 }
 
 function assertSameLines(what: string, found: readonly string[], wanted: readonly string[]): void {

@@ -41,8 +41,8 @@ export interface PutRequest {
      */
     value: Uint8Array;
     /**
-     * Write only if the key has exactly these heads: hashes in hex, or their first digits. "none": only if the
-     * key does not exist.
+     * Write only if the key has exactly these heads: hashes in hex, or their first digits. If the heads are equal,
+     * one is enough. "none": only if the key does not exist.
      *
      * @generated from protobuf field: repeated string if = 3
      */
@@ -280,9 +280,15 @@ export interface ConflictsReply {
      * @generated from protobuf field: bytes next = 2
      */
     next: Uint8Array;
+    /**
+     * The page has ended before its limit, after many keys whose heads are equal. It may be empty; continue with `next`.
+     *
+     * @generated from protobuf field: bool partial = 3
+     */
+    partial: boolean;
 }
 /**
- * A key with more than one head.
+ * A key whose heads differ. Equal values, equal files and several deletions are not a conflict.
  *
  * @generated from protobuf message lattice.kvstore.v1.Conflict
  */
@@ -316,7 +322,7 @@ export interface InspectRequest {
  */
 export interface InspectReply {
     /**
-     * The head that `get` shows comes first.
+     * The head that `get` shows comes first. The others follow only if the key is in conflict.
      *
      * @generated from protobuf field: repeated lattice.kvstore.v1.Head heads = 1
      */
@@ -1480,13 +1486,15 @@ class ConflictsReply$Type extends MessageType<ConflictsReply> {
     constructor() {
         super("lattice.kvstore.v1.ConflictsReply", [
             { no: 1, name: "conflicts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Conflict },
-            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "partial", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<ConflictsReply>): ConflictsReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.conflicts = [];
         message.next = new Uint8Array(0);
+        message.partial = false;
         if (value !== undefined)
             reflectionMergePartial<ConflictsReply>(this, message, value);
         return message;
@@ -1501,6 +1509,9 @@ class ConflictsReply$Type extends MessageType<ConflictsReply> {
                     break;
                 case /* bytes next */ 2:
                     message.next = reader.bytes();
+                    break;
+                case /* bool partial */ 3:
+                    message.partial = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -1520,6 +1531,9 @@ class ConflictsReply$Type extends MessageType<ConflictsReply> {
         /* bytes next = 2; */
         if (message.next.length)
             writer.tag(2, WireType.LengthDelimited).bytes(message.next);
+        /* bool partial = 3; */
+        if (message.partial !== false)
+            writer.tag(3, WireType.Varint).bool(message.partial);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2375,7 +2389,7 @@ export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvSto
     { name: "Get", options: { "lattice.options.v1.summary": "Get the value of a key" }, I: GetRequest, O: GetReply },
     { name: "List", options: { "lattice.options.v1.summary": "List keys and their values in order" }, I: ListRequest, O: ListReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the keys" }, I: CountRequest, O: CountReply },
-    { name: "Conflicts", options: { "lattice.options.v1.summary": "List keys in conflict, including deleted ones" }, I: ConflictsRequest, O: ConflictsReply },
+    { name: "Conflicts", options: { "lattice.options.v1.summary": "List keys in conflict" }, I: ConflictsRequest, O: ConflictsReply },
     { name: "Inspect", options: { "lattice.options.v1.summary": "Show all current values of a key, with author and time" }, I: InspectRequest, O: InspectReply },
     { name: "History", options: { "lattice.options.v1.summary": "List all writes of a key, latest first" }, I: HistoryRequest, O: HistoryReply },
     { name: "Resolve", options: { "lattice.options.v1.summary": "End a conflict: keep one value, or set a new one" }, I: ResolveRequest, O: ResolveReply },
