@@ -21,10 +21,10 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import type { Caches, CommandContext, StateReader, StoreMethod, Submitted } from "@lattice/store";
+import type { Caches, CommandContext, Op, StateReader, StoreMethod, Submitted } from "@lattice/store";
 import { applyOp } from "./apply-op.ts";
 import type { StoreChange } from "./apply-store-request.ts";
-import { placeOp } from "./compose-op.ts";
+import { placeOp, readOp, type PlacedOp } from "./compose-op.ts";
 import { PAYLOAD_BYTES_MAX, PENDING_OPS_MAX, RUNS_MAX } from "./limits.ts";
 import { NO_PRESENCE } from "./no-presence.ts";
 import { Overlay } from "./overlay.ts";
@@ -52,10 +52,6 @@ interface Place {
   readonly timestamp: Hlc;
 }
 
-interface Pending extends Place {
-  readonly id: IntentionId;
-}
-
 /** Another op took the place. Never leaves the commander. */
 class Overtaken extends Error {
   override readonly name = "Overtaken";
@@ -67,7 +63,7 @@ export class Commander {
   readonly #options: CommanderOptions;
   #overlay: Overlay;
   /** Submitted but not yet applied, oldest first. */
-  #pending: Pending[] = [];
+  #pending: PlacedOp[] = [];
   /** Increases when pending ops may have been overtaken. Commands from before must run again. */
   #generation = 0;
   /** Calls that wait for pending ops. */
@@ -117,13 +113,19 @@ export class Commander {
     const read: StateReader = { table: (name) => this.#overlay.table(name) };
     return {
       read,
-      op: (id) => state.op(id),
+      op: (id) => state.op(id) ?? this.#pendingOp(id),
       cached: (cache) => (this.#pending.length === 0 ? caches.get(cache) : cache.build(read)),
       presence: NO_PRESENCE,
       author,
       role: "owner",
       submit: (payload) => this.#submit(run, payload as object),
     };
+  }
+
+  /** The overlay can refer to ops that are not applied yet. */
+  #pendingOp(id: IntentionId): Op<unknown> | undefined {
+    const placed = this.#pending.find((each) => equalBytes(each.id, id));
+    return placed && readOp(this.#options.state.type, placed);
   }
 
   /** The place of the last op, pending or applied. */
@@ -139,7 +141,7 @@ export class Commander {
     run.submitted += 1;
     const generation = this.#generation;
     const placed = placeOp(this.#options.state.row.id, op);
-    this.#pending.push({ seq: op.seq, timestamp: op.timestamp, id: placed.id });
+    this.#pending.push(placed);
     const { tx, takeBack } = this.#overlay.write(op.seq);
     applyOp({ type: this.#options.state.type, op: placed, tx, takeBack });
     let outcome: StoreOutcome;

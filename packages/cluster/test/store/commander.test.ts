@@ -1,5 +1,8 @@
+import type { CommandContext } from "@lattice/store";
 import { describe, expect, test } from "vitest";
+import { placeOp } from "../../src/store/compose-op.ts";
 import { FakeLog } from "./fake-log.ts";
+import { tally } from "./tally.ts";
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -14,6 +17,20 @@ describe("commands", () => {
     await Promise.all(runs);
     expect(log.number("a")).toBe(3);
     expect(log.state.row.seq).toBe(3);
+  });
+
+  test("find earlier ops that are not committed yet", async () => {
+    const log = new FakeLog();
+    const run = async (context: CommandContext<object>): Promise<object> => {
+      const first = context.submit({ name: "a+1" });
+      const { id } = placeOp(log.state.row.id, log.proposed[0]!.op);
+      const found = context.op(id);
+      await first;
+      return { found };
+    };
+    const reply = log.commander.run({ kind: "command", info: tally.service.methods[0]!, run }, {});
+    await log.settle();
+    expect(await reply).toMatchObject({ found: { payload: { name: "a+1" } } });
   });
 
   test("run again if another op comes first, and then see its effect", async () => {
