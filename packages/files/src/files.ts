@@ -4,6 +4,7 @@ import { equalBytes, LatticeError, toHex, type Clock, type PubKey, type StoreId 
 import type { Channel, Transport } from "@lattice/net";
 import type { BlobStorage } from "./blob-storage.ts";
 import { storeClosed } from "./blobs.ts";
+import { holdFile } from "./hold-file.ts";
 import { HAND_OVER_MS, SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
 import { FILES_PROTOCOL } from "./protocol.ts";
 import { referencesOf } from "./references.ts";
@@ -61,7 +62,14 @@ export class Files {
 
   /** To be called when a store has opened. */
   add(store: Store): void {
-    if (store.type.files !== undefined) void this.#open(store);
+    if (store.type.files === undefined) return;
+    store.useFileHolder(async (file, signal) =>
+      holdFile(await this.of(store), file, signal).then(
+        () => true,
+        (error: unknown) => (isLost(error) ? false : Promise.reject(error)),
+      ),
+    );
+    void this.#open(store);
   }
 
   /** To be called when a session of a store has started. */

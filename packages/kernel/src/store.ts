@@ -37,7 +37,7 @@ import { Replica, type Outcome, type ReplicaOptions } from "./replica.ts";
 import type { LogRows } from "./sound-records.ts";
 import type { TableSum } from "./state-ledger.ts";
 import type { Tip } from "./tips.ts";
-import { TypeMethods } from "./type-methods.ts";
+import { TypeMethods, type FileHolder } from "./type-methods.ts";
 import type { Redating } from "./withheld.ts";
 
 export interface StoreOptions<Client> extends ReplicaOptions {
@@ -400,6 +400,11 @@ export class Store<Client = unknown> implements AsyncDisposable {
       ),
     );
     await this.#commits.commit();
+  }
+
+  /** Lets commands get the content of files, which the kernel does not keep. */
+  useFileHolder(holder: FileHolder): void {
+    this.#methods.useFileHolder(holder);
   }
 
   /** Runs a unary method by name. The request and the response are messages of that method. */

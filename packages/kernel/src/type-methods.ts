@@ -9,6 +9,7 @@ import {
   readSeqBe,
   u64be,
   type Broadcast,
+  type FileRef,
   type IntentionId,
 } from "@lattice/model";
 import { Caches, checkingRequests } from "@lattice/store";
@@ -36,6 +37,9 @@ import type { Replica } from "./replica.ts";
 import { toMessage } from "./to-message.ts";
 
 const INSTANCE_BYTES = 8;
+
+/** See `CommandContext.holdFile`. */
+export type FileHolder = (file: FileRef, signal: AbortSignal | undefined) => Promise<boolean>;
 
 export interface TypeMethodsOptions<Client> {
   readonly replica: Replica;
@@ -67,6 +71,7 @@ export class TypeMethods<Client> {
   readonly #caches: Caches;
   /** See `Projection.restartCount`. */
   #cachedRestartCount = 0;
+  #fileHolder: FileHolder | undefined;
 
   /** The typed methods of the store type's service. */
   readonly bound: Methods<Client>;
@@ -95,6 +100,10 @@ export class TypeMethods<Client> {
       submit: (payload) => options.submit(payload as object),
     };
     this.bound = this.#bind();
+  }
+
+  useFileHolder(holder: FileHolder): void {
+    this.#fileHolder = holder;
   }
 
   /** Runs a unary method by name. The request and the response are messages of that method. */
@@ -156,8 +165,19 @@ export class TypeMethods<Client> {
     return this.#caches.get(cache);
   }
 
-  #commandContextOf({ submit }: UnaryOptions): CommandContext<unknown> {
-    return submit === undefined ? this.#commandContext : { ...this.#commandContext, submit };
+  #commandContextOf(options: UnaryOptions): CommandContext<unknown> {
+    const { submit = this.#commandContext.submit } = options;
+    const holder = this.#fileHolder;
+    if (holder === undefined)
+      return options.submit === undefined ? this.#commandContext : { ...this.#commandContext, submit };
+    const holdFile = async (file: FileRef): Promise<boolean> => {
+      const isHeld = await holder(file, options.signal);
+      // The command reads the state next, and a rebuild may have begun.
+      this.#options.assertOpen();
+      await this.#options.whenReadable(withoutStale(options));
+      return isHeld;
+    };
+    return { ...this.#commandContext, submit, holdFile };
   }
 
   #at(wseq: number): Pick<Projected, "wseq" | "chainHash" | "cuts"> {

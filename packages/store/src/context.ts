@@ -1,4 +1,4 @@
-import type { Hash, IntentionId, PubKey } from "@lattice/model";
+import type { FileRef, Hash, IntentionId, PubKey } from "@lattice/model";
 import type { Cache } from "./cache.ts";
 import type { Presence } from "./presence.ts";
 import type { AuthorRole, Op, StateReader } from "./state.ts";
@@ -13,7 +13,7 @@ export interface QueryContext<Payload> {
    * does not belong to the store type.
    */
   readonly op: (id: IntentionId) => Op<Payload> | undefined;
-  /** Returns an operation only if it is cut, to follow its references. Absent in a cluster, which has no cuts. */
+  /** Returns an operation only if it is cut. Absent in a cluster, which has no cuts. */
   readonly cutOp?: (id: IntentionId) => Op<Payload> | undefined;
   /** Returns a value in memory that matches the state now. Do not change it, and do not keep it across an `await`. */
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
@@ -35,6 +35,11 @@ export interface CommandContext<Payload> extends QueryContext<Payload> {
   readonly role: AuthorRole | "reader";
   /** Resolves when the operation is on disk. In a pipeline, it resolves at once and the reply waits for the disk. */
   readonly submit: (payload: Payload) => Promise<Submitted>;
+  /**
+   * Gets the whole content of a file onto this node's disk, so that an operation may name it. Resolves to false if no
+   * member that is online has it. Others can write meanwhile. Absent if this node keeps no files.
+   */
+  readonly holdFile?: (file: FileRef) => Promise<boolean>;
 }
 
 /** The events of one or more operations that are now on disk. */
