@@ -205,6 +205,8 @@ describe("an invalid request", () => {
     ["/stores/notes/keys/%zz", { method: "PUT" }, 400],
     ["/stores/notes/keys/what?", { method: "PUT" }, 400],
     ["/stores/notes/keys/k?x=1", {}, 400],
+    ["/stores/notes/keys/k?version=", {}, 400],
+    ["/stores/notes/keys/k?version=ab", { method: "DELETE" }, 400],
     ["/stores/%ff/keys/k", {}, 400],
     ["/stores/nowhere/keys/k", { method: "PUT" }, 404],
     ["/stores/log/keys/k", {}, 412],

@@ -45,14 +45,17 @@ export function checkFile(key: Uint8Array, { value, file }: { value: Uint8Array;
 
 export function checkWrites(writes: readonly KvWrite[]): void {
   let bytes = 0;
-  for (const write of writes) {
-    bytes += write.key.length + (write.value?.length ?? 0) + WRITE_OVERHEAD_BYTES;
-    bytes += write.supersedes.length * SUPERSEDED_BYTES + (write.file === undefined ? 0 : FILE_FIELD_BYTES);
-  }
+  for (const write of writes) bytes += writeBytes(write);
   if (bytes > BATCH_BYTES_MAX) {
     throw new LatticeError(
       "too-large",
       `the batch has ${bytes} bytes; at most ${BATCH_BYTES_MAX} (1 MiB) are allowed: split it`,
     );
   }
+}
+
+/** An upper bound for the size of the encoded write. */
+export function writeBytes({ key, value, file, supersedes }: KvWrite): number {
+  const content = (value?.length ?? 0) + (file === undefined ? 0 : FILE_FIELD_BYTES);
+  return key.length + content + supersedes.length * SUPERSEDED_BYTES + WRITE_OVERHEAD_BYTES;
 }

@@ -58,11 +58,16 @@ export function areEqual(heads: readonly Head[]): boolean {
 }
 
 function matching(heads: readonly Head[], prefix: string): readonly Head[] {
+  return heads.filter(hasHashPrefix(prefix));
+}
+
+/** Throws `invalid-argument` if the prefix is not hex. */
+export function hasHashPrefix(prefix: string): (head: Head) => boolean {
   if (!/^[0-9a-fA-F]{1,64}$/.test(prefix)) {
     throw new LatticeError("invalid-argument", `"${prefix}" is not a hash: use its first hex digits`);
   }
   const digits = prefix.toLowerCase();
-  return heads.filter((head) => toHex(idHash(head.id)).startsWith(digits));
+  return (head) => toHex(idHash(head.id)).startsWith(digits);
 }
 
 function conflict(of: HeadsOfKey): LatticeError {

@@ -1,14 +1,13 @@
 /**
  * Commands. They submit before their first `await`, so the heads that they read are current.
  */
-import { isConflicted, readHeads, readRegister } from "./registers/read-registers.ts";
+import { isConflicted, readRegister } from "./registers/read-registers.ts";
 import { readRegisters } from "./registers/register-tables.ts";
-import type { Head } from "./registers/head.ts";
 import { LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
-import { checkFile, checkKey, checkValue, checkWrites } from "./check-request.ts";
-import { areEqual, checkCondition, chooseHead } from "./choose-head.ts";
-import { contentFields, REMOVAL, type Content } from "./content.ts";
+import { checkFile, checkKey, checkValue } from "./check-request.ts";
+import { checkCondition, chooseHead } from "./choose-head.ts";
+import { REMOVAL } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
 import type {
   BatchRequest,
@@ -20,14 +19,9 @@ import type {
   Write,
 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS, latestWrites } from "./kv-op.ts";
-import { HEAD_COUNT_MAX } from "./limits.ts";
+import { headsOf, isGone, replace, submit, type Written } from "./submit-writes.ts";
 
 type Context = CommandContext<KvOp>;
-
-/** Empty if there was nothing to write. */
-interface Written {
-  readonly hash: Uint8Array;
-}
 
 export function put(context: Context, request: PutRequest): Promise<Written> {
   const { key, value } = request;
@@ -86,48 +80,4 @@ function checkBatchWrite(write: Write): void {
       `the batch both sets and removes ${formatBytes(write.key)} in one write`,
     );
   }
-}
-
-function headsOf(context: Context, key: Uint8Array): readonly Head[] {
-  return readHeads(readRegisters(context.read, KEYS), key, HEAD_COUNT_MAX);
-}
-
-function isGone(heads: readonly Head[]): boolean {
-  return heads[0]?.value === undefined && areEqual(heads);
-}
-
-function replace(key: Uint8Array, heads: readonly Head[], { value, file }: Content): KvWrite {
-  const supersedes = heads.map((head) => head.id);
-  if (file !== undefined) return { key, ...contentFields({ file }), supersedes };
-  return value === undefined ? { key, supersedes } : { key, value, supersedes };
-}
-
-async function submit(context: Context, writes: KvWrite[]): Promise<Written> {
-  if (writes.length === 0) return { hash: new Uint8Array() };
-  checkWrites(writes);
-  if (writes.every(({ supersedes }) => supersedes.length < HEAD_COUNT_MAX))
-    return { hash: (await context.submit({ writes })).hash };
-  const merges = writes.flatMap((write) => mergeHeads(context, write));
-  const last = writes.map((write) => supersedeAll(context, write));
-  const [{ hash }] = await Promise.all([context.submit({ writes: last }), ...merges]);
-  return { hash };
-}
-
-/**
- * A write can supersede at most `HEAD_COUNT_MAX` heads. If a key has more, removals first merge heads that
- * readers do not see, so that the write leaves a single head.
- */
-function mergeHeads(context: Context, { key, supersedes }: KvWrite): Promise<unknown>[] {
-  if (supersedes.length < HEAD_COUNT_MAX) return [];
-  const { loserCount } = readRegister(readRegisters(context.read, KEYS), key)!;
-  const merges: Promise<unknown>[] = [];
-  for (let left = loserCount + 1; left > HEAD_COUNT_MAX; left -= HEAD_COUNT_MAX - 2) {
-    const [, ...hidden] = headsOf(context, key);
-    merges.push(context.submit({ writes: [replace(key, hidden, REMOVAL)] }));
-  }
-  return merges;
-}
-
-function supersedeAll(context: Context, write: KvWrite): KvWrite {
-  return replace(write.key, headsOf(context, write.key), write);
 }

@@ -5,10 +5,12 @@ import { defineStore } from "@lattice/store";
 import { batch, put, remove, resolve } from "./commands.ts";
 import { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
 import { KvOp, KvOp1 } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { deletePrefix } from "./delete-prefix.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
 import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
-import { conflicts, count, get, inspect, list } from "./queries.ts";
+import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
+import { getVersion, restore } from "./versions.ts";
 import { watch } from "./watch.ts";
 
 /** The first release knows only schema 1, and would take a file for an empty value. */
@@ -33,8 +35,8 @@ export const kvstore = defineStore({
   apply: applyOp,
   applyCut: applyCutOp,
   undo: undoOp,
-  commands: { put, delete: remove, batch, resolve },
-  queries: { get, list, count, conflicts, inspect, history },
+  commands: { put, delete: remove, deletePrefix, batch, restore, resolve },
+  queries: { get, getVersion, list, listKeys, count, conflicts, inspect, history },
   streams: { watch },
   explain,
 });

@@ -39,5 +39,8 @@ export const RESUME_OP_COUNT_MAX = 65_536;
 /** Keys of the initial state that a watch remembers, to avoid sending them twice. */
 export const TOLD_COUNT_MAX = 65_536;
 
-/** Cut writes that one page of history skips. A revoked member can leave any number of them. */
-export const HISTORY_CUT_COUNT_MAX = 10_000;
+/** Older writes in which the search for a version looks for a second match, so that a recent version is found fast. */
+export const VERSION_RIVAL_COUNT_MAX = 1000;
+
+/** Keys in one write of `deletePrefix`, so that other calls can run in between. */
+export const DELETE_STEP_COUNT_MAX = 2000;

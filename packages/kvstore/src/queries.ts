@@ -25,12 +25,21 @@ import type {
   InspectReply,
   InspectRequest,
   KvOp,
+  ListKeysReply,
   ListReply,
   ListRequest,
 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS } from "./kv-op.ts";
 import { PAGE_BYTES_MAX, PAGE_COMPARED_COUNT_MAX } from "./limits.ts";
-import { pageCount, prefixRange, stateRange, takePage, type KeyRange, type KeyRow } from "./page.ts";
+import {
+  pageCount,
+  prefixRange,
+  stateRange,
+  takePage,
+  type KeyRange,
+  type KeyRow,
+  type Page,
+} from "./page.ts";
 
 type Context = QueryContext<KvOp>;
 
@@ -42,10 +51,7 @@ export function get(context: Context, request: GetRequest): GetReply {
 }
 
 export function list(context: Context, request: ListRequest): ListReply {
-  const { prefix, from, to, cursor } = request;
-  for (const [what, bytes] of Object.entries({ prefix, from, to, cursor })) checkKeyBound(what, bytes);
-  const bounds = { countMax: pageCount(request.limit), withValues: true };
-  const { rows, next } = takePage(shownRows(readRegisters(context.read, KEYS), request), bounds);
+  const { rows, next } = listPage(context, request, { withValues: true });
   const entries = rows.map(([key, register]) => ({
     key,
     value: register.shown.value!,
@@ -55,7 +61,19 @@ export function list(context: Context, request: ListRequest): ListReply {
   return { entries, next: next ?? new Uint8Array() };
 }
 
-function* shownRows(registers: RegisterReader, range: KeyRange): Iterable<KeyRow> {
+export function listKeys(context: Context, request: ListRequest): ListKeysReply {
+  const { rows, next } = listPage(context, request, { withValues: false });
+  return { keys: rows.map(([key]) => key), next: next ?? new Uint8Array() };
+}
+
+function listPage(context: Context, request: ListRequest, { withValues }: { withValues: boolean }): Page {
+  const { prefix, from, to, cursor } = request;
+  for (const [what, bytes] of Object.entries({ prefix, from, to, cursor })) checkKeyBound(what, bytes);
+  const bounds = { countMax: pageCount(request.limit), withValues };
+  return takePage(shownRows(readRegisters(context.read, KEYS), request), bounds);
+}
+
+export function* shownRows(registers: RegisterReader, range: KeyRange): Iterable<KeyRow> {
   const limits = stateRange(range);
   if (limits === undefined) return;
   for (const row of rangeRegisters(registers, limits)) if (row[1].shown.value !== undefined) yield row;
@@ -102,5 +120,5 @@ export function inspect(context: Context, request: InspectRequest): InspectReply
 
 export function headMessage(head: RegisterHead): Head {
   const { id, author } = head;
-  return { hash: idHash(id), author, timestamp: idTimestamp(id), ...contentFields(head) };
+  return { hash: idHash(id), author, timestamp: idTimestamp(id), ...contentFields(head), cut: false };
 }

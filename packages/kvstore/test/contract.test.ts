@@ -52,7 +52,12 @@ const resolution = fc.record({ key, head: fc.boolean() }).map((request) => (on: 
   return { key: request.key, head: toHex(idHash(winner)) };
 });
 
+const version = key.map((at) => (on: KvReplica) => {
+  const oldest = headsOf(on, at).at(-1);
+  return { key: at, version: oldest === undefined ? "0" : toHex(idHash(oldest)) };
+});
+
 describeStore<KvStoreClient>(kvstore, {
   ops: fc.oneof({ weight: 9, arbitrary: writes }, { weight: 1, arbitrary: outOfBounds }),
-  requests: { resolve: resolution },
+  requests: { resolve: resolution, getVersion: version, restore: version },
 });

@@ -1,5 +1,5 @@
 /** What a key shows when a revocation cuts some of its writes. */
-import { utf8, type IntentionId } from "@lattice/model";
+import { toHex, utf8, type IntentionId } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { get, keys, put, remove, replica, text, type KvReplica } from "./replica.ts";
 
@@ -17,6 +17,17 @@ async function chain(...writes: readonly (readonly [author: string, value?: stri
 
 async function versions(on: KvReplica): Promise<(string | undefined)[]> {
   return (await on.methods.inspect({ key: utf8("k") })).heads.map(({ value }) => text(value));
+}
+
+async function history(on: KvReplica, limit = 0): Promise<string[]> {
+  const all: string[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const { writes, next } = await on.methods.history({ key: utf8("k"), limit, cursor });
+    all.push(...writes.map(({ value, cut }) => `${text(value)}${cut ? " (cut)" : ""}`));
+    cursor = next;
+  } while (cursor.length > 0);
+  return all;
 }
 
 function idsOf(on: KvReplica, author: string): IntentionId[] {
@@ -64,10 +75,30 @@ describe.each([
     expect((await on.methods.conflicts({})).conflicts).toEqual([]);
   });
 
-  it("the history of the key leads past D's write to the earlier ones", async () => {
+  it("the history of the key marks D's write as cut, and leads past it", async () => {
     const on = withCut(await chain(["a", "v1"], ["d", "bad"], ["b", "v2"]));
-    const { writes } = await on.methods.history({ key: utf8("k") });
-    expect(writes.map(({ value }) => text(value))).toEqual(["v2", "v1"]);
+    expect(await history(on)).toEqual(["v2", "bad (cut)", "v1"]);
+  });
+
+  it.each([1, 1000])("the history has cut writes that nobody has built on, in pages of %i", async (limit) => {
+    const source = await chain(["a", "v1"], ["d", "one"], ["b", "v2"], ["d", "two"], ["d", "three"]);
+    expect(await history(withCut(source), limit)).toEqual([
+      "three (cut)",
+      "two (cut)",
+      "v2",
+      "one (cut)",
+      "v1",
+    ]);
+  });
+
+  it("a key that only D wrote can be read and restored", async () => {
+    const on = withCut(await chain(["d", "work"], ["d", "more work"]));
+    const key = utf8("k");
+    const version = toHex((await on.methods.history({ key })).writes[0]!.hash);
+    expect(await on.methods.getVersion({ key, version })).toEqual({ value: utf8("more work"), cut: true });
+    await on.methods.restore({ key, version });
+    expect(await versions(on)).toEqual(["more work"]);
+    expect(await history(on)).toEqual(["more work", "more work (cut)", "work (cut)"]);
   });
 
   it("D's value shows again if the cut is lifted", async () => {

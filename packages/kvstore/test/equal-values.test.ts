@@ -34,7 +34,7 @@ async function verdicts(on: KvReplica): Promise<boolean[]> {
     (await methods.inspect({ key })).heads.length > 1,
     explain(on.queryContext(), key).heads.length > 1,
     (await methods.watch({})[Symbol.asyncIterator]().next()).value.conflicted,
-    (await Array.fromAsync(mapOf(methods).conflicts())).length > 0,
+    (await mapOf(methods).conflicts().next()).done !== true,
   ];
 }
 

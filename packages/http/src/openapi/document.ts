@@ -185,6 +185,14 @@ const OTHER_PATHS: Schema = {
     get: {
       operationId: "value.read",
       summary: "Get the value of a key as it is",
+      parameters: [
+        {
+          name: "version",
+          in: "query",
+          description: "Hash of a write in the key's history, in hex.",
+          schema: { type: "string" },
+        },
+      ],
       responses: { 200: { description: "The value.", content: VALUE }, default: DENIED },
     },
     put: {

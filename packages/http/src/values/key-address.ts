@@ -27,6 +27,21 @@ export function keyAddressOf({ rawPath }: Exchange): KeyAddress | undefined {
   return { store: textOf(decodePercent(store)), key: decodePercent(key) };
 }
 
+/**
+ * Returns the hash in `?version=HASH` of a read. Throws status 400 for any other query, because an unencoded question
+ * mark would silently shorten the key.
+ */
+export function versionOf({ request: { method, url = "" } }: Exchange): string | undefined {
+  if (!url.includes("?")) return undefined;
+  const [, version] = /^[^?]*\?version=([0-9a-f]+)$/i.exec(url) ?? [];
+  if (version !== undefined && (method === "GET" || method === "HEAD")) return version.toLowerCase();
+  throw new HttpError(
+    400,
+    "invalid-argument",
+    'this path takes no query except ?version=HASH for a read: write "?" in a key as %3F',
+  );
+}
+
 /** Throws status 405 if the request would write to another path of a store, such as `/stores/STORE/KEY`. */
 export function requireKeyAddress({ request: { method }, rawPath }: Exchange): void {
   if (method === "GET" || method === "HEAD" || !rawPath.startsWith("/stores/")) return;

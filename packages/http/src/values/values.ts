@@ -8,7 +8,7 @@ import { header, requireMethod, type Exchange } from "../exchange.ts";
 import { HttpError } from "../problem.ts";
 import { waitOf } from "../wait-header.ts";
 import { FileValues } from "./file-values.ts";
-import type { KeyAddress } from "./key-address.ts";
+import { versionOf, type KeyAddress } from "./key-address.ts";
 import { guessType } from "./value-type.ts";
 
 /** Any store type with this service has keys and values. */
@@ -17,8 +17,17 @@ const SERVICE = "lattice.kvstore.v1.KvStore";
 /** A browser that shows a value directly must not run it as a part of the page. */
 const CONTENT_SECURITY_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox";
 
-interface Head {
+interface KeyVersion {
+  readonly key: Uint8Array;
+  /** Undefined for the current value. */
+  readonly version: string | undefined;
+}
+
+interface Head extends Content {
   readonly hash: Uint8Array;
+}
+
+interface Content {
   /** Undefined for a deletion. */
   readonly value?: Uint8Array;
   readonly file?: FileRef;
@@ -35,27 +44,27 @@ export class Values {
 
   async handle(exchange: Exchange, { store, key }: KeyAddress, signal: AbortSignal): Promise<void> {
     requireMethod(exchange, "GET", "HEAD", "PUT", "DELETE");
-    // Otherwise, an unencoded question mark would silently shorten the key.
-    if (exchange.request.url?.includes("?") === true) {
-      throw new HttpError(400, "invalid-argument", 'this path takes no query: write "?" in a key as %3F');
-    }
+    const version = versionOf(exchange);
     using deadline = deadlineOf(exchange, signal);
     const call = { store, signal: deadline.signal, wait: waitOf(exchange) };
     const { method } = exchange.request;
     if (method === "PUT" || method === "DELETE") await this.#write(exchange, key, call);
-    else await this.#read(exchange, key, call);
+    else await this.#read(exchange, { key, version }, call);
   }
 
-  async #read(exchange: Exchange, key: Uint8Array, call: EndpointCall): Promise<void> {
+  async #read(exchange: Exchange, { key, version }: KeyVersion, call: EndpointCall): Promise<void> {
     const { request, response } = exchange;
-    const heads = await this.#heads(key, call);
-    const [shown] = heads;
+    const heads = version === undefined ? await this.#heads(key, call) : [];
+    const shown =
+      version === undefined
+        ? heads[0]
+        : ((await this.#call("GetVersion", { key, version }, call)) as Content);
     if (shown?.value === undefined) {
       // An unknown store has the same code.
       throw new LatticeError("not-found", "the store has no such key", { details: { missing: "key" } });
     }
     if (response.destroyed) return;
-    const etag = etagOf(shown.hash);
+    const etag = version === undefined ? etagOf(heads[0]!.hash) : `"${version}"`;
     response.setHeader("etag", etag);
     response.setHeader("cache-control", "no-store");
     response.setHeader("content-security-policy", CONTENT_SECURITY_POLICY);

@@ -9,6 +9,7 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { damagedState } from "@lattice/store";
+import { dormantKey } from "./dormant.ts";
 import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
 import { addHeadFile, removeHeadFile } from "./head-files.ts";
 import { addLoser, losersOf, removeLoser } from "./losers.ts";
@@ -20,8 +21,6 @@ export interface RegisterChange {
   readonly before: Register | undefined;
   readonly after: Register | undefined;
 }
-
-const DORMANT = Uint8Array.of(1);
 
 export class OpenRegister {
   readonly #registers: Registers;
@@ -89,12 +88,12 @@ export class OpenRegister {
   }
 
   putDormant(id: IntentionId, supersedes: readonly Uint8Array[]): void {
-    this.#registers.graves.put(concatBytes(this.#keyHash, id, DORMANT), concatBytes(...distinct(supersedes)));
+    this.#registers.graves.put(dormantKey(this.#keyHash, id), concatBytes(...distinct(supersedes)));
   }
 
   /** Returns what a dormant write supersedes; undefined if it is not dormant. */
   takeDormant(id: IntentionId): IntentionId[] | undefined {
-    const at = concatBytes(this.#keyHash, id, DORMANT);
+    const at = dormantKey(this.#keyHash, id);
     const stored = this.#registers.graves.get(at);
     if (stored === undefined) return undefined;
     if (stored.length % ID_BYTES !== 0)

@@ -5,6 +5,7 @@ import type { LoserReader, Losers } from "./losers.ts";
 export interface RegisterReader extends LoserReader {
   readonly rows: StateTableReader;
   readonly removed: StateTableReader;
+  readonly graves: StateTableReader;
   readonly conflicts: StateTableReader;
   readonly revived: StateTableReader;
   readonly files: StateTableReader;

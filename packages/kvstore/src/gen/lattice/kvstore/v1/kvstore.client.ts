@@ -10,6 +10,8 @@ import type { WatchRequest } from "./kvstore.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import type { ResolveReply } from "./kvstore.ts";
 import type { ResolveRequest } from "./kvstore.ts";
+import type { RestoreReply } from "./kvstore.ts";
+import type { RestoreRequest } from "./kvstore.ts";
 import type { HistoryReply } from "./kvstore.ts";
 import type { HistoryRequest } from "./kvstore.ts";
 import type { InspectReply } from "./kvstore.ts";
@@ -18,12 +20,17 @@ import type { ConflictsReply } from "./kvstore.ts";
 import type { ConflictsRequest } from "./kvstore.ts";
 import type { CountReply } from "./kvstore.ts";
 import type { CountRequest } from "./kvstore.ts";
+import type { ListKeysReply } from "./kvstore.ts";
 import type { ListReply } from "./kvstore.ts";
 import type { ListRequest } from "./kvstore.ts";
+import type { GetVersionReply } from "./kvstore.ts";
+import type { GetVersionRequest } from "./kvstore.ts";
 import type { GetReply } from "./kvstore.ts";
 import type { GetRequest } from "./kvstore.ts";
 import type { BatchReply } from "./kvstore.ts";
 import type { BatchRequest } from "./kvstore.ts";
+import type { DeletePrefixReply } from "./kvstore.ts";
+import type { DeletePrefixRequest } from "./kvstore.ts";
 import type { DeleteReply } from "./kvstore.ts";
 import type { DeleteRequest } from "./kvstore.ts";
 import { stackIntercept } from "@protobuf-ts/runtime-rpc";
@@ -44,6 +51,12 @@ export interface IKvStoreClient {
      */
     delete(input: DeleteRequest, options?: RpcOptions): UnaryCall<DeleteRequest, DeleteReply>;
     /**
+     * Takes several writes if there are many keys. After a failure, the keys of the earlier writes stay deleted.
+     *
+     * @generated from protobuf rpc: DeletePrefix
+     */
+    deletePrefix(input: DeletePrefixRequest, options?: RpcOptions): UnaryCall<DeletePrefixRequest, DeletePrefixReply>;
+    /**
      * @generated from protobuf rpc: Batch
      */
     batch(input: BatchRequest, options?: RpcOptions): UnaryCall<BatchRequest, BatchReply>;
@@ -52,9 +65,17 @@ export interface IKvStoreClient {
      */
     get(input: GetRequest, options?: RpcOptions): UnaryCall<GetRequest, GetReply>;
     /**
+     * @generated from protobuf rpc: GetVersion
+     */
+    getVersion(input: GetVersionRequest, options?: RpcOptions): UnaryCall<GetVersionRequest, GetVersionReply>;
+    /**
      * @generated from protobuf rpc: List
      */
     list(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListReply>;
+    /**
+     * @generated from protobuf rpc: ListKeys
+     */
+    listKeys(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListKeysReply>;
     /**
      * @generated from protobuf rpc: Count
      */
@@ -71,6 +92,12 @@ export interface IKvStoreClient {
      * @generated from protobuf rpc: History
      */
     history(input: HistoryRequest, options?: RpcOptions): UnaryCall<HistoryRequest, HistoryReply>;
+    /**
+     * If the version is a file, the node first fetches its content, and writes nothing if that fails.
+     *
+     * @generated from protobuf rpc: Restore
+     */
+    restore(input: RestoreRequest, options?: RpcOptions): UnaryCall<RestoreRequest, RestoreReply>;
     /**
      * @generated from protobuf rpc: Resolve
      */
@@ -104,66 +131,98 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
         return stackIntercept<DeleteRequest, DeleteReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Takes several writes if there are many keys. After a failure, the keys of the earlier writes stay deleted.
+     *
+     * @generated from protobuf rpc: DeletePrefix
+     */
+    deletePrefix(input: DeletePrefixRequest, options?: RpcOptions): UnaryCall<DeletePrefixRequest, DeletePrefixReply> {
+        const method = this.methods[2], opt = this._transport.mergeOptions(options);
+        return stackIntercept<DeletePrefixRequest, DeletePrefixReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Batch
      */
     batch(input: BatchRequest, options?: RpcOptions): UnaryCall<BatchRequest, BatchReply> {
-        const method = this.methods[2], opt = this._transport.mergeOptions(options);
+        const method = this.methods[3], opt = this._transport.mergeOptions(options);
         return stackIntercept<BatchRequest, BatchReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Get
      */
     get(input: GetRequest, options?: RpcOptions): UnaryCall<GetRequest, GetReply> {
-        const method = this.methods[3], opt = this._transport.mergeOptions(options);
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetRequest, GetReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: GetVersion
+     */
+    getVersion(input: GetVersionRequest, options?: RpcOptions): UnaryCall<GetVersionRequest, GetVersionReply> {
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        return stackIntercept<GetVersionRequest, GetVersionReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: List
      */
     list(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListReply> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: ListKeys
+     */
+    listKeys(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListKeysReply> {
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ListRequest, ListKeysReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Count
      */
     count(input: CountRequest, options?: RpcOptions): UnaryCall<CountRequest, CountReply> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<CountRequest, CountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Conflicts
      */
     conflicts(input: ConflictsRequest, options?: RpcOptions): UnaryCall<ConflictsRequest, ConflictsReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConflictsRequest, ConflictsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Inspect
      */
     inspect(input: InspectRequest, options?: RpcOptions): UnaryCall<InspectRequest, InspectReply> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<InspectRequest, InspectReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: History
      */
     history(input: HistoryRequest, options?: RpcOptions): UnaryCall<HistoryRequest, HistoryReply> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<HistoryRequest, HistoryReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * If the version is a file, the node first fetches its content, and writes nothing if that fails.
+     *
+     * @generated from protobuf rpc: Restore
+     */
+    restore(input: RestoreRequest, options?: RpcOptions): UnaryCall<RestoreRequest, RestoreReply> {
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RestoreRequest, RestoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Resolve
      */
     resolve(input: ResolveRequest, options?: RpcOptions): UnaryCall<ResolveRequest, ResolveReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<ResolveRequest, ResolveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Watch
      */
     watch(input: WatchRequest, options?: RpcOptions): ServerStreamingCall<WatchRequest, WatchEvent> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<WatchRequest, WatchEvent>("serverStreaming", this._transport, method, opt, input);
     }
 }

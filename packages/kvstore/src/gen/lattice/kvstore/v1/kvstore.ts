@@ -90,6 +90,34 @@ export interface DeleteReply {
     hash: Uint8Array;
 }
 /**
+ * @generated from protobuf message lattice.kvstore.v1.DeletePrefixRequest
+ */
+export interface DeletePrefixRequest {
+    /**
+     * Must not be empty.
+     *
+     * @generated from protobuf field: bytes prefix = 1
+     */
+    prefix: Uint8Array;
+    /**
+     * Without it, the call fails with `failed-precondition` if there are such keys. Its detail `count` has their number.
+     *
+     * @generated from protobuf field: bool yes = 2
+     */
+    yes: boolean;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.DeletePrefixReply
+ */
+export interface DeletePrefixReply {
+    /**
+     * The number of deleted keys. Always present.
+     *
+     * @generated from protobuf field: optional uint64 count = 1
+     */
+    count?: bigint;
+}
+/**
  * @generated from protobuf message lattice.kvstore.v1.BatchRequest
  */
 export interface BatchRequest {
@@ -159,6 +187,38 @@ export interface GetReply {
     file?: File;
 }
 /**
+ * @generated from protobuf message lattice.kvstore.v1.GetVersionRequest
+ */
+export interface GetVersionRequest {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * The hash of a write of this key, in hex, or its first digits. A deletion fails with `not-found`.
+     *
+     * @generated from protobuf field: string version = 2
+     */
+    version: string;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.GetVersionReply
+ */
+export interface GetVersionReply {
+    /**
+     * @generated from protobuf field: optional bytes value = 1
+     */
+    value?: Uint8Array;
+    /**
+     * @generated from protobuf field: bool cut = 2
+     */
+    cut: boolean;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 3
+     */
+    file?: File;
+}
+/**
  * @generated from protobuf message lattice.kvstore.v1.ListRequest
  */
 export interface ListRequest {
@@ -203,6 +263,19 @@ export interface ListReply {
      * @generated from protobuf field: repeated lattice.kvstore.v1.Entry entries = 1
      */
     entries: Entry[];
+    /**
+     * @generated from protobuf field: bytes next = 2
+     */
+    next: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.ListKeysReply
+ */
+export interface ListKeysReply {
+    /**
+     * @generated from protobuf field: repeated bytes keys = 1
+     */
+    keys: Uint8Array[];
     /**
      * @generated from protobuf field: bytes next = 2
      */
@@ -354,6 +427,12 @@ export interface Head {
      * @generated from protobuf field: lattice.kvstore.v1.File file = 5
      */
     file?: File;
+    /**
+     * Only in a history: the write has no effect, because its author's role was revoked.
+     *
+     * @generated from protobuf field: bool cut = 6
+     */
+    cut: boolean;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.HistoryRequest
@@ -384,6 +463,36 @@ export interface HistoryReply {
      * @generated from protobuf field: bytes next = 2
      */
     next: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.RestoreRequest
+ */
+export interface RestoreRequest {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * As in `GetVersionRequest`, except that a deletion deletes the key.
+     *
+     * @generated from protobuf field: string version = 2
+     */
+    version: string;
+    /**
+     * @generated from protobuf field: repeated string if = 3
+     */
+    if: string[];
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.RestoreReply
+ */
+export interface RestoreReply {
+    /**
+     * Hash of the new write.
+     *
+     * @generated from protobuf field: bytes hash = 1
+     */
+    hash: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.ResolveRequest
@@ -841,6 +950,107 @@ class DeleteReply$Type extends MessageType<DeleteReply> {
  */
 export const DeleteReply = /* @__PURE__ */ new DeleteReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class DeletePrefixRequest$Type extends MessageType<DeletePrefixRequest> {
+    constructor() {
+        super("lattice.kvstore.v1.DeletePrefixRequest", [
+            { no: 1, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
+            { no: 2, name: "yes", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "confirm it; otherwise it only says how many keys it would delete" } }
+        ]);
+    }
+    create(value?: PartialMessage<DeletePrefixRequest>): DeletePrefixRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.prefix = new Uint8Array(0);
+        message.yes = false;
+        if (value !== undefined)
+            reflectionMergePartial<DeletePrefixRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeletePrefixRequest): DeletePrefixRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes prefix */ 1:
+                    message.prefix = reader.bytes();
+                    break;
+                case /* bool yes */ 2:
+                    message.yes = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeletePrefixRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes prefix = 1; */
+        if (message.prefix.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.prefix);
+        /* bool yes = 2; */
+        if (message.yes !== false)
+            writer.tag(2, WireType.Varint).bool(message.yes);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.DeletePrefixRequest
+ */
+export const DeletePrefixRequest = /* @__PURE__ */ new DeletePrefixRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeletePrefixReply$Type extends MessageType<DeletePrefixReply> {
+    constructor() {
+        super("lattice.kvstore.v1.DeletePrefixReply", [
+            { no: 1, name: "count", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<DeletePrefixReply>): DeletePrefixReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<DeletePrefixReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeletePrefixReply): DeletePrefixReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* optional uint64 count */ 1:
+                    message.count = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeletePrefixReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional uint64 count = 1; */
+        if (message.count !== undefined)
+            writer.tag(1, WireType.Varint).uint64(message.count);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.DeletePrefixReply
+ */
+export const DeletePrefixReply = /* @__PURE__ */ new DeletePrefixReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class BatchRequest$Type extends MessageType<BatchRequest> {
     constructor() {
         super("lattice.kvstore.v1.BatchRequest", [
@@ -1113,6 +1323,122 @@ class GetReply$Type extends MessageType<GetReply> {
  */
 export const GetReply = /* @__PURE__ */ new GetReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class GetVersionRequest$Type extends MessageType<GetVersionRequest> {
+    constructor() {
+        super("lattice.kvstore.v1.GetVersionRequest", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
+            { no: 2, name: "version", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a hash that history shows" } }
+        ]);
+    }
+    create(value?: PartialMessage<GetVersionRequest>): GetVersionRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.version = "";
+        if (value !== undefined)
+            reflectionMergePartial<GetVersionRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: GetVersionRequest): GetVersionRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* string version */ 2:
+                    message.version = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: GetVersionRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* string version = 2; */
+        if (message.version !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.version);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.GetVersionRequest
+ */
+export const GetVersionRequest = /* @__PURE__ */ new GetVersionRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class GetVersionReply$Type extends MessageType<GetVersionReply> {
+    constructor() {
+        super("lattice.kvstore.v1.GetVersionReply", [
+            { no: 1, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "a revocation has cut this write; restore writes it again" } },
+            { no: 3, name: "file", kind: "message", T: () => File }
+        ]);
+    }
+    create(value?: PartialMessage<GetVersionReply>): GetVersionReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.cut = false;
+        if (value !== undefined)
+            reflectionMergePartial<GetVersionReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: GetVersionReply): GetVersionReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* optional bytes value */ 1:
+                    message.value = reader.bytes();
+                    break;
+                case /* bool cut */ 2:
+                    message.cut = reader.bool();
+                    break;
+                case /* lattice.kvstore.v1.File file */ 3:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: GetVersionReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional bytes value = 1; */
+        if (message.value !== undefined)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.value);
+        /* bool cut = 2; */
+        if (message.cut !== false)
+            writer.tag(2, WireType.Varint).bool(message.cut);
+        /* lattice.kvstore.v1.File file = 3; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.GetVersionReply
+ */
+export const GetVersionReply = /* @__PURE__ */ new GetVersionReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class ListRequest$Type extends MessageType<ListRequest> {
     constructor() {
         super("lattice.kvstore.v1.ListRequest", [
@@ -1254,6 +1580,61 @@ class ListReply$Type extends MessageType<ListReply> {
  * @generated MessageType for protobuf message lattice.kvstore.v1.ListReply
  */
 export const ListReply = /* @__PURE__ */ new ListReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListKeysReply$Type extends MessageType<ListKeysReply> {
+    constructor() {
+        super("lattice.kvstore.v1.ListKeysReply", [
+            { no: 1, name: "keys", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ListKeysReply>): ListKeysReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.keys = [];
+        message.next = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<ListKeysReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListKeysReply): ListKeysReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes keys */ 1:
+                    message.keys.push(reader.bytes());
+                    break;
+                case /* bytes next */ 2:
+                    message.next = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ListKeysReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes keys = 1; */
+        for (let i = 0; i < message.keys.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.keys[i]);
+        /* bytes next = 2; */
+        if (message.next.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.ListKeysReply
+ */
+export const ListKeysReply = /* @__PURE__ */ new ListKeysReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Entry$Type extends MessageType<Entry> {
     constructor() {
@@ -1709,7 +2090,8 @@ class Head$Type extends MessageType<Head> {
             { no: 2, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 5, name: "file", kind: "message", T: () => File }
+            { no: 5, name: "file", kind: "message", T: () => File },
+            { no: 6, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Head>): Head {
@@ -1717,6 +2099,7 @@ class Head$Type extends MessageType<Head> {
         message.hash = new Uint8Array(0);
         message.author = new Uint8Array(0);
         message.timestamp = 0n;
+        message.cut = false;
         if (value !== undefined)
             reflectionMergePartial<Head>(this, message, value);
         return message;
@@ -1740,6 +2123,9 @@ class Head$Type extends MessageType<Head> {
                     break;
                 case /* lattice.kvstore.v1.File file */ 5:
                     message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
+                case /* bool cut */ 6:
+                    message.cut = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -1768,6 +2154,9 @@ class Head$Type extends MessageType<Head> {
         /* lattice.kvstore.v1.File file = 5; */
         if (message.file)
             File.internalBinaryWrite(message.file, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* bool cut = 6; */
+        if (message.cut !== false)
+            writer.tag(6, WireType.Varint).bool(message.cut);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1896,6 +2285,116 @@ class HistoryReply$Type extends MessageType<HistoryReply> {
  * @generated MessageType for protobuf message lattice.kvstore.v1.HistoryReply
  */
 export const HistoryReply = /* @__PURE__ */ new HistoryReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RestoreRequest$Type extends MessageType<RestoreRequest> {
+    constructor() {
+        super("lattice.kvstore.v1.RestoreRequest", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
+            { no: 2, name: "version", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a hash that history shows" } },
+            { no: 3, name: "if", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "write only if the key has these heads", "lattice.options.v1.named": true } }
+        ]);
+    }
+    create(value?: PartialMessage<RestoreRequest>): RestoreRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.version = "";
+        message.if = [];
+        if (value !== undefined)
+            reflectionMergePartial<RestoreRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RestoreRequest): RestoreRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* string version */ 2:
+                    message.version = reader.string();
+                    break;
+                case /* repeated string if */ 3:
+                    message.if.push(reader.string());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RestoreRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* string version = 2; */
+        if (message.version !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.version);
+        /* repeated string if = 3; */
+        for (let i = 0; i < message.if.length; i++)
+            writer.tag(3, WireType.LengthDelimited).string(message.if[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.RestoreRequest
+ */
+export const RestoreRequest = /* @__PURE__ */ new RestoreRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RestoreReply$Type extends MessageType<RestoreReply> {
+    constructor() {
+        super("lattice.kvstore.v1.RestoreReply", [
+            { no: 1, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<RestoreReply>): RestoreReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.hash = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<RestoreReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RestoreReply): RestoreReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes hash */ 1:
+                    message.hash = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RestoreReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes hash = 1; */
+        if (message.hash.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.hash);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.RestoreReply
+ */
+export const RestoreReply = /* @__PURE__ */ new RestoreReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ResolveRequest$Type extends MessageType<ResolveRequest> {
     constructor() {
@@ -2385,13 +2884,17 @@ export const KvOp1_Write = /* @__PURE__ */ new KvOp1_Write$Type();
 export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvStore", [
     { name: "Put", options: { "lattice.options.v1.summary": "Set a key to a value" }, I: PutRequest, O: PutReply },
     { name: "Delete", options: { "lattice.options.v1.summary": "Delete a key" }, I: DeleteRequest, O: DeleteReply },
+    { name: "DeletePrefix", options: { "lattice.options.v1.summary": "Delete all keys that start with a prefix, and count them" }, I: DeletePrefixRequest, O: DeletePrefixReply },
     { name: "Batch", options: { "lattice.options.v1.summary": "Set and delete several keys, all or none" }, I: BatchRequest, O: BatchReply },
     { name: "Get", options: { "lattice.options.v1.summary": "Get the value of a key" }, I: GetRequest, O: GetReply },
+    { name: "GetVersion", options: { "lattice.options.v1.summary": "Get a version of a key from its history" }, I: GetVersionRequest, O: GetVersionReply },
     { name: "List", options: { "lattice.options.v1.summary": "List keys and their values in order" }, I: ListRequest, O: ListReply },
+    { name: "ListKeys", options: { "lattice.options.v1.summary": "List keys in order, without their values" }, I: ListRequest, O: ListKeysReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the keys" }, I: CountRequest, O: CountReply },
     { name: "Conflicts", options: { "lattice.options.v1.summary": "List keys in conflict" }, I: ConflictsRequest, O: ConflictsReply },
     { name: "Inspect", options: { "lattice.options.v1.summary": "Show all current values of a key, with author and time" }, I: InspectRequest, O: InspectReply },
     { name: "History", options: { "lattice.options.v1.summary": "List all writes of a key, latest first" }, I: HistoryRequest, O: HistoryReply },
+    { name: "Restore", options: { "lattice.options.v1.summary": "Write a version of a key from its history again" }, I: RestoreRequest, O: RestoreReply },
     { name: "Resolve", options: { "lattice.options.v1.summary": "End a conflict: keep one value, or set a new one" }, I: ResolveRequest, O: ResolveReply },
     { name: "Watch", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch a key or a prefix, starting with the current state" }, I: WatchRequest, O: WatchEvent }
 ]);
