@@ -75,7 +75,7 @@ export function KeyDetail(props: KeyDetailProps): ReactNode {
       {winner?.value === undefined || !mayWrite ? null : (
         <RemoveKey {...props} hashes={heads.map(({ hash }) => toHex(hash))} />
       )}
-      <KeyHistory id={id} methods={methods} entryKey={entryKey} />
+      <KeyHistory id={id} methods={methods} entryKey={entryKey} heads={data?.heads} />
     </div>
   );
 }

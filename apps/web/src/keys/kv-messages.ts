@@ -27,6 +27,8 @@ export interface Head {
   /** Undefined if the key was deleted. */
   readonly value?: Uint8Array;
   readonly file?: FileRef | undefined;
+  /** Whether a revocation has taken its effect away. */
+  readonly cut: boolean;
 }
 
 export interface InspectReply {
