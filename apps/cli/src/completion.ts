@@ -18,8 +18,7 @@ import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
 import { storeKey } from "./store-key.ts";
 import { methodSummary, type StoreMethod } from "./store-methods.ts";
-import { outputFlagsOf } from "./files/flags.ts";
-import { waitFlagsOf } from "./wait.ts";
+import { methodFlagsOf, variantFlagsOf } from "./method-flags.ts";
 import { quoteWord, splitWords } from "./tokenizer.ts";
 
 const ROLES = ["reader", "writer", "admin", "owner"];
@@ -139,11 +138,11 @@ class Completion {
     const { fields } = method.request;
     if (last.startsWith("-")) {
       const own = fields.map((field) => ({ word: `--${kebabCase(field.name)}`, help: helpOf(field) }));
-      const waits = [...waitFlagsOf(method), ...outputFlagsOf(method)].map(({ name, help }) => ({
+      const others = [...variantFlagsOf(method), ...methodFlagsOf(method)].map(({ name, help }) => ({
         word: `--${name}`,
         help,
       }));
-      return [...own, ...waits, ...this.#flagCandidates()];
+      return [...own, ...others, ...this.#flagCandidates()];
     }
     const fieldOf = (word: string) =>
       fields.find((field) => fieldSpellings(field).includes(word.slice(0, Math.max(0, word.indexOf("=")))));

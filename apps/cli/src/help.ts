@@ -6,8 +6,7 @@ import { LINE_FLAGS, PROCESS_FLAGS } from "./invocation.ts";
 import { plainPaint, type Paint } from "./print/paint.ts";
 import { alignRows } from "./print/table.ts";
 import { methodSummary, type MethodsByPermission, type StoreMethod } from "./store-methods.ts";
-import { outputFlagsOf } from "./files/flags.ts";
-import { waitFlagsOf } from "./wait.ts";
+import { methodFlagsOf, variantFlagsOf } from "./method-flags.ts";
 
 export const GROUP_TITLES: Readonly<Record<Group, string>> = {
   node: "The node",
@@ -109,7 +108,7 @@ export function methodListHelp(
 
 export function methodHelp(method: StoreMethod): string[] {
   const summary = methodSummary(method);
-  const flags = [...waitFlagsOf(method), ...outputFlagsOf(method)];
+  const flags = [...variantFlagsOf(method), ...methodFlagsOf(method)];
   const fields = method.arguments.filter((argument) => argument.help !== "");
   const rows = fields.map(({ name, help }) => [`  ${name}`, help]);
   return [

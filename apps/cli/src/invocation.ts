@@ -127,7 +127,7 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
   const first = commandWord(argv);
   if (first !== undefined && WITHOUT_NODE.has(first)) return withoutNode(argv, env);
   if (argv[0] === COMPLETE_WORD) return forCompletion(argv.slice(1), env);
-  const given = takeFlags(argv, [...PROCESS_FLAGS, ...LINE_FLAGS]);
+  const given = takeProcessFlags(argv);
   const mode = modeOf(given, options.isTerminal);
   const embedded = given.switches.has("embedded");
   const data = given.values.get("data")?.[0] ?? nonEmpty(env["LATTICE_DATA"]);
@@ -164,6 +164,16 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     stale: given.switches.has("stale"),
     color: colorOf(given),
   };
+}
+
+/** After a command, `--version` belongs to that command. */
+function takeProcessFlags(argv: readonly string[]): FlagValues {
+  const flags = [...PROCESS_FLAGS, ...LINE_FLAGS];
+  const given = takeFlags(
+    argv,
+    flags.filter(({ name }) => name !== "version"),
+  );
+  return given.words[0]?.startsWith("-") === true ? takeFlags(argv, flags) : given;
 }
 
 /** Returns how to print bytes. */

@@ -73,6 +73,12 @@ export class Output {
     else this.#console.err(`${this.#console.paintError("warning", "warning:")} ${oneLine(text)}`);
   }
 
+  /** Says that a list is incomplete, also with `--json`, because a script may not look at `next`. */
+  noteMore(text: string): void {
+    if (this.json) this.warn(text);
+    else this.note(text);
+  }
+
   /** After shortened values, explains once how to see them in full. */
   noteCut(): void {
     if (!this.#hasCut || this.#hasToldOfCut) return;

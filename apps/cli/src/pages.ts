@@ -1,15 +1,24 @@
 /** Collects lists that the node returns in pages. */
 import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "./commands/command.ts";
 import { UsageError } from "./errors.ts";
+import type { Flag } from "./flags.ts";
 
 const LIMIT_DEFAULT = 100;
 const LIMIT_DIGITS_MAX = 9;
 /** Maximum size of a page. */
 const PAGE_COUNT_MAX = 1_000;
 
+export const LIMIT_FLAGS: readonly Flag[] = [
+  { name: "limit", value: "N", help: "maximum number (100); 0 for all" },
+  { name: "all", help: "the same as --limit 0" },
+];
+
 /** 0 means no limit. */
-export function parseLimit(text: string | undefined): number {
-  if (text === undefined) return LIMIT_DEFAULT;
+export function limitOf(args: CommandArguments): number {
+  const text = args.value("limit");
+  if (text === undefined) return args.has("all") ? 0 : LIMIT_DEFAULT;
+  if (args.has("all")) throw new UsageError("use either --all or --limit, not both");
   if (!/^\d+$/.test(text)) throw new UsageError(`--limit: "${text}" is not a whole number`);
   if (text.length > LIMIT_DIGITS_MAX) throw new UsageError(`--limit: ${text} is too large; 0 shows all`);
   return Number(text);

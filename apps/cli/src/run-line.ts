@@ -13,6 +13,7 @@ import {
   rejectHalfCommand,
   suggestCommand,
 } from "./commands/registry.ts";
+import { AuthorNames } from "./author-names.ts";
 import type { Context } from "./context.ts";
 import { UsageError } from "./errors.ts";
 import { fileOf } from "./fields/file-field.ts";
@@ -22,6 +23,8 @@ import { outputFlagsOf } from "./files/flags.ts";
 import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
 import { commandHelp, familyHelp, methodHelp, methodListHelp, overview } from "./help.ts";
 import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
+import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
+import { callForPages, moreText, type Answer } from "./method-pages.ts";
 import { Output } from "./output.ts";
 import { Progress } from "./progress.ts";
 import { markNotes, renderCommandReply, renderEvent, renderReply } from "./print/reply.ts";
@@ -29,7 +32,7 @@ import type { Session } from "./session.ts";
 import { storeKey } from "./store-key.ts";
 import type { StoreMethod } from "./store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "./subscriptions.ts";
-import { waitFlagsOf, writeAndWait } from "./wait.ts";
+import { writeAndWait } from "./wait.ts";
 
 export async function runWords(
   session: Session,
@@ -104,7 +107,7 @@ async function runMethod(session: Session, words: readonly string[], running: Ru
   const context = contextOf(session, given, running);
   const method = await findMethod(session, context, name);
   if (given.switches.has("help")) {
-    for (const line of methodHelp(method)) context.output.line(line);
+    for (const line of methodHelp(chooseVariant(method, given.words).method)) context.output.line(line);
     return;
   }
   await call(context, { method, given, label: words.join(" ") });
@@ -197,16 +200,14 @@ interface Call {
   readonly label: string;
 }
 
-async function call(context: Context, { method, given, label }: Call): Promise<void> {
-  const { values, switches, words } = takeFlags(given.words, [
-    ...waitFlagsOf(method),
-    ...outputFlagsOf(method),
-  ]);
+async function call(context: Context, { method: named, given, label }: Call): Promise<void> {
+  const { method, words: own } = chooseVariant(named, given.words);
+  const { values, switches, words } = takeFlags(own, methodFlagsOf(method));
   const [path] = values.get("output") ?? [];
   if (path === undefined && switches.has("force")) throw new UsageError("--force needs --output");
   const target = path === undefined ? undefined : { path, mayReplace: switches.has("force") };
   await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
-    send(context, { method, given: { ...given, words }, label }, target),
+    send(context, { method, given: { ...given, words }, label }, { target, wantsAll: switches.has("all") }),
   );
 }
 
@@ -219,30 +220,40 @@ interface Target {
 async function send(
   context: Context,
   { method, given, label }: Call,
-  target: Target | undefined,
+  { target, wantsAll }: { target: Target | undefined; wantsAll: boolean },
 ): Promise<readonly FileRef[]> {
   const { message, files } = await buildRequest(context, method, given);
-  const { stale } = context;
+  const { stale, signal } = context;
   const request = { store: storeKey(await context.store()), method: method.rpc, message, stale };
   const client = await context.client();
   if (method.kind === "stream") {
     await stream(context, { client, request, method, label });
     return [];
   }
-  const answer = await client.dynamic.call(request, { signal: context.signal });
-  if (!(await saveAnswer(context, { method, answer, target }))) showAnswer(context.output, method, answer);
+  const answer = await callForPages({
+    method,
+    message,
+    wantsAll,
+    send: (page) => client.dynamic.call({ ...request, message: page }, { signal }),
+  });
+  if (!(await saveAnswer(context, { method, answer, target })))
+    await showAnswer(context.output, {
+      method,
+      answer,
+      names: new AuthorNames(client, request.store, signal),
+    });
   return files;
 }
 
 /** Writes the value to `target`, or a file to an output that is not a terminal. Returns false if it does neither. */
 async function saveAnswer(
   context: Context,
-  { method, answer, target }: { method: StoreMethod; answer: daemon.CallReply; target: Target | undefined },
+  { method, answer, target }: { method: StoreMethod; answer: Answer; target: Target | undefined },
 ): Promise<boolean> {
   if (outputFlagsOf(method).length === 0) return false;
   const { output, session } = context;
   const { mode, console } = session.options;
-  const reply = method.reply.fromBinary(answer.message);
+  const { reply } = answer;
   const file = fileOf(method.reply, reply);
   const isPiped = output.isRaw || (mode === "one-shot" && !console.isTerminal && !output.json);
   if (target === undefined && (file === undefined || !isPiped)) return false;
@@ -257,22 +268,23 @@ async function saveAnswer(
 }
 
 /** Throws `not-found` if a query has found nothing. */
-export function showAnswer(
+export async function showAnswer(
   output: Output,
-  method: StoreMethod,
-  answer: Pick<daemon.CallReply, "message" | "warnings">,
-): void {
-  const reply = method.reply.fromBinary(answer.message);
-  for (const text of answer.warnings) output.warn(text);
+  { method, answer, names }: { method: StoreMethod; answer: Answer; names: AuthorNames },
+): Promise<void> {
+  const { reply, warnings } = answer;
+  const render = method.kind === "command" ? renderCommandReply : renderReply;
+  for (const text of warnings) output.warn(text);
   if (output.isRaw) output.raw(method.reply, reply);
   else if (output.json) showJson(output, method, reply);
-  else if (method.kind === "command") output.rendering(renderCommandReply(method.reply, reply, output));
-  else output.rendering(renderReply(method.reply, reply, output));
+  else output.rendering(await names.format((nameOf) => render(method.reply, reply, { ...output, nameOf })));
+  const more = moreText(method, reply);
+  if (more !== undefined) output.noteMore(more);
 }
 
 function showJson(output: Output, method: StoreMethod, reply: object): void {
-  const { missing } = renderReply(method.reply, reply, output);
-  if (missing && method.kind === "query") throw new LatticeError("not-found", "not found");
+  if (method.kind === "query" && renderReply(method.reply, reply, output).missing)
+    throw new LatticeError("not-found", "not found");
   output.document(toJson(method.reply, reply));
 }
 
@@ -291,11 +303,12 @@ interface StreamCall {
 async function stream(context: Context, { client, request, method, label }: StreamCall): Promise<void> {
   const { output } = context;
   const open = async function* (signal: AbortSignal): AsyncGenerator<string> {
+    const names = new AuthorNames(client, request.store, signal);
     for await (const reply of client.dynamic.subscribe(request, { signal })) {
       const event = method.reply.fromBinary(reply.message);
       yield output.json
         ? JSON.stringify(toJson(method.reply, event))
-        : renderEvent(method.reply, event, output);
+        : await names.format((nameOf) => renderEvent(method.reply, event, { ...output, nameOf }));
       output.noteCut();
     }
   };

@@ -32,6 +32,8 @@ export interface StoreMethod {
   readonly reply: MessageType;
   readonly usage: string;
   readonly arguments: readonly { readonly name: string; readonly help: string }[];
+  /** The methods whose names continue this one's, by the rest of their names: `find-old` is `old` of `find`. */
+  readonly variants: ReadonlyMap<string, StoreMethod>;
 }
 
 export interface MethodsByPermission {
@@ -53,7 +55,7 @@ export async function describeMethods(
 ): Promise<ReadonlyMap<string, StoreMethod>> {
   const description = await client.dynamic.describe({ store }, { signal: options.signal });
   const service = (await options.reflect(description.descriptors)).service(description.service);
-  const methods = new Map<string, StoreMethod>();
+  const methods = new Map<string, StoreMethod & { readonly variants: Map<string, StoreMethod> }>();
   for (const { name: rpc, kind, summary, role } of description.methods) {
     const info = service.methods.find((method) => method.name === rpc || method.localName === rpc);
     if (info === undefined) {
@@ -72,7 +74,12 @@ export async function describeMethods(
       summary,
       role: isDefault ? "" : role,
       reply: info.O,
+      variants: new Map(),
     });
+  }
+  for (const method of methods.values()) {
+    const [, start = "", rest = ""] = /^(.+)-([^-]+)$/.exec(method.name) ?? [];
+    if (methods.get(start)?.kind === method.kind) methods.get(start)!.variants.set(rest, method);
   }
   return methods;
 }

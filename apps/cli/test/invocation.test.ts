@@ -67,6 +67,8 @@ describe("readInvocation", () => {
     [["--daemon"], true, "daemon"],
     [["--help"], true, "help"],
     [["--version"], false, "version"],
+    [["--data", "d", "--version"], false, "version"],
+    [["get", "k", "--version", "ab"], false, "one-shot"],
     [["node", "status"], true, "one-shot"],
     [["node", "status", "--help"], true, "one-shot"],
   ])("reads %j with a terminal %j as %s", (argv, isTerminal, mode) => {

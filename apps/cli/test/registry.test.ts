@@ -70,8 +70,9 @@ describe("names of store types and their methods", () => {
     expect(source).not.toMatch(/core:\w|kvstore|logstore|systemstore/i);
     if (ofCluster.test(path)) return;
     // In code, a name would be in quotes; in text, in backquotes or after a prompt.
+    const withoutAdvice = source.replace(/"restore (?=[a-z])/g, "");
     for (const name of methods)
-      expect(source).not.toMatch(new RegExp(`["'\`]${name}["'\` ]|lattice\\S*> ${name}`));
+      expect(withoutAdvice).not.toMatch(new RegExp(`["'\`]${name}["'\` ]|lattice\\S*> ${name}`));
   });
 });
 

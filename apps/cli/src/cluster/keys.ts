@@ -66,7 +66,7 @@ export function get(context: Context, args: CommandArguments): Promise<void> {
         return response.kvs.map((kv) => valueText(kv, output));
       return keyLines(response.kvs, output, { areValuesShown: !request.keysOnly });
     });
-    if (response.more) output.note(`there are ${response.count} in total`);
+    if (response.more) output.noteMore(`there are ${response.count} in total`);
   });
 }
 

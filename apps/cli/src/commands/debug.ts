@@ -1,3 +1,4 @@
+import { collectPages, LIMIT_FLAGS, limitOf } from "../pages.ts";
 import { storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
 import type { Command } from "./command.ts";
@@ -18,8 +19,8 @@ export const debugCommands: readonly Command[] = [
     json: "IntentionPage",
     group: "debug",
     summary: "Show the log in the order in which this node accepted it",
-    flags: [{ name: "limit", value: "N", help: "maximum number (100); 0 for all" }],
-    run: (context, args) => showPages(context, { list: "log", limit: args.value("limit") }),
+    flags: LIMIT_FLAGS,
+    run: (context, args) => showPages(context, { list: "log", limit: limitOf(args) }),
   },
   {
     path: ["debug", "intention"],
@@ -39,8 +40,8 @@ export const debugCommands: readonly Command[] = [
     json: "IntentionPage",
     group: "debug",
     summary: "List intentions that are held back, and why",
-    flags: [{ name: "limit", value: "N", help: "maximum number (100); 0 for all" }],
-    run: (context, args) => showPages(context, { list: "floating", limit: args.value("limit") }),
+    flags: LIMIT_FLAGS,
+    run: (context, args) => showPages(context, { list: "floating", limit: limitOf(args) }),
   },
   {
     path: ["debug", "forks"],
@@ -71,13 +72,11 @@ async function target(context: Context) {
 
 async function showPages(
   context: Context,
-  request: { list: "log" | "floating"; limit: string | undefined },
+  { list, limit }: { list: "log" | "floating"; limit: number },
 ): Promise<void> {
-  const { collectPages, parseLimit } = await import("../pages.ts");
-  const limit = parseLimit(request.limit);
   const { client, store, options } = await target(context);
-  const page = await collectPages((part) => client.store[request.list]({ store, ...part }, options), limit);
+  const page = await collectPages((part) => client.store[list]({ store, ...part }, options), limit);
   const { logLines } = await import("../print/history.ts");
   context.output.show("IntentionPage", page, () => logLines(page.intentions, context.output));
-  if (page.next.length > 0) context.output.note(`there are more; use --limit 0 for all`);
+  if (page.next.length > 0) context.output.noteMore("there are more; --all shows all");
 }

@@ -1,6 +1,7 @@
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
+import { collectPages, LIMIT_FLAGS, limitOf } from "../pages.ts";
 import { oneLine } from "../print/text.ts";
 import { ancestry, isInUse } from "../store-family.ts";
 import { storeHex, storeKey } from "../store-key.ts";
@@ -165,10 +166,9 @@ export const storeCommands: readonly Command[] = [
     json: "IntentionPage",
     group: "store",
     summary: "Draw the history of the store, latest first",
-    flags: [{ name: "limit", value: "N", help: "maximum number (100); 0 for all" }],
+    flags: LIMIT_FLAGS,
     async run(context, args) {
-      const { collectPages, parseLimit } = await import("../pages.ts");
-      const limit = parseLimit(args.value("limit"));
+      const limit = limitOf(args);
       const client = await context.client();
       const store = storeKey(await context.store());
       const fetchPage = (page: { limit: number; cursor: Uint8Array }) =>
@@ -176,7 +176,7 @@ export const storeCommands: readonly Command[] = [
       const page = await collectPages(fetchPage, limit);
       const { historyLines } = await import("../print/history.ts");
       context.output.show("IntentionPage", page, () => historyLines(page.intentions, context.output));
-      if (page.next.length > 0) context.output.note(`showing the latest ${limit}; use --limit 0 for all`);
+      if (page.next.length > 0) context.output.noteMore(`showing the latest ${limit}; --all shows all`);
     },
   },
   {

@@ -6,7 +6,9 @@
  */
 import { isErrorCode, isText, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { AuthorNames } from "../author-names.ts";
 import { firstWords } from "../commands/registry.ts";
+import { hasPartialPages } from "../method-pages.ts";
 import { Output } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { showAnswer } from "../run-line.ts";
@@ -64,7 +66,7 @@ export class ScriptPipeline {
       return this.#isSupported ? { doneCount: calls[0]!.offset, error } : { doneCount: 0 };
     }
     this.#callCountMax = Math.min(CALL_COUNT_MAX, 2 * this.#callCountMax);
-    const outcome = this.#show(calls, reply);
+    const outcome = await this.#show(calls, reply);
     if (outcome.error !== undefined || !this.#signal.aborted) return outcome;
     const doneCount = Math.min(outcome.doneCount, lines.length - from - 1);
     return { doneCount, error: new LatticeError("cancelled", "the call was cancelled") };
@@ -97,7 +99,7 @@ export class ScriptPipeline {
       const [name, ...words] = tokenize(text);
       if (name === undefined) return "empty";
       const method = this.#commandWords.has(name) ? undefined : this.#session.knownMethods?.get(name);
-      if (method === undefined || method.kind === "stream") return "alone";
+      if (method === undefined || method.kind === "stream" || hasPartialPages(method)) return "alone";
       if (!isText(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";
       return { method, message: encodeRequest(method, { words }) };
     } catch {
@@ -124,15 +126,17 @@ export class ScriptPipeline {
     }
   }
 
-  #show(
+  async #show(
     calls: readonly Call[],
     { messages, warnings, errorCode, errorMessage }: daemon.PipelineReply,
-  ): Outcome {
-    const { options } = this.#session;
+  ): Promise<Outcome> {
+    const { current, options } = this.#session;
+    const names = new AuthorNames(await this.#session.client(), storeKey(current!), this.#signal);
     for (const [at, message] of messages.entries()) {
       const { method, offset } = calls[at]!;
       try {
-        showAnswer(new Output(options.console, options), method, { message, warnings });
+        const answer = { reply: method.reply.fromBinary(message), warnings };
+        await showAnswer(new Output(options.console, options), { method, answer, names });
       } catch (error) {
         return { doneCount: offset, error };
       }

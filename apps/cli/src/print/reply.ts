@@ -4,7 +4,7 @@
  *   one field with a value                only the value; lists one item per line, messages as a table
  *   several fields                        one line each, then the tables
  *   a bool that is true                   a note
- *   a token for the next page             a note
+ *   a token for the next page             nothing; see `moreText`
  *   no value, but one was possible        `missing`
  */
 import { hasPresence, helpOf, isIdField, isRepeated, valueOf } from "@lattice/api/reflecting";
@@ -16,7 +16,7 @@ import type { Message, MessageType } from "../fields/message.ts";
 import { isTokenField, kebabCase, labelOf } from "../fields/names.ts";
 import { alignRows } from "./table.ts";
 import { plainPaint, type Paint } from "./paint.ts";
-import { formatElement, formatForInput, formatValue, type BytesForm, type ValueOptions } from "./value.ts";
+import { formatElement, formatValue, type BytesForm, type NameOf, type ValueOptions } from "./value.ts";
 
 export interface Rendering {
   readonly lines: readonly string[];
@@ -33,6 +33,8 @@ export interface RenderOptions {
   readonly paint?: Paint;
   /** See `ValueOptions`. */
   readonly onCut?: (() => void) | undefined;
+  /** See `ValueOptions`. */
+  readonly nameOf?: NameOf;
 }
 
 /** Nested messages up to this depth become columns. Deeper ones are shown as JSON. */
@@ -52,7 +54,7 @@ export function renderReply(type: MessageType, message: object, options: RenderO
   const shown = data.filter((field) => !tokens.includes(field) || data.length === 1);
   return {
     lines: renderFields(shown, message, options),
-    notes: [...markNotes(type, message), ...tokenNotes(tokens, message)],
+    notes: markNotes(type, message),
     missing: data.every((field) => hasPresence(field) && valueOf(message, field) === undefined),
   };
 }
@@ -139,16 +141,6 @@ export function markNotes(type: MessageType, message: object): string[] {
 function markNote(field: FieldInfo): string {
   const help = helpOf(field);
   return help === "" ? kebabCase(field.name) : `${kebabCase(field.name)}: ${help}`;
-}
-
-function tokenNotes(tokens: readonly FieldInfo[], message: object): string[] {
-  return tokens
-    .filter((field) => isPopulated(message, field))
-    .map((field) => {
-      // The reply's `next` is the request's `cursor`.
-      const name = field.name === "next" ? "cursor" : field.name;
-      return `there is more; continue with ${name}=${formatForInput(valueOf(message, field) as Uint8Array)}`;
-    });
 }
 
 interface Column {

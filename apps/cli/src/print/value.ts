@@ -14,6 +14,9 @@ const SHORT_HEX_DIGITS = 8;
  */
 const ID_TIME_BYTES = 8;
 
+/** Returns the name of the member with this key, if it is known. */
+export type NameOf = (key: Uint8Array) => string | undefined;
+
 export interface ValueOptions {
   /** Shows full ids instead of their first digits. */
   readonly verbose: boolean;
@@ -26,6 +29,8 @@ export interface ValueOptions {
    * those with `inline: false`.
    */
   readonly onCut?: (() => void) | undefined;
+  /** Replaces the keys in fields named `author`, except with `verbose`. */
+  readonly nameOf?: NameOf;
 }
 
 /** How many characters of a shortened value are shown. */
@@ -86,8 +91,9 @@ function formatTime(value: bigint, form: "ms" | "hlc"): string {
 }
 
 function formatBytes(field: FieldInfo, bytes: Uint8Array, options: ValueOptions): string {
-  if (isIdField(field)) return options.verbose ? toHex(bytes) : shortHex(bytes);
-  return bytesText(bytes, options);
+  if (!isIdField(field)) return bytesText(bytes, options);
+  if (options.verbose) return toHex(bytes);
+  return (/(^|_)authors?$/.test(field.name) ? options.nameOf?.(bytes) : undefined) ?? shortHex(bytes);
 }
 
 type BytesOptions = Pick<ValueOptions, "inline" | "bytes" | "onCut">;
