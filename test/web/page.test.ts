@@ -95,6 +95,15 @@ describeInBrowser("the web page of a node", () => {
     await expectSoon(() => keyRow(page, "doomed").count()).toBe(0);
   });
 
+  it("restores a deleted key from its history", async () => {
+    const { page } = adas;
+    await page.getByRole("button", { name: "Restore" }).click();
+    await expectShown(keyRow(page, "doomed"));
+    expect(await ada.node.answer("get", "doomed", "--store", "notes")).toBe("soon gone");
+    await ada.node.answer("delete", "doomed", "--store", "notes");
+    await expectSoon(() => keyRow(page, "doomed").count()).toBe(0);
+  });
+
   it("shows new writes of others while it is open", async () => {
     const { page } = adas;
     for (const [key, value] of NOTES) await ada.node.answer("put", key, value, "--store", "notes");
