@@ -41,10 +41,12 @@ const noTable: StateTable = {
   delete: () => false,
 };
 
-/** Returns concurrent writes of both authors to all of these keys. */
+/** Returns conflicting writes of both authors to all of these keys. */
 function written(names: readonly string[]): readonly Forged[] {
-  const writes = names.map((name) => ({ key: utf8(name), value: utf8("v"), supersedes: [] }));
-  return [alice, bob].map((author) => world.forge(author, first, { ops: app(kvPayload(writes)) }));
+  return [alice, bob].map((author, at) => {
+    const writes = names.map((name) => ({ key: utf8(name), value: utf8(`${at}`), supersedes: [] }));
+    return world.forge(author, first, { ops: app(kvPayload(writes)) });
+  });
 }
 
 function conflictsOf({ projection }: Pick<Replica, "projection">): readonly string[] {

@@ -92,7 +92,8 @@ describe("two copies of a store", () => {
     await syncStores(owner, other);
     for (const { methods } of [owner, other]) {
       const { writes } = await methods.history({ key: utf8("key") });
-      expect(writes.map(({ value }) => Buffer.from(value!).toString())).toEqual(["v2", "v1"]);
+      expect(writes.map(({ value }) => Buffer.from(value!).toString())).toEqual(["v2", "cut", "v1"]);
+      expect(writes.map(({ cut }) => cut)).toEqual([false, true, false]);
     }
   });
 

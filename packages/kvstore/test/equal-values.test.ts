@@ -1,6 +1,6 @@
 /** Concurrent writes of the same content are not a conflict. */
 import { sha256, toHex, utf8 } from "@lattice/model";
-import { kvstoreV1, mapOf } from "@lattice/kvstore";
+import { mapOf, type kvstoreV1 } from "@lattice/kvstore";
 import { describe, expect, it } from "vitest";
 import { explain } from "../src/explain.ts";
 import { HEAD_COUNT_MAX, PAGE_COMPARED_COUNT_MAX } from "../src/limits.ts";

@@ -54,7 +54,7 @@ it("fetches the content from a member before it writes", async () => {
   expect(await hashOverHttp(ben)).toBe(toHex(sha256(CONTENT)));
 });
 
-it.each([
+it.each<[string, (runtime: Runtime) => unknown]>([
   ["was freed", ({ client }: Runtime) => client.store.freeFiles({ store })],
   ["is damaged", damageFirstChunk],
 ])("writes nothing if the content %s", async (_, lose) => {
