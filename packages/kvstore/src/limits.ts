@@ -23,6 +23,10 @@ export const PAGE_BYTES_MAX = 3 << 20;
  * these are the shown one and the latest others.
  */
 export const HEAD_COUNT_MAX = 1024;
+/** Equal heads count as a conflict if their values exceed this together, or if they exceed `HEAD_COUNT_MAX`. */
+export const COMPARED_BYTES_MAX = 32 << 20;
+/** Equal heads that one page of `conflicts` skips before it ends. Each KiB of their values counts as another head. */
+export const PAGE_COMPARED_COUNT_MAX = 20_000;
 /** Pending writes in a cursor of `history`. Only forged writes need more. */
 export const HISTORY_PENDING_COUNT_MAX = 1024;
 
@@ -35,5 +39,8 @@ export const RESUME_OP_COUNT_MAX = 65_536;
 /** Keys of the initial state that a watch remembers, to avoid sending them twice. */
 export const TOLD_COUNT_MAX = 65_536;
 
-/** Cut writes that one page of history skips. A revoked member can leave any number of them. */
-export const HISTORY_CUT_COUNT_MAX = 10_000;
+/** Older writes in which the search for a version looks for a second match, so that a recent version is found fast. */
+export const VERSION_RIVAL_COUNT_MAX = 1000;
+
+/** Keys in one write of `deletePrefix`, so that other calls can run in between. */
+export const DELETE_STEP_COUNT_MAX = 2000;

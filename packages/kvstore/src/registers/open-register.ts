@@ -9,10 +9,11 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { damagedState } from "@lattice/store";
+import { dormantKey } from "./dormant.ts";
 import { compareHeads, compareTime, decodeRow, encodeRow, type Head, type Row } from "./head.ts";
 import { addHeadFile, removeHeadFile } from "./head-files.ts";
 import { addLoser, losersOf, removeLoser } from "./losers.ts";
-import { isConflicted, toRegister, type Register } from "./read-registers.ts";
+import { toRegister, type Register } from "./read-registers.ts";
 import type { Registers } from "./register-tables.ts";
 
 /** A side is undefined if the key has no write that counts. */
@@ -20,8 +21,6 @@ export interface RegisterChange {
   readonly before: Register | undefined;
   readonly after: Register | undefined;
 }
-
-const DORMANT = Uint8Array.of(1);
 
 export class OpenRegister {
   readonly #registers: Registers;
@@ -89,12 +88,12 @@ export class OpenRegister {
   }
 
   putDormant(id: IntentionId, supersedes: readonly Uint8Array[]): void {
-    this.#registers.graves.put(concatBytes(this.#keyHash, id, DORMANT), concatBytes(...distinct(supersedes)));
+    this.#registers.graves.put(dormantKey(this.#keyHash, id), concatBytes(...distinct(supersedes)));
   }
 
   /** Returns what a dormant write supersedes; undefined if it is not dormant. */
   takeDormant(id: IntentionId): IntentionId[] | undefined {
-    const at = concatBytes(this.#keyHash, id, DORMANT);
+    const at = dormantKey(this.#keyHash, id);
     const stored = this.#registers.graves.get(at);
     if (stored === undefined) return undefined;
     if (stored.length % ID_BYTES !== 0)
@@ -170,12 +169,16 @@ function isRemoved(register: Register): boolean {
   return register.winner.value === undefined;
 }
 
+function hasLosers(register: Register): boolean {
+  return register.loserCount > 0;
+}
+
 function isRevived(register: Register): boolean {
   return isRemoved(register) && register.shown.value !== undefined;
 }
 
 /** Tables of keys, and which keys belong in them. */
-const KEY_TABLES = { removed: isRemoved, conflicts: isConflicted, revived: isRevived };
+const KEY_TABLES = { removed: isRemoved, conflicts: hasLosers, revived: isRevived };
 
 function noteKey(
   registers: Registers,
