@@ -23,6 +23,14 @@ export const counter = defineStore({
     tx.table("counters").put(keyOf(name), Counter.toBinary({ name, value }));
     return [name];
   },
+  // With this, `store copy` writes only the sums, and not the history.
+  *recreate(read) {
+    for (const [, row] of read.table("counters").range()) {
+      const { name, value } = decoded(row);
+      // A counter at 0 is listed, but a change by 0 is refused.
+      for (const delta of value === 0n ? [1n, -1n] : [value]) yield { name, delta };
+    }
+  },
   commands: {
     async increment(context, { name, amount = 1n }) {
       await context.submit(checked({ name, delta: amount }));

@@ -14,3 +14,14 @@ it("no count is lost when two members change a counter concurrently", async () =
   alice!.pull(bob!);
   expect(await alice!.methods.get({ name: "votes" })).toEqual({ value: 4n });
 });
+
+it("a copy has the same counters", async () => {
+  const [alice, copy] = ["alice", "copy"].map((author) => new MemoryReplica(counter, { author }));
+  for (const name of ["even", "votes", "votes", "votes"]) await alice!.methods.increment({ name });
+  await alice!.methods.decrement({ name: "even" });
+  for (const op of counter.recreate!(alice!.state.reader)) copy!.submit(op as object);
+  expect((await copy!.methods.list({})).counters).toEqual([
+    { name: "even", value: 0n },
+    { name: "votes", value: 3n },
+  ]);
+});

@@ -9,6 +9,7 @@ import { explain } from "./explain.ts";
 import { history } from "./history.ts";
 import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
 import { conflicts, count, get, inspect, list } from "./queries.ts";
+import { recreate } from "./recreate.ts";
 import { watch } from "./watch.ts";
 
 /** The first release knows only schema 1, and would take a file for an empty value. */
@@ -30,6 +31,7 @@ export const kvstore = defineStore({
     inState: (read) => headFiles(readRegisters(read, KEYS).files),
   },
   replaceIds,
+  recreate,
   apply: applyOp,
   applyCut: applyCutOp,
   undo: undoOp,

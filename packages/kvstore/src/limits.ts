@@ -11,6 +11,8 @@ export const WRITE_OVERHEAD_BYTES = 24;
 export const FILE_FIELD_BYTES = 42;
 /** An id with its tag and length. */
 export const SUPERSEDED_BYTES = 42;
+/** Keys in one op of a copied store. */
+export const RECREATE_KEY_COUNT = 500;
 
 /** Entries per page if the request gives no limit. */
 export const PAGE_COUNT_DEFAULT = 1000;

@@ -70,6 +70,10 @@ export function undoAppend(tx: StateTx, op: Op<LogOp>): void {
   table.put(key, next[1]);
 }
 
+export function* recreate(read: StateReader): Iterable<LogOp> {
+  for (const [key, stored] of entriesOf(read).range()) yield { content: decodeEntry(key, stored).content };
+}
+
 function orderKey(op: Pick<Op<LogOp>, "timestamp" | "author" | "seq">): Uint8Array {
   return concatBytes(u64be(op.timestamp), op.author, u64be(op.seq));
 }

@@ -1,5 +1,5 @@
 import { defineStore } from "@lattice/store";
-import { applyAppend, ENTRIES, undoAppend } from "./entries.ts";
+import { applyAppend, ENTRIES, recreate, undoAppend } from "./entries.ts";
 import { follow } from "./follow.ts";
 import { LogStoreClient } from "./gen/lattice/logstore/v1/logstore.client.ts";
 import { LogOp } from "./gen/lattice/logstore/v1/logstore.ts";
@@ -13,6 +13,7 @@ export const logstore = defineStore({
   tables: [ENTRIES],
   apply: applyAppend,
   undo: undoAppend,
+  recreate,
   commands: { append },
   queries: { read, count },
   streams: { follow },

@@ -3,7 +3,7 @@ import type { MemoryReplica } from "@lattice/testkit";
 import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CONTENT_BYTES_MAX, type LogStoreClient } from "@lattice/logstore";
+import { CONTENT_BYTES_MAX, logstore, type LogStoreClient } from "@lattice/logstore";
 import { append, contents, replica, text, type LogReplica } from "./replica.ts";
 
 async function withEntries(count: number): Promise<LogReplica> {
@@ -158,3 +158,12 @@ function permutations<T>(items: readonly T[]): readonly T[][] {
     permutations(items.toSpliced(index, 1)).map((rest) => [item, ...rest]),
   );
 }
+
+it("recreates the entries in their order", async () => {
+  const [alice, bob, copy] = [replica("alice", 9), replica("bob", 2), replica("copy")];
+  await append(alice, "late");
+  await append(bob, "early");
+  alice.pull(bob);
+  for (const op of logstore.recreate!(alice.state.reader)) copy.submit(op as object);
+  expect(await contents(copy)).toEqual(["early", "late"]);
+});

@@ -78,10 +78,11 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
   /** Lets `apply` and `applyCut` call `op.hasSeen`. Each node then keeps an index of concurrent writes. */
   readonly tracksSeen?: boolean;
   /**
-   * Returns operations that give an empty store this state, for `store copy`. Default: the accepted operations in the order
-   * of their ids. That makes each see all earlier ones, so a type with `tracksSeen` cannot be copied without `recreate`.
+   * Returns operations that give an empty store this state, for `store copy`. `warn` shows the user a line about what they
+   * do not preserve. Without `recreate`, a copy repeats the whole history, deleted data included, and says so. That makes each
+   * operation see all earlier ones, so a type with `tracksSeen` cannot be copied without it.
    */
-  readonly recreate?: (read: StateReader) => Iterable<Payload>;
+  readonly recreate?: (read: StateReader, warn: (text: string) => void) => Iterable<Payload>;
   /**
    * Applies an operation and returns events for streams. Must be synchronous and deterministic: use only `tx`
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
@@ -172,7 +173,7 @@ export interface StoreType<Client = unknown> {
   readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
   /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
   readonly tracksSeen?: boolean | undefined;
-  readonly recreate?: ((read: StateReader) => Iterable<any>) | undefined;
+  readonly recreate?: ((read: StateReader, warn?: (text: string) => void) => Iterable<any>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
   readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
@@ -205,7 +206,7 @@ export function isStoreType(value: unknown): value is StoreType {
 export function defineStore<Client, Payload extends object, Event>(
   definition: StoreDefinition<Client, Payload, Event>,
 ): StoreType<Client> {
-  const { type, schema, schemaOf, layout = 1, payload, tables, tracksSeen, applyCut } = definition;
+  const { type, schema, schemaOf, layout = 1, payload, tables, tracksSeen, applyCut, recreate } = definition;
   if (!/^[a-z0-9-]+:[a-z0-9-]+$/.test(type)) {
     throw new LatticeError("invalid-argument", `store type "${type}" must have the form namespace:name`);
   }
@@ -242,7 +243,7 @@ export function defineStore<Client, Payload extends object, Event>(
     indexes: definition.indexes,
     files: definition.files,
     tracksSeen,
-    recreate: definition.recreate,
+    recreate: recreate && ((read, warn = () => {}) => recreate.call(definition, read, warn)),
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>
       definition.apply(

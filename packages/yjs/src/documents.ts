@@ -65,7 +65,15 @@ function list(read: StateReader, { prefix, cursor }: ListRequest): Partial<ListR
   return { names };
 }
 
-function* recreate(read: StateReader): Iterable<DocumentOp> {
-  for (const name of namesFrom(read, new Uint8Array()))
-    for (const update of readDocument(read, name).parsed.accepted) yield* opsOf({ name, update });
+/** The updates contain deleted text, but a snapshot does not. */
+function* recreate(read: StateReader, warn: (text: string) => void): Iterable<DocumentOp> {
+  for (const name of namesFrom(read, new Uint8Array())) {
+    const { parsed } = readDocument(read, name);
+    const update = parsed.snapshot();
+    if (update !== undefined) yield* opsOf({ name, update, snapshot: { cutCount: 0, keptGroups: [] } });
+    else {
+      warn(`Yjs cannot read a snapshot of "${name}", so the copy has its history, with deleted text`);
+      for (const each of parsed.accepted) yield* opsOf({ name, update: each });
+    }
+  }
 }

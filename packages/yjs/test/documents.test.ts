@@ -19,6 +19,21 @@ it("appends and inserts by characters, and merges concurrent edits", async () =>
   expect([await textOn(ann), await textOn(bob)]).toEqual(["<a😀bc>", "<a😀bc>"]);
 });
 
+it("recreates a document without its deleted text", async () => {
+  const [ann, copy] = [replicaOf("ann"), replicaOf("copy")];
+  const doc = new Y.Doc();
+  doc.getText("body").insert(0, "pin: SECRET");
+  await ann.methods.push({ name, update: Y.encodeStateAsUpdate(doc) });
+  doc.getText("body").delete(4, 7);
+  await ann.methods.push({ name, update: Y.encodeStateAsUpdate(doc) });
+  for (const payload of documents.recreate!(ann.state.reader) as Iterable<object>) {
+    expect(Buffer.from(documents.payload.toBinary(payload)).includes("SECRET")).toBe(false);
+    copy.submit(payload);
+  }
+  await copy.methods.append({ name, field: "body", text: " none" });
+  expect(await copy.methods.text({ name, field: "body" })).toEqual({ text: "pin: none" });
+});
+
 it("says what is wrong with a request", async () => {
   const { methods } = replicaOf("ann");
   const doc = new Y.Doc();
