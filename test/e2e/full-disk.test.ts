@@ -12,3 +12,10 @@ it.skipIf(!mayMount)(
     expect(code, err).toBe(0);
   },
 );
+
+it.skipIf(!mayMount)("a command that cannot write its file says why, and leaves no part of it", () => {
+  const path = temporaryDirectory();
+  const program = join(import.meta.dirname, "full-output.program.ts");
+  const { code, err } = onMount({ path, options: "size=64k", program, args: [path, temporaryDirectory()] });
+  expect(code, err).toBe(0);
+});

@@ -9,20 +9,22 @@ import type { SignalName } from "./world.ts";
 export async function start(): Promise<void> {
   const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
   settleServerMemory(argv);
-  const [{ main }, { systemNodeAccess }] = await Promise.all([
+  const [{ main }, { systemNodeAccess }, { writeError }] = await Promise.all([
     import("./main.ts"),
     import("./node-access.ts"),
+    import("./written-files.ts"),
   ]);
   const unread = new AbortController();
   let isCutOff = false;
   let outlivesReader = false;
-  process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     // The reader may stop early, as in `lattice … | head`. The command still completes and sets its own exit
     // code.
-    if (code === "EPIPE") return unread.abort();
+    if (error.code === "EPIPE") return unread.abort();
     if (outlivesReader) return;
     isCutOff = true;
-    process.stderr.write(`error: cannot write the output: ${message}\n`, () => process.exit(1));
+    const { message } = writeError("the output", error, "redirect it to another place") as Error;
+    process.stderr.write(`error: ${message}\n`, () => process.exit(1));
   });
   process.stderr.on("error", () => {});
   const code = await main({

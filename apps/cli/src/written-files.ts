@@ -2,6 +2,21 @@
 import { closeSync, fsyncSync, openSync } from "node:fs";
 import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
 
+const DENIED = ["permission denied", "check the rights to its directory"] as const;
+const REASONS: Readonly<Record<string, readonly [reason: string, remedy?: string]>> = {
+  ENOSPC: ["the disk is full", "free some space"],
+  EDQUOT: ["your disk quota is used up", "free some space"],
+  EFBIG: ["the file is larger than this file system or ulimit allows"],
+  ENOENT: ["its directory does not exist", "create it"],
+  ENOTDIR: ["a part of its path is not a directory"],
+  EISDIR: ["it is a directory"],
+  ENAMETOOLONG: ["its name is too long", "shorten it"],
+  EACCES: DENIED,
+  EPERM: DENIED,
+  EROFS: ["the file system is read-only"],
+  EIO: ["the disk reports an error", "check the disk"],
+};
+
 /** Makes new files in the directory survive a crash. */
 export function syncDirectory(path: string): void {
   const directory = openSync(path, "r");
@@ -12,16 +27,14 @@ export function syncDirectory(path: string): void {
   }
 }
 
-/** Describes system errors and returns others unchanged. */
-export function writeError(path: string, error: unknown): unknown {
+/** Describes system errors and returns others unchanged. `elsewhere` says how to write to another place. */
+export function writeError(path: string, error: unknown, elsewhere = "choose another place"): unknown {
   const code = systemErrorName(error);
   if (code === undefined) return error;
-  const reason = code === "ENOENT" ? "its directory does not exist" : `error ${code}`;
+  const [reason, remedy] = REASONS[code] ?? [`error ${code}`];
   return new LatticeError(
     isOutOfRoom(error) ? "disk-full" : "failed-precondition",
-    `cannot write ${path}: ${reason}`,
-    {
-      cause: error,
-    },
+    `cannot write ${path}: ${reason}; ${remedy === undefined ? "" : `${remedy}, or `}${elsewhere}`,
+    { cause: error },
   );
 }

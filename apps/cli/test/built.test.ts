@@ -71,7 +71,8 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
       });
       expect({ status, stderr }).toEqual({
         status: 1,
-        stderr: "error: cannot write the output: ENOSPC: no space left on device, write\n",
+        stderr:
+          "error: cannot write the output: the disk is full; free some space, or redirect it to another place\n",
       });
     },
   );

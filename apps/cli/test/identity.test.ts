@@ -131,7 +131,7 @@ describe("node identity export", () => {
     expect(existsSync(other)).toBe(false);
     const nowhere = join(other, "id.txt");
     expect(await runAt(data, [...EXPORT, nowhere])).toEqual(
-      refused(`cannot write ${nowhere}: its directory does not exist`),
+      refused(`cannot write ${nowhere}: its directory does not exist; create it, or choose another place`),
     );
     const bytes = join(temporaryDirectory(), "bytes");
     writeFileSync(bytes, new Uint8Array([0xff, 0]));

@@ -2,7 +2,7 @@
  * Implements `cluster check`: uses a cluster from several clients at once and checks whether the results are
  * linearizable.
  */
-import { writeFileSync } from "node:fs";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import {
   checkHistory,
   explainViolation,
@@ -11,11 +11,12 @@ import {
   violationText,
   type CheckResult,
 } from "@lattice/check";
-import { counted, LatticeError } from "@lattice/model";
+import { counted, isOutOfRoom, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../context.ts";
 import { parseDurationMs } from "../duration.ts";
 import { UsageError } from "../errors.ts";
+import { writeError } from "../written-files.ts";
 import { CheckRun, type KvHistory } from "./check-run.ts";
 import { openClient, withCluster } from "./client.ts";
 import { askMembers } from "./status.ts";
@@ -79,8 +80,18 @@ function tell({ output }: Context, { history, page }: { history: KvHistory; page
 function violation(history: KvHistory, result: CheckResult, page: string): string {
   const found = result.partitions.find((partition) => partition.verdict === "violation")!;
   const explanation = explainViolation(kvModel, history, found);
-  writeFileSync(page, timelineHtml(explanation));
-  return `not linearizable: ${violationText(explanation).replaceAll("\n", " ")}; see the drawing in ${page}`;
+  return `not linearizable: ${violationText(explanation).replaceAll("\n", " ")}; ${draw(page, timelineHtml(explanation))}`;
+}
+
+/** Says where the drawing is, or why there is none. A failure must not hide the verdict. */
+function draw(page: string, html: string): string {
+  try {
+    writeFileSync(page, html);
+    return `see the drawing in ${page}`;
+  } catch (error) {
+    if (isOutOfRoom(error) && statSync(page, { throwIfNoEntry: false })?.isFile() === true) rmSync(page);
+    return LatticeError.from(writeError(page, error)).message;
+  }
 }
 
 function countOf(args: CommandArguments, flag: string, bounds: { default: number; max: number }): number {

@@ -102,7 +102,7 @@ async function openSeekable(path: string): Promise<FileHandle> {
 async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   const path = join(tmpdir(), `lattice-import-${randomUUID()}`);
   const fail = (error: unknown): never => {
-    throw writeError(path, error);
+    throw writeError(path, error, "set TMPDIR to another place");
   };
   const handle = await open(path, "wx+", 0o600).catch(fail);
   try {
