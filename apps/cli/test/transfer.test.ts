@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LatticeClient } from "@lattice/api";
 import { LatticeError } from "@lattice/model";
+import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
 import { temporaryDirectory, type Result } from "./harness.ts";
 import { RealNode } from "./real-node.ts";
@@ -113,6 +114,17 @@ describe("CSV", () => {
   it.each([
     ["sku;price;size\n007;1.234,50;1.2", [], { "007": '{"price":"1234.50","size":"1.2"}' }],
     ["key;value\na;1,5", ["--decimal", "keep"], { a: "1,5" }],
+    ["team;seats\nx;4,12\ny;7,80\nz;9", [], { x: "4,12", y: "7,80", z: "9" }],
+    ["key;value\nx;4,12\ny;0,8", [], { x: "4.12", y: "0.8" }],
+    ["item;Price (€)\nx;4,12", [], { x: "4.12" }],
+    ['key,value\na,\'=1\nb,C:\\\nc,"C:\\"', [], { a: "'=1", b: "C:\\", c: "C:\\" }],
+    ["key,value,key_base64,value_base64\na,'=1,,\nb,'=2,,PTE=\nc,x,,PTE=", [], { a: "'=1", b: "=2", c: "x" }],
+    [
+      Buffer.from("key;value\na;Größe à 5 m²\nb;ação, déjà", "latin1"),
+      [],
+      { a: "Größe à 5 m²", b: "ação, déjà" },
+    ],
+    [Buffer.from("key;value\na;\xe4\xe0", "latin1"), ["--encoding", "windows-1251"], { a: "да" }],
     ["key;value\na;1,234", [], { a: "1,234" }],
     ["key;value\na;1,234", ["--decimal", "comma"], { a: "1.234" }],
     [
@@ -144,6 +156,41 @@ describe("CSV", () => {
     });
   });
 
+  it("says if a cell keeps its quotes", async () => {
+    expect(await imported("csv", 'key,value\na,"big" deal')).toMatchObject({
+      err: expect.stringContaining("line 2: a cell keeps all its quotes"),
+      entries: { a: '"big" deal' },
+    });
+  });
+
+  it.each(["csv", "tsv"])(
+    "has no formulas as %s unless it is bare, and imports unchanged",
+    async (format) => {
+      const values = ["=A1*2", "+1 555", "-x", "@home", " =1", "\t1", "＝1", "'=1", "-5.5"];
+      const store = ["--store", (await node.run(["store", "create", "--parent", "main"])).out.trim()];
+      const input = values.map((value) => JSON.stringify({ key: value, value })).join("\n");
+      await node.run([...store, "store", "import", "-"], { input });
+      await node.run([...store, "put", "binary", "hex:fbff"]);
+      const exported = async (...flags: string[]): Promise<string> =>
+        (await node.run([...store, "store", "export", "-", "--format", ...flags])).out;
+      const cellsOf = (text: string): string[] =>
+        parse(text, { delimiter: format === "csv" ? "," : "\t" }).flat();
+      const [guarded, bare, before] = [
+        await exported(format),
+        await exported(format, "--bare"),
+        await exported("jsonl"),
+      ];
+      expect(cellsOf(guarded).filter((cell) => /^(\t|\s*[=+@＝-])/.test(cell))).toEqual(["-5.5", "-5.5"]);
+      expect(cellsOf(guarded)).toEqual(expect.arrayContaining(["'=A1*2", "'+1 555", "'+/8="]));
+      expect(cellsOf(bare)).toEqual(expect.arrayContaining(values));
+      for (const file of [guarded, bare]) {
+        store[1] = (await node.run(["store", "create", "--parent", "main"])).out.trim();
+        await node.run([...store, "store", "import", "-", "--format", format], { input: file });
+        expect(await exported("jsonl")).toBe(before);
+      }
+    },
+  );
+
   it("is split at tabs if it is TSV", async () => {
     const { entries } = await imported("tsv", "name\tsize, cm\nann\tS, 10", ["--header", "1"]);
     expect(entries).toEqual({ ann: "S, 10" });
@@ -158,6 +205,10 @@ describe("CSV", () => {
     ['key,value\r\na,"1\r\n2"\r\n\r\nb,1,5\r\n', "line 5: 3 cells instead of 2"],
     ['key,value\na,1\nb,"open\nc,3\n', "line 3: a quote"],
     ['key,value\na,"open\nb,"x"\nc,3\n', "line 2: a quote"],
+    [String.raw`key,value${"\n"}a,"the \"best\" one"`, "line 2: a backslash escapes a quote"],
+    [String.raw`key,value,n${"\n"}a,"5\", wide"`, "line 2: a backslash escapes a quote"],
+    [Buffer.from("key;value\na;\xf0\xe5\xea\xe0", "latin1"), 'reads "ðåêà": add --encoding'],
+    [Buffer.from("key;value\na;Wroc\xb3aw", "latin1"), 'reads "Wroc³aw": add --encoding'],
     ["apple,red\npear,green\n", "line 1 may be column names or data"],
     ["name\tsize, cm\nann\tS, 10", 'the delimiter may be tab or ","'],
     ["host,a\nport,b\n\nid,abc\nx,y", "the column names may be in line 1 or 4"],
@@ -191,7 +242,18 @@ describe("plain files", () => {
       "jsonl",
       '{"id":9007199254740993,"value":1.10,"unit":"m"}\n{"id":"a","value":[1]}',
     );
-    expect(entries).toEqual({ "9007199254740993": '{"value":1.10,"unit":"m"}', a: "[1]" });
+    expect(entries).toEqual({ "9007199254740993": '{"value":1.10,"unit":"m"}', a: '{"value":[1]}' });
+  });
+
+  it("give all values of JSON Lines one shape", async () => {
+    const lines = '{"key":"x","value":"1"}\n{"key":"y","value":"2","note":"new"}\n{"key":"z"}';
+    expect((await imported("jsonl", lines)).entries).toEqual({
+      x: '{"value":"1"}',
+      y: '{"value":"2","note":"new"}',
+      z: "{}",
+    });
+    const withInvalid = '{"key":"x","value":"1"}\n{"note":"no key"}';
+    expect((await imported("jsonl", withInvalid, ["--skip-invalid"])).entries).toEqual({ x: "1" });
   });
 
   it("take all keys of JSON Lines from the same field", async () => {

@@ -20,6 +20,7 @@ export const transferCommands: readonly Command[] = [
       { name: "since", value: "FILE", help: "signed: only what is new since this earlier export" },
       { name: "accept-ahead", help: "signed: export even if unsent writes are dated ahead" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
+      { name: "bare", help: "CSV: no apostrophe before cells that a spreadsheet would run as formulas" },
       { name: "force", help: "replace FILE if it exists" },
     ],
     run: async (context, args) => (await import("../transfer/export.ts")).exportStore(context, args),

@@ -66,7 +66,7 @@ function doubtOf(fields: Fields, mapping: Mapping): string | undefined {
   if (typeof key === "string" && key !== key.trim()) return "the key keeps the spaces around it";
   if (typeof key === "string" && TOTAL.test(key)) return "a row of totals is imported like any other row";
   if (mapping.value !== undefined || !("value" in fields || "value_base64" in fields)) return undefined;
-  return 'there are more fields than "value", so all become one JSON object; --value value takes only that one';
+  return 'the file has more fields than "value", so each row becomes one JSON object; --value value takes only that one';
 }
 
 function otherFields(fields: Fields, key: string): Uint8Array {

@@ -8,6 +8,7 @@ import type { Context } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { escapeText } from "../print/text.ts";
 import { storeKey } from "../store-key.ts";
+import { guardFormulas } from "./csv/formulas.ts";
 import { csvHeader, csvLine } from "./csv/write-csv.ts";
 import { toFields } from "./entry-fields.ts";
 import { checkFlags, namedFormat, type Format, type PlainFormat } from "./format.ts";
@@ -87,8 +88,9 @@ async function* plainParts(
 ): AsyncGenerator<Part> {
   const store = await KeyValueStore.open(context);
   const delimiter = format === "tsv" ? "\t" : ",";
+  const cellsOf = args.has("bare") ? toFields : (entry: Entry) => guardFormulas(toFields(entry));
   const lineOf = (entry: Entry): string =>
-    format === "jsonl" ? `${JSON.stringify(toFields(entry))}\n` : csvLine(toFields(entry), delimiter);
+    format === "jsonl" ? `${JSON.stringify(toFields(entry))}\n` : csvLine(cellsOf(entry), delimiter);
   let count = 0;
   let conflictCount = 0;
   // Without a byte order mark, Excel does not read a file as UTF-8.

@@ -57,7 +57,7 @@ export class PlainImport {
   async #import(store: KeyValueStore, format: PlainFormat): Promise<number> {
     const args = this.#args;
     const text = await openText(this.#file, args.value("encoding"));
-    const source = format === "jsonl" ? readJsonLines(text, args) : await readCsv(text, args, format);
+    const source = await (format === "jsonl" ? readJsonLines(text, args) : readCsv(text, args, format));
     for (const note of [...text.notes, ...source.notes]) this.#note(note);
     await this.#check(source);
     if (args.has("dry-run")) return 0;

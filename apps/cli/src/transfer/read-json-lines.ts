@@ -1,7 +1,7 @@
 /** Reads entries from JSON Lines: one object per line. */
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { findKeyName, findName, toRow, type Fields, type Mapping, type Row } from "./entry-fields.ts";
+import { findKeyName, findName, toRow, type Fields, type Row } from "./entry-fields.ts";
 import type { RowSource } from "./row-source.ts";
 import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
@@ -11,14 +11,48 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
   isRawJSON: (value: unknown) => boolean;
 };
 
-export function readJsonLines(file: TextFile, args: CommandArguments): RowSource {
-  return { notes: [], rows: (activity) => rowsOf(file, args, activity) };
+/** The object of a line, with the name of the field that holds the keys of the file. */
+interface Line {
+  readonly line: number;
+  readonly fields: Fields;
+  readonly key: string;
 }
 
-async function* rowsOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Row[]> {
+type Parsed = Line | Extract<Row, { problem: string }>;
+
+export async function readJsonLines(file: TextFile, args: CommandArguments): Promise<RowSource> {
+  const [value, prefix] = [args.value("value"), args.value("prefix") ?? ""];
+  // One line with further fields makes objects of all values, so that they have one shape.
+  const makesObjects = value === undefined && (await hasFurtherFields(linesOf(file, args, "reading")));
+  const rowOf = ({ line, fields, key }: Line): Row =>
+    toRow(line, fields, { key, prefix, value: makesObjects ? undefined : (value ?? valueNameOf(fields)) });
+  return {
+    notes: [],
+    async *rows(activity) {
+      for await (const lines of linesOf(file, args, activity))
+        yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
+    },
+  };
+}
+
+async function hasFurtherFields(parts: AsyncIterable<Parsed[]>): Promise<boolean> {
+  for await (const lines of parts) if (lines.some((each) => "fields" in each && !isPair(each))) return true;
+  return false;
+}
+
+function isPair({ fields, key }: Line): boolean {
+  const known = [key, `${key}_base64`, valueNameOf(fields), "value_base64"];
+  return Object.keys(fields).every((name) => known.includes(name));
+}
+
+function valueNameOf(fields: Fields): string {
+  return findName(Object.keys(fields), "value") ?? "value";
+}
+
+async function* linesOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Parsed[]> {
   let line = 0;
   let key = args.value("key");
-  const read = (text: string): Row | [] => {
+  const read = (text: string): Parsed | [] => {
     line++;
     if (text.trim() === "") return [];
     if (line === 1 && text.startsWith("["))
@@ -31,7 +65,11 @@ async function* rowsOf(file: TextFile, args: CommandArguments, activity: string)
     // One field holds the keys of the whole file, even if later lines have both "key" and "id".
     key ??= findKeyName(Object.keys(fields));
     if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
-    return rowOf(line, fields, { key, value: args.value("value"), prefix: args.value("prefix") ?? "" });
+    const given = fields[`${key}_base64`] ?? fields[key];
+    if (given === undefined) return { line, problem: `"${key}" is missing` };
+    if (typeof given !== "string" && !isRawJSON(given))
+      return { line, problem: `the key ("${key}") must be text or a number` };
+    return { line, fields, key };
   };
   let rest = "";
   for await (const part of file.parts(activity)) {
@@ -64,14 +102,4 @@ function parseObject(text: string): Fields | string {
 /** A double would round long numbers, such as 64-bit ids. */
 function keepDigits(_name: string, value: unknown, context?: { source: string }): unknown {
   return typeof value === "number" ? rawJSON(context!.source) : value;
-}
-
-function rowOf(line: number, fields: Fields, { key, value, prefix }: Mapping): Row {
-  const names = Object.keys(fields);
-  const given = fields[`${key}_base64`] ?? fields[key];
-  if (given !== undefined && typeof given !== "string" && !isRawJSON(given))
-    return { line, problem: `the key ("${key}") must be text or a number` };
-  const named = findName(names, "value") ?? "value";
-  const isPair = names.every((name) => [key, `${key}_base64`, named, "value_base64"].includes(name));
-  return toRow(line, fields, { key, value: value ?? (isPair ? named : undefined), prefix });
 }

@@ -4,6 +4,7 @@ import { TextDecoder } from "node:util";
 import { LatticeError } from "@lattice/model";
 import { UsageError } from "../errors.ts";
 import type { InputFile } from "./input-file.ts";
+import { findNonsense } from "./western-text.ts";
 
 /** Longer records are not held in memory. The largest value fits even if all of it is escaped. */
 export const RECORD_LENGTH_MAX = 4 << 20;
@@ -18,7 +19,7 @@ export interface TextFile {
   problemOf(text: string): string | undefined;
 }
 
-/** Without a byte order mark, a file is Windows-1252 only if none of it looks like UTF-8. */
+/** Without a byte order mark, a file is Windows-1252 only if none of it looks like UTF-8, and it reads like Western text. */
 export async function openText(file: InputFile, wanted: string | undefined): Promise<TextFile> {
   const start = await file.start();
   const known = wanted ?? evidentEncoding(start);
@@ -31,6 +32,12 @@ export async function openText(file: InputFile, wanted: string | undefined): Pro
   const { digest, isValid, hasWideText } = await scan(file, known ?? "utf-8");
   const isLegacy = known === undefined && !isValid && !hasWideText;
   const encoding = isLegacy ? "windows-1252" : (known ?? "utf-8");
+  const nonsense = isLegacy ? await findNonsense(decodeAll(file.chunks("reading"), encoding)) : undefined;
+  if (nonsense !== undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      `the text is not UTF-8, and as Windows-1252 it reads "${nonsense}": add --encoding, such as windows-1251, windows-1250, macintosh or shift_jis`,
+    );
   const problem = `the text is not valid ${encoding.toUpperCase()}; correct it, or add --encoding`;
   return {
     digest,

@@ -4,6 +4,11 @@ import type { CsvRecord } from "./records.ts";
 const COMMA_NUMBER = /^[-+]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
 /** `1,234` may be more than a thousand, `3.141` a fraction, and `192.168.100.200` not a number at all. */
 const AMBIGUOUS = /^[-+]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
+/** `3,10` may be rooms 3 and 10. A list has no sign, no exponent, no groups of thousands, and no part that starts with 0. */
+const LIST = /^[1-9]\d*,[1-9]\d*$|^[^,]*$/;
+/** Words in the name of a column, in the languages of some countries that write decimal commas. */
+const QUANTITY =
+  /(?<!\p{L})(price|cost|amount|total|sum|balance|rate|ratio|weight|length|width|height|temperature|percent|betrag|summe|menge|gewicht|prix|montant|poids|precio|importe|peso|prezzo|importo|preço|prijs|bedrag|cena|eur|usd|chf|kg|km|cm)(?!\p{L})|preis|[%€$£°]/iu;
 
 export interface CommaColumn {
   readonly index: number;
@@ -12,6 +17,8 @@ export interface CommaColumn {
   readonly line: number;
   /** Whether none of its cells is ambiguous. */
   readonly isCertain: boolean;
+  /** Whether each cell with a comma could also be a list of two whole numbers. */
+  readonly mayBeLists: boolean;
 }
 
 /** Returns those of `columns` that have commas, and no digits outside of such numbers. */
@@ -19,14 +26,18 @@ export async function findCommaColumns(
   records: AsyncIterable<readonly CsvRecord[]>,
   columns: readonly number[],
 ): Promise<CommaColumn[]> {
-  const numeric = new Map<number, CommaColumn | undefined>(columns.map((index) => [index, undefined]));
+  const numeric = new Map<number, Omit<CommaColumn, "mayBeLists"> | undefined>(
+    columns.map((index) => [index, undefined]),
+  );
   const withCommas = new Set<number>();
+  const withFractions = new Set<number>();
   for await (const some of records) {
     for (const { line, cells } of some) {
       for (const [index, found] of numeric) {
         const cell = cells[index]?.trim() ?? "";
         if (!/\d/.test(cell)) continue;
         if (cell.includes(",")) withCommas.add(index);
+        if (!LIST.test(cell)) withFractions.add(index);
         const isCertain = !AMBIGUOUS.test(cell);
         const isExample = isCertain ? found === undefined && cell.includes(",") : found?.isCertain !== false;
         if (!COMMA_NUMBER.test(cell)) numeric.delete(index);
@@ -37,7 +48,13 @@ export async function findCommaColumns(
   }
   return [...numeric.values()]
     .filter((found) => found !== undefined)
-    .filter(({ index }) => withCommas.has(index));
+    .filter(({ index }) => withCommas.has(index))
+    .map((found) => ({ ...found, mayBeLists: !withFractions.has(found.index) }));
+}
+
+/** Whether the name of a column says that it holds numbers. */
+export function namesQuantity(name: string): boolean {
+  return QUANTITY.test(name);
 }
 
 /** Turns `1.234,50` into `1234.50`. Leaves cells that are not numbers unchanged. */

@@ -5,9 +5,15 @@ import { UsageError } from "../../errors.ts";
 import { findKeyName, findName, toRow, type Mapping, type Row } from "../entry-fields.ts";
 import type { RowSource } from "../row-source.ts";
 import type { TextFile } from "../text-file.ts";
-import { findCommaColumns, withDecimalPoint } from "./decimal-commas.ts";
+import { findCommaColumns, namesQuantity, withDecimalPoint } from "./decimal-commas.ts";
+import { unguardFormulas } from "./formulas.ts";
 import { findLayout, type Layout, type LayoutChoice } from "./layout.ts";
 import { csvRecords, extentOf, type CsvRecord } from "./records.ts";
+
+const BACKSLASHES =
+  'a backslash escapes a quote (\\"), which CSV does not allow: write the quote twice ("") instead';
+const KEPT_QUOTES =
+  'a cell keeps all its quotes, because text follows the closing one; write quotes inside a cell twice ("")';
 
 export async function readCsv(
   file: TextFile,
@@ -76,9 +82,10 @@ class CsvTable implements RowSource {
     // An export must come back byte for byte.
     if (isDeclared || names.includes("value_base64")) return;
     const found = await findCommaColumns(this.#records("reading"), columns);
-    for (const { index, example, line, isCertain } of found) {
+    for (const { index, example, line, isCertain, mayBeLists } of found) {
+      const holdsNumbers = !mayBeLists || namesQuantity(names[index]!);
       // Spreadsheets that write decimal commas separate cells by something else.
-      const converts = isCertain && delimiter !== ",";
+      const converts = isCertain && holdsNumbers && delimiter !== ",";
       if (converts) this.#commaColumns.add(index);
       this.notes.push(
         converts
@@ -99,14 +106,16 @@ class CsvTable implements RowSource {
   }
 
   #rowOf(record: CsvRecord): Row {
-    const { line, cells } = record;
+    const { line, cells, strayQuotes } = record;
+    if (strayQuotes === "after-backslash") return { line, problem: BACKSLASHES };
     const problem = this.#file.problemOf(cells.join("")) ?? this.#misfitOf(record);
     if (problem !== undefined) return { line, problem };
     const fields = this.#layout.names.map((name, at) => {
       const cell = cells[at] ?? "";
       return [name, this.#commaColumns.has(at) ? withDecimalPoint(cell) : cell] as const;
     });
-    return toRow(line, Object.fromEntries(fields), this.#mapping);
+    const row = toRow(line, unguardFormulas(Object.fromEntries(fields)), this.#mapping);
+    return strayQuotes === undefined || "problem" in row ? row : { ...row, doubt: row.doubt ?? KEPT_QUOTES };
   }
 
   #misfitOf(record: CsvRecord): string | undefined {

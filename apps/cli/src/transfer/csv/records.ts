@@ -15,10 +15,13 @@ export interface CsvRecord {
   readonly line: number;
   readonly lastLine: number;
   readonly cells: readonly string[];
+  /** Set if a quoted cell goes on after its closing quote, as in `"a" b` or `"a \"b\""`. */
+  readonly strayQuotes?: "plain" | "after-backslash" | undefined;
 }
 
 const LINE_BREAKS = /\r\n|\n|\r/g;
-const OPEN_QUOTE = 'a quote (") is not closed: close it, and write quotes inside a cell twice';
+const OPEN_QUOTE =
+  'a quote (") is not closed: close it, and write quotes inside a cell twice, not with a backslash';
 
 /** Yields the records of each part, without empty ones. Throws if it is unclear where a record ends. */
 export async function* csvRecords(
@@ -30,10 +33,14 @@ export async function* csvRecords(
   let line = 1;
   const take = ({ record: cells, raw }: { record: string[]; raw: string }): void => {
     const breakCount = cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAKS)?.length ?? 0), 0);
+    const isQuoted = cells.some((cell) => cell.startsWith('"'));
     // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows.
-    if (breakCount > 0 && cells.some((cell) => cell.startsWith('"'))) parse(raw, strict);
+    if (breakCount > 0 && isQuoted) parse(raw, strict);
+    const mayBeEscaped = raw.includes('\\"') && (isQuoted || cells.some((cell) => cell.endsWith("\\")));
+    const isStray = (isQuoted || mayBeEscaped) && !parses(raw, strict);
+    const strayQuotes = isStray ? (mayBeEscaped ? "after-backslash" : "plain") : undefined;
     if (cells.some((cell) => cell.trim() !== "") || /"\s+"/.test(raw))
-      records.push({ line, lastLine: line + breakCount, cells });
+      records.push({ line, lastLine: line + breakCount, cells, strayQuotes });
     line += 1 + breakCount;
   };
   const relaxed = { relax_quotes: true, raw: true, max_record_size: RECORD_LENGTH_MAX };
@@ -54,6 +61,15 @@ export async function* csvRecords(
       ? `the row is longer than 4 MiB, or ${OPEN_QUOTE}`
       : OPEN_QUOTE;
   throw new LatticeError("invalid-argument", `line ${line}: ${problem}`, { cause: error });
+}
+
+function parses(text: string, options: Options): boolean {
+  try {
+    parse(text, options);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** The number of cells up to the last one that is not empty. */
