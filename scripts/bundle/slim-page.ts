@@ -11,12 +11,15 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   // Only the command line and the API of a node lead here.
   "packages/kernel/src/verify.ts": "verifyStore",
   "packages/kernel/src/rebuild.ts": "rebuildStore",
-  "packages/node/src/copy-store.ts": "copyStore",
+  "packages/kvstore/src/recreate.ts": "recreate",
+  "packages/node/src/copy/copy-store.ts": "copyStore",
+  "packages/node/src/drafts.ts": "Drafts",
   "packages/node/src/exporter.ts": "Exporter",
   "packages/node/src/figures.ts": "nodeFigures",
   "packages/node/src/importer.ts": "Importer",
   "packages/node/src/invites.ts": "createInvite",
   "packages/node/src/members/role-changes.ts": "RoleChanges",
+  "packages/node/src/name-clashes.ts": "NameClashes",
   "packages/node/src/why/diagnosis.ts": "Diagnosis",
 };
 

@@ -16,6 +16,7 @@ import { escapeText } from "./print/text.ts";
 import { shortHex } from "./print/value.ts";
 import type { Session } from "./session.ts";
 import { SHELLS } from "./shell-scripts.ts";
+import { ancestry } from "./store-family.ts";
 import { storeKey } from "./store-key.ts";
 import { methodSummary, type StoreMethod } from "./store-methods.ts";
 import { outputFlagsOf } from "./files/flags.ts";
@@ -173,7 +174,9 @@ class Completion {
   async #values(kind: Completes | undefined): Promise<readonly Candidate[]> {
     switch (kind) {
       case "store":
-        return (await this.#client()).store.list({}).then(({ stores }) => stores.flatMap(storeCandidates));
+        return (await this.#client()).store
+          .list({})
+          .then(({ stores }) => stores.flatMap((store) => storeCandidates(store, stores)));
       case "type": {
         const { types } = await (await this.#client()).node.listTypes({});
         return types.map(({ type }) => ({ word: type, help: "" }));
@@ -286,9 +289,13 @@ function takeKnown(before: readonly string[], flags: readonly Flag[]) {
   }
 }
 
-function storeCandidates(store: daemon.Store): readonly Candidate[] {
+/** Offers the path instead of a name that several stores have. */
+function storeCandidates(store: daemon.Store, all: readonly daemon.Store[]): readonly Candidate[] {
   const id = { word: shortHex(store.id), help: store.type };
-  return store.name === "" ? [id] : [{ word: escapeText(store.name), help: store.type }, id];
+  if (store.name === "") return [id];
+  const isShared = all.some((other) => other !== store && other.name === store.name);
+  const parts = (isShared ? ancestry(store, all) : [store]).map((each) => each.name || shortHex(each.id));
+  return [{ word: escapeText(parts.toReversed().join("/")), help: store.type }, id];
 }
 
 function plain(words: readonly string[]): readonly Candidate[] {

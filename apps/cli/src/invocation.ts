@@ -33,7 +33,12 @@ export const OUTPUT_FLAGS: readonly Flag[] = [
 
 /** Valid on every line that uses a node. */
 export const LINE_FLAGS: readonly Flag[] = [
-  { name: "store", value: "STORE", help: "store to use: name, id or start of an id", completes: "store" },
+  {
+    name: "store",
+    value: "STORE",
+    help: "store to use: name, path such as team/photos, or start of an id",
+    completes: "store",
+  },
   { name: "stale", help: "show the old data of a store that needs newer software" },
   ...OUTPUT_FLAGS,
 ];

@@ -36,6 +36,7 @@ describe.each(WAYS)("a client $way", ({ clientOf }) => {
       problem: "",
       status: "",
       statusText: "",
+      warnings: [],
     });
     expect(id).toEqual(new Uint8Array([1, 2, 255]));
     expect(Object.getPrototypeOf(id)).toBe(Uint8Array.prototype);

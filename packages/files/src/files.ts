@@ -97,23 +97,6 @@ export class Files {
     return running;
   }
 
-  /** Gives a copy of a store the files of the original. It fetches them if necessary, and skips those that nobody online has. */
-  async copy(from: Store, to: Store, signal: AbortSignal = new AbortController().signal): Promise<void> {
-    if (from.type.files === undefined) return;
-    const [source, target] = [await this.of(from), await this.of(to)];
-    let isPassive = false;
-    for (const file of target.referenced()) {
-      try {
-        for await (const blob of source.fetcher.blobsOf(file, { signal, isPassive }))
-          await target.addBlob(blob);
-      } catch (error) {
-        if (!isLost(error)) throw error;
-        isPassive = true;
-      }
-    }
-    await target.flush();
-  }
-
   /** Takes chunks and chunk lists from a backup. Resolves when they are durable. */
   async restore(store: Store, blobs: readonly Uint8Array[]): Promise<void> {
     const files = await this.of(store);

@@ -38,6 +38,7 @@ describe("a call", () => {
       problem: "",
       status: "",
       statusText: "",
+      warnings: [],
     });
   });
 

@@ -277,3 +277,11 @@ describe("a browser", () => {
     });
   });
 });
+
+test("the path of a store ends at the first /keys/", async () => {
+  const notes = await Notes.open();
+  await notes.served.ask("/stores/k%C3%B6ln/1/keys/a/keys/b", { method: "PUT", body: "v", headers: BEARER });
+  expect([...notes.heads.keys()]).toHaveLength(1);
+  const { status } = await notes.served.ask("/stores/k%C3%B6ln%2F1/keys/a%2Fkeys%2Fb", { headers: BEARER });
+  expect(status).toBe(200);
+});

@@ -14,9 +14,13 @@ export function parsePattern(text: string): string | undefined {
   return names.join() === "all" ? undefined : names.join();
 }
 
-export function isWanted(pattern: string | undefined, name: string): boolean {
+/** A child that was renamed has two names, and either may match. */
+export function isWanted(pattern: string | undefined, ...names: string[]): boolean {
   if (pattern === undefined) return true;
-  return pattern !== "none" && pattern.split(",").some((each) => matches(each.split("*"), name));
+  return (
+    pattern !== "none" &&
+    pattern.split(",").some((each) => names.some((name) => matches(each.split("*"), name)))
+  );
 }
 
 /** Not a regular expression, because other members choose the names, and could make one take very long. */

@@ -22,6 +22,8 @@ import type { PeerSoftware } from "@lattice/sync";
 /** The tables of the inventory's storage. */
 export const INVENTORY_TABLES = ["stores", "peers", "settings"] as const;
 
+const DRAFT_PREFIX = "draft/";
+
 /** A store in the inventory. */
 export interface StoreRow {
   readonly id: StoreId;
@@ -79,8 +81,32 @@ export class Inventory {
     );
   }
 
+  /** Ignores a draft, whose row comes with `endDrafts`. */
   async putStore(row: StoreRow): Promise<void> {
+    if (this.setting(draftKey(row.id)) !== undefined) return;
     this.#put("stores", row.id, encodeStoreRow(row));
+    await this.#storage.flush();
+  }
+
+  /** The stores that are not complete; see `Drafts`. */
+  drafts(): StoreId[] {
+    const gte = utf8(DRAFT_PREFIX);
+    return [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })].flatMap(([key]) => {
+      const id = fromHex(new TextDecoder().decode(key.subarray(gte.length)));
+      return id?.length === STORE_ID_BYTES ? [id as StoreId] : [];
+    });
+  }
+
+  putDraft(id: StoreId): Promise<void> {
+    return this.putSetting(draftKey(id), "");
+  }
+
+  /** Ends the drafts and adds the rows, all or nothing. */
+  async endDrafts(ids: readonly StoreId[], rows: readonly StoreRow[]): Promise<void> {
+    this.#storage.transaction((table) => {
+      for (const id of ids) table("settings").delete(utf8(draftKey(id)));
+      for (const row of rows) table("stores").put(row.id, encodeStoreRow(row));
+    });
     await this.#storage.flush();
   }
 
@@ -201,6 +227,10 @@ export class Inventory {
 
 function receiptsKey(store: StoreId): string {
   return `receipt/${toHex(store)}/`;
+}
+
+function draftKey(store: StoreId): string {
+  return DRAFT_PREFIX + toHex(store);
 }
 
 function deletedKey(store: StoreId): string {

@@ -30,7 +30,10 @@ export interface Closure {
 
 export interface ChildChoice {
   readonly genesisHash: Hash;
+  /** Its present name if this node holds it, and otherwise `firstName`. A pattern may match either. */
   readonly name: string;
+  /** The name that it was created with. Only the child itself records a later one. */
+  readonly firstName: string;
   readonly isWanted: boolean;
   readonly isHere: boolean;
 }
@@ -174,18 +177,18 @@ export class Lifecycle {
   childrenOf(store: Store): ChildChoice[] {
     const { catalog } = this.#options;
     const { children } = catalog.entryOf(store)!.row;
-    return store.system.children().map(({ alias, genesisHash }) => ({
-      genesisHash,
-      name: alias,
-      isWanted: isWanted(children, alias),
-      isHere: catalog.byGenesis(genesisHash) !== undefined,
-    }));
+    return store.system.children().map(({ alias: firstName, genesisHash }) => {
+      const entry = catalog.byGenesis(genesisHash);
+      const name = entry === undefined ? firstName : catalog.nameOf(entry);
+      return { genesisHash, name, firstName, isWanted: isWanted(children, firstName, name), isHere: !!entry };
+    });
   }
 
   #isWanted(row: StoreRow): boolean {
     const parent = this.#options.catalog.parentOf(row);
     const alias = parent?.store?.system.child(row.genesisHash)?.alias;
-    return parent?.store === undefined || (alias !== undefined && isWanted(parent.row.children, alias));
+    const name = this.#options.catalog.nameOf(this.#options.catalog.get(row.id)!);
+    return parent?.store === undefined || (alias !== undefined && isWanted(parent.row.children, alias, name));
   }
 
   /** A child that its parent does not list for another reason, such as a restored backup, stays in use. */

@@ -80,7 +80,7 @@ export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
 export const REVOCATION_WAIT_MS = 5 * 60_000;
 /** How long a former member with an appeal may send. If that is too short, it appeals again. */
 export const HEARING_MS = 20_000;
-/** The writes of a copied store that share one flush. */
-export const RECREATE_STEP_COUNT = 256;
+/** How many stores or files one message about a copy names. */
+export const COPY_NAMED_COUNT_MAX = 20;
 /** For this long after a start, only the child stores that calls need are opened. */
 export const START_REST_MS = 400;

@@ -22,6 +22,7 @@ import { SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
 import { Admissions } from "./admissions.ts";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
+import { Drafts } from "./drafts.ts";
 import { Exporter } from "./exporter.ts";
 import { Importer } from "./importer.ts";
 import { NodeEvents } from "./events.ts";
@@ -97,6 +98,7 @@ export class NodeParts {
   readonly childCuts: ChildCuts;
   readonly upkeep = new Upkeep();
   readonly name: NodeName;
+  readonly drafts: Drafts;
   readonly factory: StoreFactory;
   readonly startup: Startup;
   #cancelReconsider: (() => void) | undefined;
@@ -137,7 +139,9 @@ export class NodeParts {
         this.files?.add(store);
       },
       onBegun: () => this.reach.evaluate(),
-      emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
+      emit: (kind, text, about) => {
+        if (!this.catalog.isDraft(about.storeId)) this.events.publish({ kind, text, ...about });
+      },
     });
     this.membership = new Membership({
       self: options.signer.publicKey,
@@ -227,8 +231,11 @@ export class NodeParts {
     this.exporter = new Exporter({ ...parts, addressBook: (store) => this.reach.addressList(store) });
     this.importer = new Importer(parts);
     this.admissions = new Admissions({ ...parts, events: this.events });
+    this.drafts = new Drafts({ ...parts, events: this.events });
     this.factory = new StoreFactory({
       ...parts,
+      drafts: this.drafts,
+      lifecycle: this.lifecycle,
       name: this.name,
       clockRepair: this.clockRepair,
       warnings: this.warnings,

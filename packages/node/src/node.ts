@@ -11,6 +11,7 @@ import type { Files } from "@lattice/files";
 import type { StoreType } from "@lattice/store";
 import type { Receipt } from "@lattice/sync";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
+import type { Copy, CopyRequest } from "./copy/copy-store.ts";
 import type { Exporter } from "./exporter.ts";
 import type { Importer } from "./importer.ts";
 import type { NodeEvents } from "./events.ts";
@@ -20,6 +21,7 @@ import { joinStore, type JoinStep } from "./joining.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 import type { Departures } from "./members/departures.ts";
 import type { RoleChanges } from "./members/role-changes.ts";
+import { NameClashes } from "./name-clashes.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
 import type { Holdings } from "./receipts/holdings.ts";
 import type { Returns } from "./returns.ts";
@@ -35,6 +37,7 @@ import { NodeParts, type NodeOptions } from "./node-parts.ts";
 export class Node implements AsyncDisposable {
   readonly #parts: NodeParts;
   #closed: Promise<void> | undefined;
+  readonly #isDestroyed = (entry: Entry): boolean => this.lifecycle.closureOf(entry)?.kind === "destroyed";
   readonly events: NodeEvents;
   /** Tracks which members hold which writes. */
   readonly holdings: Holdings;
@@ -48,6 +51,8 @@ export class Node implements AsyncDisposable {
   readonly departures: Departures;
   /** Archives, destroys and deletes stores. */
   readonly lifecycle: Lifecycle;
+  /** Warns of names that are taken. */
+  readonly nameClashes: NameClashes;
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
@@ -64,6 +69,7 @@ export class Node implements AsyncDisposable {
     this.roles = parts.roles;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
+    this.nameClashes = new NameClashes(parts);
     this.exporter = parts.exporter;
     this.importer = parts.importer;
     this.files = parts.files;
@@ -71,6 +77,8 @@ export class Node implements AsyncDisposable {
 
   static async start(options: NodeOptions): Promise<Node> {
     const node = new Node(options);
+    const leftovers = node.#parts.inventory.drafts();
+    if (leftovers.length > 0) await node.#parts.drafts.removeLeftovers(leftovers);
     await node.#parts.startup.run({ opensChildrenLater: options.opensChildrenLater === true });
     return node;
   }
@@ -158,12 +166,14 @@ export class Node implements AsyncDisposable {
     return this.#parts.catalog.entries();
   }
 
-  /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */
+  /** Finds a store by its name, its path or the start of its id. Throws `not-found` or `ambiguous`. */
   resolve(text: string): Entry {
-    return this.#parts.catalog.resolve(
-      text,
-      (entry) => this.lifecycle.closureOf(entry)?.kind === "destroyed",
-    );
+    return this.#parts.catalog.resolve(text, this.#isDestroyed);
+  }
+
+  /** Finds a store by its name, id or path below `top`. Undefined if there is none. Throws `ambiguous`. */
+  resolveBelow(top: Entry, text: string): Entry | undefined {
+    return this.#parts.catalog.resolveBelow(top, text, this.#isDestroyed);
   }
 
   /** Like `resolve`, but returns the open store. Throws `failed-precondition` if it is not open. */
@@ -200,9 +210,11 @@ export class Node implements AsyncDisposable {
     return entry;
   }
 
-  /** Copies a store and all stores below it into a new root store. See `copyStore` in copy-store.ts. */
-  copyStore(from: Store, options: { name: string; signal?: AbortSignal }): Promise<Entry> {
-    return this.#parts.factory.copy(from, options);
+  /** Copies the present state of a store and of all stores below it into a new root store. See `copyStore`. */
+  async copyStore(from: Store, request: CopyRequest): Promise<Copy> {
+    const copy = await this.#parts.factory.copy(from, request);
+    const clashes = [...this.nameClashes.of(copy), ...this.nameClashes.amongSiblings(copy)];
+    return { ...copy, warnings: [...copy.warnings, ...clashes] };
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
@@ -330,7 +342,7 @@ export class Node implements AsyncDisposable {
 
   /** Problems that need attention, one line each. */
   warnings(): string[] {
-    return this.#parts.warnings.ofNode();
+    return [...this.#parts.warnings.ofNode(), ...this.nameClashes.amongSiblings()];
   }
 
   /** Why writes to a store do not reach others, or those of others do not show here; one line each. */

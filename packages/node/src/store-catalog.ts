@@ -14,6 +14,11 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { StoreRow } from "./inventory.ts";
 
+/** With fewer digits, a part of a path could be both a name and an id. */
+const SHORT_ID_DIGITS = 8;
+
+type IsDestroyed = (entry: Entry) => boolean;
+
 /** A store of this node, open or not. */
 export interface Entry {
   readonly row: StoreRow;
@@ -30,6 +35,7 @@ export class StoreCatalog {
   readonly #rootIds = new WeakMap<StoreRow, StoreId>();
   /** The entries by the genesis hash of their parent; roots are below the empty key. */
   readonly #byParent = new Map<string, Map<string, Entry>>();
+  readonly #drafts = new Set<string>();
   #ordered: readonly Entry[] | undefined;
 
   put(entry: Entry): void {
@@ -45,6 +51,17 @@ export class StoreCatalog {
     this.#entries.delete(bytesKey(id));
     this.#byParent.get(parentKeyOf(entry.row))!.delete(bytesKey(id));
     this.#ordered = undefined;
+  }
+
+  /** `entries` and `resolve` leave out drafts; see `Drafts`. */
+  setDraft(id: StoreId, isDraft: boolean): void {
+    if (isDraft) this.#drafts.add(bytesKey(id));
+    else this.#drafts.delete(bytesKey(id));
+    this.#ordered = undefined;
+  }
+
+  isDraft(id: StoreId): boolean {
+    return this.#drafts.has(bytesKey(id));
   }
 
   get(id: StoreId): Entry | undefined {
@@ -66,7 +83,7 @@ export class StoreCatalog {
 
   /** All entries, parents before their children. */
   entries(): Entry[] {
-    this.#ordered ??= this.#descendants("");
+    this.#ordered ??= this.#descendants("").filter(({ row }) => !this.isDraft(row.id));
     return [...this.#ordered];
   }
 
@@ -135,16 +152,6 @@ export class StoreCatalog {
       : [];
   }
 
-  /** The stores directly below a store, with their names. Throws `failed-precondition` if one is not open. */
-  childrenOf(parent: Store): { name: string; store: Store }[] {
-    return parent.system.children().map(({ genesisHash, alias }) => {
-      const child = this.byGenesis(genesisHash);
-      if (child?.store !== undefined) return { name: this.nameOf(child), store: child.store };
-      const why = child?.problem ?? "it has not arrived yet";
-      throw new LatticeError("failed-precondition", `the store "${alias}" below it is not open: ${why}`);
-    });
-  }
-
   /** The name that the store gives itself, or else the one that its parent gives it; empty if there is none. */
   nameOf({ row, store, name }: Entry): string {
     const own = store?.system.name() ?? name ?? "";
@@ -152,32 +159,88 @@ export class StoreCatalog {
     return this.parentOf(row)?.store?.system.child(row.genesisHash)?.alias ?? "";
   }
 
-  /** Finds a store by its id, a unique prefix of its id, or its name. Throws `not-found` or `ambiguous`. */
-  resolve(text: string, isDestroyed: (entry: Entry) => boolean = () => false): Entry {
+  /** The names from the root down to the store, such as `team/photos`. A store without a name has the start of its id. */
+  pathOf(entry: Entry): string {
+    const own = this.nameOf(entry) || shortId(entry.row.id);
+    const parent = this.parentOf(entry.row);
+    return parent === undefined ? own : `${this.pathOf(parent)}/${own}`;
+  }
+
+  /**
+   * Finds a store by the first of these that fits: its name, its path, the end of its path, the start of its id. Throws
+   * `not-found` or `ambiguous`.
+   */
+  resolve(text: string, isDestroyed: IsDestroyed = () => false): Entry {
     const name = text.trim();
-    const prefix = name.toLowerCase().replaceAll("-", "");
-    const entries = this.entries();
-    const named = entries.filter((entry) => name !== "" && this.nameOf(entry) === name);
-    // A destroyed store stays until each member deletes it, and must not block the name of its successor.
-    const byName = named.every(isDestroyed) ? named : named.filter((entry) => !isDestroyed(entry));
-    const byId = entries.filter(({ row }) => prefix !== "" && toHex(row.id).startsWith(prefix));
-    const found = byName.length > 0 ? byName : byId;
-    if (found.length === 1) return found[0]!;
-    if (found.length === 0) throw this.#notFound(name, entries);
-    const candidates = found.map((entry) =>
-      [formatStoreId(entry.row.id), this.nameOf(entry)].filter(Boolean).join(" "),
+    const entries = name === "" ? [] : this.entries();
+    const groups = [entries.filter((entry) => this.nameOf(entry) === name)];
+    if (name.includes("/"))
+      groups.push(
+        entries.filter((entry) => this.#hasPath(entry, name, (above) => above === undefined)),
+        entries.filter((entry) => this.#hasPath(entry, name, () => true)),
+      );
+    const found =
+      this.#choose(text, groups, isDestroyed) ??
+      this.#choose(text, [entries.filter(({ row }) => startsId(name, row.id, 1))], () => false);
+    if (found === undefined) throw this.#notFound(name, this.entries());
+    return found;
+  }
+
+  /** Finds a store by its name, id or path below `top`. Undefined if there is none. Throws `ambiguous`. */
+  resolveBelow(top: Entry, text: string, isDestroyed: IsDestroyed): Entry | undefined {
+    const isTop = (above: Entry | undefined): boolean => above?.row === top.row;
+    const named = this.directlyBelow(top).filter((entry) => this.nameOf(entry) === text);
+    const byPath = this.subtree(top).filter((entry) => this.#hasPath(entry, text, isTop));
+    return this.#choose(text, [named, byPath], isDestroyed);
+  }
+
+  /** Takes the first group that has a store. A destroyed one stays until it is deleted, and must not block its successor. */
+  #choose(text: string, groups: readonly Entry[][], isDestroyed: IsDestroyed): Entry | undefined {
+    const alive = groups.map((group) => group.filter((entry) => !isDestroyed(entry)));
+    const found = [...alive, ...groups].find((group) => group.length > 0) ?? [];
+    if (found.length < 2) return found[0];
+    const paths = found.map((entry) => this.pathOf(entry));
+    const candidates = found.map(({ row }, at) => `${paths[at]} (${formatStoreId(row.id)})`);
+    const way = new Set([text, ...paths]).size > paths.length ? "its path or id" : "its id";
+    throw new LatticeError(
+      "ambiguous",
+      `"${text}" could be ${candidates.join(" or ")}: choose one by ${way}`,
     );
-    throw new LatticeError("ambiguous", `"${text}" could be ${candidates.join(", ")}`);
+  }
+
+  /** Compares from the end, because names may contain slashes. `isStart` checks the store above the first part. */
+  #hasPath(entry: Entry, path: string, isStart: (above: Entry | undefined) => boolean): boolean {
+    const parent = this.parentOf(entry.row);
+    const last = path.slice(path.lastIndexOf("/") + 1);
+    const parts = [this.nameOf(entry), startsId(last, entry.row.id, SHORT_ID_DIGITS) ? last : ""];
+    return parts.some((part) => {
+      if (part === "") return false;
+      if (path === part) return isStart(parent);
+      const rest = path.slice(0, -part.length - 1);
+      return parent !== undefined && path === `${rest}/${part}` && this.#hasPath(parent, rest, isStart);
+    });
   }
 
   #notFound(name: string, entries: readonly Entry[]): LatticeError {
     const hint = entries.length === 0 ? 'create one with "store create --root"' : 'see "store list"';
     if (name === "") return new LatticeError("not-found", `no store is selected: ${hint}`);
-    const names = entries.map((entry) => this.nameOf(entry)).filter((each) => each !== "");
+    const names = entries
+      .map((entry) => (name.includes("/") ? this.pathOf(entry) : this.nameOf(entry)))
+      .filter((each) => each !== "");
     const meant = didYouMean(name, names);
     const text = meant === "" ? `there is no store "${name}": ${hint}` : `no store named "${name}"${meant}`;
     return new LatticeError("not-found", text);
   }
+}
+
+/** Stands in for the name of a store that has none. */
+export function shortId(id: StoreId): string {
+  return toHex(id).slice(0, SHORT_ID_DIGITS);
+}
+
+function startsId(text: string, id: StoreId, digitCountMin: number): boolean {
+  const digits = text.toLowerCase().replaceAll("-", "");
+  return digits.length >= digitCountMin && toHex(id).startsWith(digits);
 }
 
 function parentKeyOf({ parentHash }: StoreRow): string {

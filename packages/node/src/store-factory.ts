@@ -1,9 +1,12 @@
 /** Creates new stores: root stores, children of other stores, and copies. */
 import {
+  decodeIntention,
   FUTURE_MS_MAX,
   HybridClock,
   LatticeError,
+  storeIdOf,
   type Clock,
+  type Intention,
   type Random,
   type Signer,
 } from "@lattice/model";
@@ -11,7 +14,9 @@ import type { Files } from "@lattice/files";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { describeVoid } from "@lattice/systemstore";
 import type { ClockRepair } from "./clock-repair.ts";
-import { copyStore } from "./copy-store.ts";
+import { copyStore, type Copy, type CopyRequest } from "./copy/copy-store.ts";
+import type { Drafts, MarkDraft } from "./drafts.ts";
+import type { Lifecycle } from "./lifecycle.ts";
 import type { NodeName } from "./node-name.ts";
 import type { RootClocks } from "./root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -26,6 +31,8 @@ export interface StoreFactoryOptions {
   readonly catalog: StoreCatalog;
   readonly clocks: RootClocks;
   readonly stores: Stores;
+  readonly drafts: Drafts;
+  readonly lifecycle: Lifecycle;
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly clockRepair: ClockRepair;
@@ -47,7 +54,23 @@ export class StoreFactory {
     this.#options = options;
   }
 
-  async create({ name, type: typeName, parent }: NewStore): Promise<Entry> {
+  async create(wanted: NewStore): Promise<Entry> {
+    if (wanted.parent !== undefined) return await this.#create(wanted);
+    return await this.#options.drafts.build((mark) => this.#create(wanted, mark));
+  }
+
+  /** See `copyStore`. */
+  copy(from: Store, request: CopyRequest): Promise<Copy> {
+    const { catalog, lifecycle, files, drafts } = this.#options;
+    return copyStore(from, request, {
+      catalog,
+      lifecycle,
+      files,
+      draft: (build) => drafts.build((mark) => build((wanted) => this.#create(wanted, mark))),
+    });
+  }
+
+  async #create({ name, type: typeName, parent }: NewStore, mark?: MarkDraft): Promise<Entry> {
     const { signer, random, stores, upgrades, clockRepair } = this.#options;
     const type = stores.type(typeName);
     if (parent !== undefined && parent.replica.whyArchived !== "")
@@ -55,6 +78,7 @@ export class StoreFactory {
     await clockRepair.notice();
     const hlc = this.#clockOfGenesis(parent);
     const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash });
+    if (mark !== undefined) await mark(storeIdOf((decodeIntention(genesis.body) as Intention).hash));
     if (parent !== undefined) {
       const { body, signature } = genesis;
       const childAdd = { genesisBody: body, genesisSignature: signature!, alias: name };
@@ -69,18 +93,6 @@ export class StoreFactory {
     if (parent === undefined) await this.#options.name.publish(entry.store!);
     else await upgrades.followRoots();
     return entry;
-  }
-
-  /** See `copyStore`. */
-  async copy(from: Store, { name, signal }: { name: string; signal?: AbortSignal }): Promise<Entry> {
-    const { catalog } = this.#options;
-    const copy = await copyStore(from, name, {
-      create: async (wanted) => (await this.create(wanted)).store!,
-      childrenOf: (store) => catalog.childrenOf(store),
-      copyFiles: (source, target) => this.#options.files?.copy(source, target, signal),
-      signal,
-    });
-    return catalog.entryOf(copy)!;
   }
 
   #clockOfGenesis(parent: Store | undefined): HybridClock {

@@ -1,8 +1,13 @@
+import { cpSync, readdirSync } from "node:fs";
+import { join } from "node:path";
 import type { Store } from "@lattice/kernel";
+import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { set, type SetsClient } from "@lattice/set";
+import type { StoreType } from "@lattice/store";
 import { FakeClock } from "@lattice/testkit";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import type { Node } from "../src/index.ts";
 import { createRoot, eventually, get, join2, Mesh, put, until } from "./mesh.ts";
 
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -75,4 +80,173 @@ it("a copy keeps an addition that a later removal had not seen, and is refused t
   const count = back.entries().length;
   await expect(back.copyStore(copy!, { name: "again" })).rejects.toThrow("must define recreate");
   expect(back.entries()).toHaveLength(count);
+});
+
+function logOf({ log }: Store): Buffer {
+  return Buffer.concat(Array.from(log.ids(), (id) => log.get(id)!.intention.body));
+}
+
+async function createChild(node: Node, parent: Store, name: string, type = ""): Promise<Store> {
+  return (await node.createStore({ name, type, parent })).store!;
+}
+
+it("a copy has no deleted or replaced value, unless the type cannot recreate its state, which it then says", async () => {
+  await using mesh = new Mesh();
+  const ann = await mesh.node("ann", {
+    types: [kvstore, { ...kvstore, type: "test:old", recreate: undefined }],
+  });
+  const notes = await createRoot(ann);
+  for (const store of [notes, await createChild(ann, notes, "old", "test:old")]) {
+    for (const key of ["gone", "changed"]) await put(store, key, "hunter2");
+    await store.call("delete", { key: utf8("gone") });
+    await put(store, "changed", "new");
+  }
+  const { store: copy, warnings } = await ann.copyStore(notes, { name: "copy" });
+  expect([logOf(copy!).includes("hunter2"), logOf(copy!).includes("gone")]).toEqual([false, false]);
+  expect([await get(copy!, "changed"), await get(ann.open("copy/old"), "changed")]).toEqual(["new", "new"]);
+  expect(warnings).toEqual([
+    'the copy has the whole history of "notes/old", deleted data included, because the type test:old does not define recreate',
+  ]);
+});
+
+it("a copy takes archived children, ignores destroyed ones, and names those that are not here", async () => {
+  await using mesh = new Mesh();
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const notes = await createRoot(ann);
+  const his = await join2(ann, notes, ben);
+  await ben.lifecycle.syncChildren(his, "shelf,burnt");
+  for (const name of ["shelf", "burnt", "burnt-elsewhere", "photos"])
+    await put(await createChild(ann, notes, name), "k", name);
+  await eventually(() => ben.entries().length === 3 && ben.entries().every(({ store }) => store));
+  await until([ben.open("shelf")], async () => (await get(ben.open("shelf"), "k")) === "shelf");
+  await ann.lifecycle.setStatus(ann.resolve("shelf"), "archived");
+  for (const name of ["burnt", "burnt-elsewhere"])
+    await ann.lifecycle.setStatus(ann.resolve(name), "destroyed");
+  await ben.sync(his);
+
+  await expect(ben.copyStore(his, { name: "copy" })).rejects.toThrow(
+    'would lack 1 child store that this node does not hold ("notes/photos"): fetch missing stores with "store sync-children", or add --accept-incomplete',
+  );
+  expect(ben.entries()).toHaveLength(3);
+  const { store: copy, warnings } = await ben.copyStore(his, { name: "copy", acceptIncomplete: true });
+  expect(warnings).toEqual([
+    'the copy lacks 1 child store that this node does not hold ("notes/photos")',
+    '"notes/shelf" is archived, but its copy is not',
+  ]);
+  expect(copy!.system.children().map(({ alias }) => alias)).toEqual(["shelf"]);
+  expect(await get(ben.open("copy/shelf"), "k")).toBe("shelf");
+});
+
+it("a copy fails if the type rejects what it has recreated", async () => {
+  await using mesh = new Mesh();
+  const ann = await mesh.node("ann", { types: [{ ...kvstore, recreate: () => [{ writes: [] }] }] });
+  await expect(ann.copyStore(await createRoot(ann), { name: "copy" })).rejects.toThrow(
+    '1 write of "notes" that its type has rejected',
+  );
+});
+
+describe("a copy in progress", () => {
+  /** A root and a child that takes several steps. `midway` runs after the first op of each attempt to copy the child. */
+  async function prepared(
+    mesh: Mesh,
+    midway: () => void,
+  ): Promise<{ ann: Node; notes: Store; types: StoreType[] }> {
+    const slow: StoreType = {
+      ...kvstore,
+      type: "test:slow",
+      *recreate(read) {
+        let count = 0;
+        for (const op of kvstore.recreate!(read)) {
+          if (count++ === 1) midway();
+          yield op;
+        }
+      },
+    };
+    const types = [kvstore, slow];
+    const ann = await mesh.node("ann", { types });
+    const notes = await createRoot(ann);
+    const child = await createChild(ann, notes, "child", slow.type);
+    for (const key of ["b", "c", "d", "e", "z"]) await put(child, key, key.repeat(400_000));
+    return { ann, notes, types };
+  }
+
+  const directoryCount = (mesh: Mesh, name = "ann"): number =>
+    readdirSync(join(mesh.directoryOf(name), "stores")).length;
+
+  it("is not visible, and is gone after a crash", async () => {
+    await using mesh = new Mesh();
+    let names: string[] = [];
+    const { ann, notes, types } = await prepared(mesh, () => {
+      names = ann.entries().map((entry) => ann.storeName(entry));
+      cpSync(mesh.directoryOf("ann"), mesh.directoryOf("crashed"), { recursive: true });
+    });
+    await ann.copyStore(notes, { name: "copy" });
+    await ann.close();
+    expect([names, directoryCount(mesh, "crashed")]).toEqual([["notes", "child"], 4]);
+    const crashed = await mesh.node("crashed", { types });
+    expect([crashed.entries().length, directoryCount(mesh, "crashed")]).toEqual([2, 2]);
+    await crashed.close();
+    expect(await get((await mesh.node("ann", { types })).open("copy/child"), "z")).toHaveLength(400_000);
+  });
+
+  it.each(["cancelled", "failed"])("leaves nothing when it has %s", async (how) => {
+    await using mesh = new Mesh();
+    const stop = new AbortController();
+    const { ann, notes } = await prepared(mesh, () => {
+      if (how === "failed") throw new Error(how);
+      stop.abort(new Error(how));
+    });
+    await expect(ann.copyStore(notes, { name: "copy", signal: stop.signal })).rejects.toThrow(how);
+    expect([ann.entries().length, directoryCount(mesh)]).toEqual([2, 2]);
+  });
+
+  it("does not lose a value that moves to a key that it has passed", async () => {
+    await using mesh = new Mesh();
+    let moving: Promise<unknown> | undefined;
+    const writes = [
+      { key: utf8("z"), delete: true },
+      { key: utf8("a"), value: utf8("moved") },
+    ];
+    const { ann, notes } = await prepared(mesh, () => {
+      const { methods } = ann.open("child") as unknown as Store<KvStoreClient>;
+      moving ??= Promise.resolve().then(() => methods.batch({ writes }));
+    });
+    await ann.copyStore(notes, { name: "copy" });
+    const copy = ann.open("copy/child");
+    expect([await get(copy, "a"), await get(copy, "z"), directoryCount(mesh)]).toEqual([
+      "moved",
+      undefined,
+      4,
+    ]);
+  });
+});
+
+it("a new root store has its name or does not exist, whenever the node crashes", async () => {
+  await using mesh = new Mesh();
+  const crashes: string[] = [];
+  let isCreating = false;
+  const crash = (): void => {
+    if (!isCreating) return;
+    crashes.push(`crash-${crashes.length}`);
+    cpSync(mesh.directoryOf("ann"), mesh.directoryOf(crashes.at(-1)!), { recursive: true });
+  };
+  const ann = await mesh.node("ann", {
+    watch: (storage) => {
+      const flush = storage.flush.bind(storage);
+      return Object.assign(storage, { flush: () => flush().then(crash) });
+    },
+  });
+  await createRoot(ann, "first");
+  isCreating = true;
+  await createRoot(ann, "second");
+  isCreating = false;
+  await ann.close();
+  const outcomes = new Set<string>();
+  for (const name of crashes) {
+    await using node = await mesh.node(name);
+    const names = node.entries().map((entry) => node.storeName(entry));
+    expect(readdirSync(join(mesh.directoryOf(name), "stores"))).toHaveLength(names.length);
+    outcomes.add(names.sort().join());
+  }
+  expect([...outcomes]).toEqual(["first", "first,second"]);
 });

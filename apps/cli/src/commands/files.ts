@@ -1,5 +1,5 @@
 /** Implements `store files`. */
-import { counted, sizeText } from "@lattice/model";
+import { sizeText } from "@lattice/model";
 import type { Context } from "../context.ts";
 import { storeKey } from "../store-key.ts";
 import { explainOlderNode } from "../wait.ts";
@@ -36,16 +36,4 @@ async function showFiles(context: Context, args: CommandArguments): Promise<void
   if (reply.problem !== "") output.warn(reply.problem);
   const { fileLines } = await import("../print/files.ts");
   output.show("ListFilesReply", reply, () => fileLines(reply, output));
-}
-
-/** For a copy of a store, whose members cannot get them later. */
-export async function warnOfMissingFiles({ client, output, signal }: Context, store: string): Promise<void> {
-  const { store: service } = await client();
-  // Not every type has files.
-  const reply = await service.listFiles({ store, limit: 1 }, { signal }).catch(() => undefined);
-  const count = reply === undefined ? 0 : reply.fileCount - reply.hereCount;
-  if (count > 0)
-    output.warn(
-      `the copy lacks the content of ${counted(count, "file")} that no member online has: see "store files"`,
-    );
 }

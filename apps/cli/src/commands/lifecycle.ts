@@ -150,8 +150,20 @@ async function syncChildren(context: Context, args: CommandArguments): Promise<v
     .catch(explainOlderNode);
   output.show("SyncChildrenReply", reply, () => [
     `fetches: ${oneLine(reply.pattern)}`,
-    ...alignRows(reply.children.map((child) => [oneLine(child.name) || "-", choiceText(child)])),
+    ...alignRows(reply.children.map((child) => [childLabel(child), choiceText(child)])),
   ]);
+  if (pattern === undefined || reply.pattern === "all" || reply.pattern === "none") return;
+  const known = new Set(reply.children.flatMap(({ name, firstName }) => [name, firstName]));
+  for (const name of reply.pattern.split(","))
+    if (!name.includes("*") && !known.has(name))
+      output.warn(
+        `no child store is named "${name}" yet; until this node holds a renamed child, it knows only its first name`,
+      );
+}
+
+function childLabel({ name, firstName }: daemon.ChildChoice): string {
+  const isRenamed = firstName !== "" && firstName !== name;
+  return oneLine(isRenamed ? `${name} (first named ${firstName})` : name) || "-";
 }
 
 function choiceText({ wanted, here }: daemon.ChildChoice): string {

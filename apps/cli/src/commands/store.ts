@@ -6,7 +6,6 @@ import { ancestry, isInUse } from "../store-family.ts";
 import { storeHex, storeKey } from "../store-key.ts";
 import type { Context } from "../context.ts";
 import { explainOlderNode, WAIT_FLAGS, writeAndWait } from "../wait.ts";
-import { warnOfMissingFiles } from "./files.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
@@ -62,7 +61,8 @@ export const storeCommands: readonly Command[] = [
     async run(context, args) {
       const request = { store: storeKey(await context.store()), name: args.text("name") };
       const reply = await (await context.client()).store.setName(request, { signal: context.signal });
-      context.output.show("SetStoreNameReply", reply);
+      for (const text of reply.warnings) context.output.warn(text);
+      context.output.show("SetStoreNameReply", context.output.json ? reply : { warnings: [] });
     },
   },
   {
@@ -130,12 +130,19 @@ export const storeCommands: readonly Command[] = [
     group: "store",
     summary: "Copy the current data of the store and its child stores into a new root store",
     positionals: [{ name: "name" }],
+    flags: [
+      { name: "accept-incomplete", help: "copy even if this node cannot get some child stores or files" },
+    ],
     async run(context, args) {
       const { output, signal } = context;
-      const request = { store: storeKey(await context.store()), name: args.text("name") };
+      const request = {
+        store: storeKey(await context.store()),
+        name: args.text("name"),
+        acceptIncomplete: args.has("accept-incomplete"),
+      };
       const store = await (await context.client()).store.copy(request, { signal });
+      for (const text of store.warnings) output.warn(text);
       output.show("Store", store, () => [storeKey(store)]);
-      await warnOfMissingFiles(context, storeKey(store));
     },
   },
   {
@@ -224,6 +231,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
   // The parent's log has the genesis of the child.
   await writeAndWait(context, { given: (flag) => args.values(flag), store: request.parent }, async () => {
     const store = await client.store.create(request, { signal });
+    for (const text of store.warnings) output.warn(text);
     if (session.options.mode === "one-shot") session.select(store);
     else selectStore(session, store);
     const isShown = session.options.mode === "one-shot" || output.verbose;

@@ -38,8 +38,9 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
       const children = node.lifecycle.childrenOf(opened);
       return {
         pattern: node.entryOf(opened).row.children ?? "all",
-        children: children.map(({ name, isWanted, isHere, genesisHash }) => ({
+        children: children.map(({ name, firstName, isWanted, isHere, genesisHash }) => ({
           name,
+          firstName,
           wanted: isWanted,
           here: isHere,
           storeId: storeIdOf(genesisHash),

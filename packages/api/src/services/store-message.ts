@@ -34,6 +34,7 @@ export function toStore(node: Node, entry: Entry): daemon.Store {
           ? "destroyed"
           : "archived",
     statusText: closure === undefined ? (departure?.text ?? "") : node.lifecycle.whyClosed(entry),
+    warnings: [],
   };
 }
 

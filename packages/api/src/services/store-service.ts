@@ -46,11 +46,13 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     create: async ({ name, type, parent }) => {
       checkName(name);
       const above = parent === "" ? undefined : node.open(parent);
-      return toStore(node, await node.createStore({ name, type, parent: above }));
+      const entry = await node.createStore({ name, type, parent: above });
+      return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
     },
-    copy: async ({ store, name }, { signal }) => {
+    copy: async ({ store, name, acceptIncomplete }, { signal }) => {
       checkName(name);
-      return toStore(node, await node.copyStore(node.open(store), { name, signal }));
+      const copy = await node.copyStore(node.open(store), { name, acceptIncomplete, signal });
+      return { ...toStore(node, copy), warnings: [...copy.warnings] };
     },
     pipeline: (request, { signal }) => pipeline(node, request, signal),
     ...backupHandlers(node),
@@ -72,7 +74,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       const opened = node.open(store);
       checkMayName(node.membersOf(opened).roleNow(node.self));
       await submitSystem(opened, { oneofKind: "setName", setName: { name } });
-      return {};
+      return { warnings: node.nameClashes.of(node.entryOf(opened)) };
     },
     sync: async ({ store }, { signal }) => {
       const opened = node.open(store);

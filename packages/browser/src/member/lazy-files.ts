@@ -11,7 +11,7 @@ import type { Lease } from "../storage/lease.ts";
 const FILES_PROTOCOL = "/lattice/files/1";
 
 /** A page neither copies nor imports stores. */
-export class LazyFiles implements Omit<Files, "of" | "copy" | "restore"> {
+export class LazyFiles implements Omit<Files, "of" | "restore"> {
   readonly #host: FilesHost;
   readonly #lease: Lease;
   readonly #stores = new Set<Store>();

@@ -182,6 +182,7 @@ function toStore(host: StoreHost, row: StoreRow): daemon.Store {
     problem: host.problemOf(row),
     status: "",
     statusText: "",
+    warnings: [],
   };
 }
 

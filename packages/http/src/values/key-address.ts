@@ -7,7 +7,7 @@ import { decodePercent, header, malformedPath, type Exchange } from "../exchange
 import { HttpError } from "../problem.ts";
 
 export interface KeyAddress {
-  /** Name or id. */
+  /** Name, id or path. It ends at the first `/keys/`. */
   readonly store: string;
   /** May contain slashes and any bytes. */
   readonly key: Uint8Array;
@@ -15,7 +15,7 @@ export interface KeyAddress {
 
 /** Returns undefined if this is not the path of a key. Throws status 400 if it is malformed. */
 export function keyAddressOf({ rawPath }: Exchange): KeyAddress | undefined {
-  const [, store, key] = /^\/stores\/([^/]*)\/keys\/(.*)$/.exec(rawPath) ?? [];
+  const [, store, key] = /^\/stores\/(.*?)\/keys\/(.*)$/.exec(rawPath) ?? [];
   if (store === undefined || key === undefined) return undefined;
   if (store === "") {
     throw new HttpError(

@@ -921,6 +921,12 @@ export interface CopyStoreRequest {
      * @generated from protobuf field: string name = 2
      */
     name: string;
+    /**
+     * Copy even if this node lacks child stores, writes or the content of files. The warnings of the reply name them.
+     *
+     * @generated from protobuf field: bool accept_incomplete = 3
+     */
+    acceptIncomplete: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Store
@@ -966,6 +972,12 @@ export interface Store {
      * @generated from protobuf field: string status_text = 8
      */
     statusText: string;
+    /**
+     * Only in the replies of Create and Copy: a name that is taken, and what a copy lacks or has beyond the present state.
+     *
+     * @generated from protobuf field: repeated string warnings = 9
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresRequest
@@ -1141,6 +1153,12 @@ export interface SetStoreNameRequest {
  * @generated from protobuf message lattice.daemon.v1.SetStoreNameReply
  */
 export interface SetStoreNameReply {
+    /**
+     * Says so if other stores have this name too.
+     *
+     * @generated from protobuf field: repeated string warnings = 1
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.SyncReply
@@ -2168,6 +2186,8 @@ export interface SyncChildrenReply {
  */
 export interface ChildChoice {
     /**
+     * Its present name if this node has a copy, and otherwise first_name. A pattern may match either.
+     *
      * @generated from protobuf field: string name = 1
      */
     name: string;
@@ -2185,6 +2205,12 @@ export interface ChildChoice {
      * @generated from protobuf field: bytes store_id = 4
      */
     storeId: Uint8Array;
+    /**
+     * The name that it was created with.
+     *
+     * @generated from protobuf field: string first_name = 5
+     */
+    firstName: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.FormerMember
@@ -3394,7 +3420,8 @@ class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.CopyStoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -3413,7 +3440,8 @@ class Store$Type extends MessageType<Store> {
             { no: 5, name: "genesis_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "problem", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "status", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 9, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -3498,7 +3526,9 @@ export const SetStoreNameRequest = /* @__PURE__ */ new SetStoreNameRequest$Type(
 // @generated message type with reflection information, may provide speed optimized methods
 class SetStoreNameReply$Type extends MessageType<SetStoreNameReply> {
     constructor() {
-        super("lattice.daemon.v1.SetStoreNameReply", []);
+        super("lattice.daemon.v1.SetStoreNameReply", [
+            { no: 1, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
     }
 }
 /**
@@ -4097,7 +4127,8 @@ class ChildChoice$Type extends MessageType<ChildChoice> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "wanted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 3, name: "here", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "first_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -4517,7 +4548,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log and the state, and compare them with other members" }, I: StoreRequest, O: VerifyReply },
     { name: "Rebuild", options: { "lattice.options.v1.summary": "Rebuild a store from the intact part of its log" }, I: StoreRequest, O: RebuildReply },
     { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds" }, I: ListTasksRequest, O: ListTasksReply },
-    { name: "Copy", options: { "lattice.options.v1.summary": "Write what a store and those below it hold into a new root store, as this node's, dated now" }, I: CopyStoreRequest, O: Store },
+    { name: "Copy", options: { "lattice.options.v1.summary": "Copy the current data of a store and its child stores into a new root store, as new writes of this node" }, I: CopyStoreRequest, O: Store },
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error" }, I: PipelineRequest, O: PipelineReply },
     { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file" }, I: ExportRequest, O: ExportPart },
     { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header" }, I: ExportHeader, O: CheckImportReply },
