@@ -135,6 +135,34 @@ describeInBrowser("pages that are members", () => {
     expect(await node.answer("get", "plan", "--store", "drafts")).toBe("none");
   });
 
+  it("reports a name that two children have, and ignores a destroyed one", async () => {
+    const [first, second, warning] = await run<[string, string, string]>(
+      ann,
+      `const [warn, warnings] = [console.warn, []];
+      console.warn = (text) => warnings.push(text);
+      const ids = [];
+      for (const side of ["first", "second"]) {
+        const docs = await boss.createChild("docs");
+        const year = await docs.createChild("2024");
+        await year.put("side", side); await year.close(); await docs.close();
+        ids.push(docs.id);
+      }
+      console.warn = warn;
+      await boss.confirmed();
+      return [...ids, warnings.join("\\n")]`,
+    );
+    expect(warning).toMatch(/^Lattice: another child is named "docs"[^\n]*$/);
+    expect(await failure(ann, `boss.child("docs")`)).toMatch(
+      new RegExp(`^ambiguous.*notes/docs \\(${first}\\) or notes/docs \\(${second}\\)`),
+    );
+    await node.answer("store", "destroy", first, "--yes");
+    await expectSoon(() =>
+      run(ann, `return (await boss.children()).filter(({ name }) => name === "docs").map(({ id }) => id)`),
+    ).toEqual([second]);
+    const side = `const year = await boss.child("docs/2024"); try { return await year.get("side") } finally { await year.close() }`;
+    expect(await run(ann, side)).toBe("second");
+  });
+
   it("leaves a store", async () => {
     await run(ann, "await boss.leave()");
     await expectSoon(() => run(ann, "return (await boss.status()).membership")).toBe("left");

@@ -78,18 +78,21 @@ export class PageStore<Client> implements AsyncDisposable {
     return await this.#share.calls.request("freeFiles", this.id, { signal: this.#share.until(signal) });
   }
 
-  /** The stores directly below this one. */
+  /** The stores directly below this one, except destroyed ones. */
   async children({ signal }: SignalOptions = {}): Promise<StoreInfo[]> {
     const all = await this.#share.calls.request("list", undefined, { signal: this.#share.until(signal) });
-    return all.filter(({ parent }) => parent === this.id);
+    return all.filter(({ parent, isDestroyed }) => parent === this.id && isDestroyed !== true);
   }
 
-  /** Opens a store directly below this one, by its name or id. It must be closed on its own. */
+  /**
+   * Opens a store below this one, by its name, its id or a path such as `photos/2024`. It must be closed on its own. Throws
+   * `ambiguous` if several have that name.
+   */
   child<Child = KvStoreClient>(name: string, options: ChildOptions<Child> = {}): Promise<StoreOf<Child>> {
     return this.#below("findChild", name, options);
   }
 
-  /** Creates a store below this one, which all members get. Only admins and owners may do that. */
+  /** Creates a store below this one, which all members get. Only admins and owners may do that. Warns on the console if the name is taken. */
   createChild<Child = KvStoreClient>(
     name: string,
     options: ChildOptions<Child> = {},
@@ -131,9 +134,15 @@ export class PageStore<Client> implements AsyncDisposable {
     const share = this.#share.another(type);
     const request = { parent: this.id, name, type: type.type };
     const how = { signal: options.signal, isWrite: call === "createChild" };
-    return await keeping(share, async () =>
-      storeOf(share, await share.calls.request(call, request, how), type),
-    );
+    return await keeping(share, async () => {
+      const isTaken =
+        how.isWrite && name !== "" && (await this.children(options)).some((each) => each.name === name);
+      const info = await share.calls.request(call, request, how);
+      if (isTaken)
+        // oxlint-disable-next-line no-console
+        console.warn(`Lattice: another child is named "${name}" too: open them by id, or rename one`);
+      return storeOf(share, info, type);
+    });
   }
 }
 

@@ -12,18 +12,23 @@ export interface StoreInfo {
   readonly type: string;
   /** The id of its parent; undefined for a root store. */
   readonly parent: string | undefined;
+  /** Set if an owner has destroyed it. */
+  readonly isDestroyed?: true;
 }
 
 export function infoOf(node: Node, entry: Entry): StoreInfo {
   const { id, type, parentHash } = entry.row;
   const parent = parentHash && node.entries().find(({ row }) => equalBytes(row.genesisHash, parentHash));
-  return { id: idText(id), name: node.storeName(entry), type, parent: parent && idText(parent.row.id) };
+  const info = { id: idText(id), name: node.storeName(entry), type, parent: parent && idText(parent.row.id) };
+  return isDestroyed(node, entry) ? { ...info, isDestroyed: true } : info;
 }
 
-/** `store` is a name, an id or the start of an id. Without it, finds the only root store of the type. */
+/** `store` is a name, a path, an id or the start of an id. Without it, finds the only root store of the type. */
 export function findStore(node: Node, { store, type }: { store: string | undefined; type: string }): Entry {
   if (store !== undefined) return resolve(node, store);
-  const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
+  const all = node.entries().filter(({ row }) => row.parentHash === undefined);
+  const alive = all.filter((entry) => !isDestroyed(node, entry));
+  const roots = alive.length > 0 ? alive : all;
   const [first, ...others] = roots.length === 1 ? roots : roots.filter(({ row }) => row.type === type);
   if (first === undefined)
     throw new LatticeError("not-found", `this page has no ${type} yet: join one with an invite`);
@@ -41,15 +46,15 @@ export async function findChild(
   name: string,
   signal: AbortSignal,
 ): Promise<Entry> {
-  const find = (): Entry | undefined =>
-    node.entries().find((entry) => {
-      const { parentHash } = entry.row;
-      const isChild = parentHash !== undefined && equalBytes(parentHash, parent.genesisHash);
-      return isChild && (node.storeName(entry) === name || idText(entry.row.id) === name);
-    });
-  if (find() === undefined && node.livePeers(parent).length > 0) {
+  const find = (): Entry | undefined => node.resolveBelow(node.entryOf(parent), name);
+  // The successor of a destroyed child may be on its way too.
+  const isFound = (): boolean => {
+    const found = find();
+    return found !== undefined && !isDestroyed(node, found);
+  };
+  if (!isFound() && node.livePeers(parent).length > 0) {
     const over = AbortSignal.any([signal, AbortSignal.timeout(CHILD_WAIT_MS)]);
-    for await (const _event of node.events.subscribe(over)) if (find() !== undefined) break;
+    for await (const _event of node.events.subscribe(over)) if (isFound()) break;
   }
   const child = find();
   if (child !== undefined) return child;
@@ -85,4 +90,8 @@ export function resolve(node: Node, text: string): Entry {
       cause: error,
     });
   }
+}
+
+function isDestroyed(node: Node, entry: Entry): boolean {
+  return node.lifecycle.closureOf(entry)?.kind === "destroyed";
 }
