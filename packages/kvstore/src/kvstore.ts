@@ -11,6 +11,7 @@ import { history } from "./history.ts";
 import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
+import { recreate } from "./recreate.ts";
 import { watch } from "./watch.ts";
 
 /** The first release knows only schema 1, and would take a file for an empty value. */
@@ -32,6 +33,7 @@ export const kvstore = defineStore({
     inState: (read) => headFiles(readRegisters(read, KEYS).files),
   },
   replaceIds,
+  recreate,
   apply: applyOp,
   applyCut: applyCutOp,
   undo: undoOp,

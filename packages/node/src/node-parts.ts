@@ -22,6 +22,7 @@ import { SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
 import { Admissions } from "./admissions.ts";
 import { ClockRepair } from "./clock-repair.ts";
 import { Connector } from "./connector.ts";
+import { Drafts } from "./drafts.ts";
 import { Exporter } from "./exporter.ts";
 import { Importer } from "./importer.ts";
 import { Custody } from "./custody/custody.ts";
@@ -101,6 +102,7 @@ export class NodeParts {
   readonly childCuts: ChildCuts;
   readonly upkeep = new Upkeep();
   readonly name: NodeName;
+  readonly drafts: Drafts;
   readonly factory: StoreFactory;
   readonly startup: Startup;
   #cancelReconsider: (() => void) | undefined;
@@ -144,7 +146,9 @@ export class NodeParts {
         this.files?.add(store);
       },
       onBegun: () => this.reach.evaluate(),
-      emit: (kind, text, about) => this.events.publish({ kind, text, ...about }),
+      emit: (kind, text, about) => {
+        if (!this.catalog.isDraft(about.storeId)) this.events.publish({ kind, text, ...about });
+      },
     });
     this.membership = new Membership({
       self: options.signer.publicKey,
@@ -258,8 +262,11 @@ export class NodeParts {
         );
       },
     });
+    this.drafts = new Drafts({ ...parts, events: this.events });
     this.factory = new StoreFactory({
       ...parts,
+      drafts: this.drafts,
+      lifecycle: this.lifecycle,
       name: this.name,
       clockRepair: this.clockRepair,
       warnings: this.warnings,

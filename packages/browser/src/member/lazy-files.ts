@@ -10,8 +10,8 @@ import type { Lease } from "../storage/lease.ts";
 /** Importing it from `@lattice/files` would load the protocol at once. */
 const FILES_PROTOCOL = "/lattice/files/1";
 
-/** A page neither copies nor imports stores. */
-export class LazyFiles implements Omit<Files, "copy" | "restore"> {
+/** A page imports no stores. */
+export class LazyFiles implements Omit<Files, "restore"> {
   readonly #host: FilesHost;
   readonly #lease: Lease;
   readonly #stores = new Set<Store>();

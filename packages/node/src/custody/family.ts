@@ -1,6 +1,7 @@
 /** A store and all stores below it that are not destroyed, whether this node has them or not. */
-import type { Offered, Store } from "@lattice/kernel";
-import { formatStoreId, storeIdOf, type Hash } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Hash } from "@lattice/model";
+import { childrenOf } from "../child-stores.ts";
 import type { Entry, StoreCatalog } from "../store-catalog.ts";
 
 /** Each list has parents before their children. */
@@ -23,7 +24,6 @@ export interface AbsentPart {
   readonly path: string;
   readonly parent: Store;
   readonly genesisHash: Hash;
-  readonly genesis: Offered;
 }
 
 export function familyOf(catalog: StoreCatalog, top: Store): Family {
@@ -32,23 +32,19 @@ export function familyOf(catalog: StoreCatalog, top: Store): Family {
     closed: [] as Family["closed"][number][],
     absent: [] as AbsentPart[],
   };
-  const visit = (entry: Entry): void => {
+  const visit = (entry: Entry, path: string): void => {
     const { row, store, problem } = entry;
-    const path = catalog.pathOf(entry);
-    const isKept = (hash: Hash): boolean => !catalog.isDestroyed(hash, row);
     if (store === undefined) family.closed.push({ path, problem });
     else family.open.push({ path, store });
-    for (const { alias, genesisHash, genesisBody, genesisSignature } of store?.system.children() ?? []) {
-      if (hasBegun(catalog.byGenesis(genesisHash)) || !isKept(genesisHash)) continue;
-      const name = alias || formatStoreId(storeIdOf(genesisHash)).slice(0, 8);
-      const genesis = { body: genesisBody, signature: genesisSignature };
-      family.absent.push({ path: `${path}/${name}`, parent: store!, genesisHash, genesis });
+    for (const child of childrenOf(entry, catalog)) {
+      const { genesisHash } = child;
+      if (catalog.isDestroyed(genesisHash, row)) continue;
+      if (hasBegun(child.entry)) visit(child.entry!, child.path);
+      else if (store !== undefined) family.absent.push({ path: child.path, parent: store, genesisHash });
     }
-    for (const child of catalog.directlyBelow(entry))
-      if (hasBegun(child) && isKept(child.row.genesisHash)) visit(child);
   };
   const entry = catalog.entryOf(top);
-  if (entry !== undefined) visit(entry);
+  if (entry !== undefined) visit(entry, catalog.pathOf(entry));
   return family;
 }
 

@@ -82,7 +82,10 @@ export class Rescue {
     const isNew = (hash: Uint8Array): boolean => tried.size < tried.add(bytesKey(hash)).size;
     for (let count = -1; count < tried.size;) {
       count = tried.size;
-      const borrow = async ({ parent, genesis }: AbsentPart): Promise<void> => {
+      const borrow = async ({ parent, genesisHash }: AbsentPart): Promise<void> => {
+        const listed = parent.system.child(genesisHash);
+        if (listed === undefined) return;
+        const genesis = { body: listed.genesisBody, signature: listed.genesisSignature };
         // It stays among the risks.
         const entry = await stores.adopt(parent, genesis).catch(() => undefined);
         if (entry?.store !== undefined) borrowed.push(entry);
