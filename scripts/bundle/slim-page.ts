@@ -11,6 +11,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   // Only the command line and the API of a node lead here.
   "packages/kernel/src/verify.ts": "verifyStore",
   "packages/kernel/src/rebuild.ts": "rebuildStore",
+  "packages/kvstore/src/explain.ts": "explain",
   "packages/kvstore/src/recreate.ts": "recreate",
   "packages/node/src/copy/copy-store.ts": "copyStore",
   "packages/node/src/custody/rescue.ts": "Rescue",
@@ -21,8 +22,32 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/node/src/invites.ts": "createInvite",
   "packages/node/src/members/role-changes.ts": "RoleChanges",
   "packages/node/src/name-clashes.ts": "NameClashes",
+  "packages/node/src/reach/relay.ts": "Relay",
   "packages/node/src/why/diagnosis.ts": "Diagnosis",
 };
+
+/** The same for methods of classes that a page does use. They throw instead. */
+const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
+  "packages/kernel/src/store.ts": "pipeline|explain|noteExported|readComplete",
+  "packages/node/src/admissions.ts": "invite|link|#contacts",
+  "packages/node/src/custody/custody.ts": "refresh",
+  "packages/node/src/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
+  "packages/node/src/node.ts":
+    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|invite|link",
+  "packages/node/src/reach/reach.ts": "connect|#serve",
+  "packages/node/src/reach/hole-puncher.ts": "serve|#spend",
+  "packages/node/src/reach/nearby-search.ts": "make|receive|#search",
+  "packages/node/src/returns.ts": "resume",
+  "packages/node/src/stores.ts": "rebuild|whenSwitched|#rebuild|#markRebuilding|#beginSwitch|#noteLoss",
+  "packages/node/src/upkeep.ts": "run|tasks",
+  "packages/node/src/upgrade.ts": "plan|apply|#assertMayUpgrade",
+  "packages/node/src/warnings.ts": "ofNode|#cutAdmissionsOf|#differencesOf|ofIdentity|#secondUsesOf",
+};
+
+/** A page gives libp2p a silent logger. */
+const LOG_CALL = /^( +)(?=(?:this\.)?log(?:\??\.(?:trace|error))?(?:\?\.)?\()/gm;
+/** Only the command line and the page of a node show these texts. */
+const HELP_OPTION = /"lattice\.options\.v1\.(?:summary|help|values)": "(?:[^"\\]|\\.)*",? ?/g;
 
 /** Without these methods, protobuf-ts reads and writes a message by reflection, with the same bytes. */
 const GENERATED_METHOD =
@@ -37,10 +62,15 @@ export const slimPage: Plugin = {
         loader: path.endsWith(".ts") ? "ts" : "js",
       }));
     for (const [file, names] of Object.entries(LEFT_OUT)) change(file, (text) => withoutExports(text, names));
+    for (const [file, names] of Object.entries(METHODS_LEFT_OUT))
+      change(file, (text) => withoutMethods(text, names));
     change("multiformats/dist/src/bases/base256emoji.js", () => "export {};");
     // Otherwise esbuild cuts what files share with the rest into chunks of their own, which compress worse.
     change("browser/src/files/index.ts", (text) => `${text}export { LatticeError } from "../index.ts";`);
-    change("src/gen/.*.ts", (text) => text.replace(GENERATED_METHOD, ""));
+    change("src/gen/.*.ts", (text) => text.replace(GENERATED_METHOD, "").replace(HELP_OPTION, ""));
+    change("@libp2p/(utils|yamux|noise|multistream-select)/dist/src/.*.js", (text) =>
+      text.replace(LOG_CALL, "$1/* @__PURE__ */ "),
+    );
   },
 };
 
@@ -53,4 +83,16 @@ function withoutExports(text: string, names: string): string {
       kind === "class" ? `class ${name} {}` : `function ${name}() { throw new Error("not in pages"); }`;
     return `export ${standIn} ${kind} ${name}Unused`;
   });
+}
+
+/** Relies on the formatter's indentation. Line numbers stay. */
+function withoutMethods(text: string, names: string): string {
+  return names.split("|").reduce((rest, name) => {
+    const method = new RegExp(`^  (?:async )?${name}[(<][^]*?^  \\}$`, "m");
+    if (!method.test(rest)) throw new Error(`slim-page.ts: there is no method ${name}`);
+    return rest.replace(
+      method,
+      (all) => `${name}() { throw new Error("not in pages"); }${all.replace(/[^\n]/g, "")}`,
+    );
+  }, text);
 }
