@@ -5,6 +5,7 @@ import type { daemon } from "@lattice/proto";
 import { Violation } from "../violation.ts";
 import { isReadable } from "./data-commands.ts";
 import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
+import { DEATH_MS_MAX } from "./life-plan.ts";
 import type { Person } from "./person.ts";
 import { about, allOf, picked, rootOf, type Step } from "./step.ts";
 import { isDone, type Backup, type Team } from "./team.ts";
@@ -60,7 +61,9 @@ export async function copy({ team, person, store }: Step): Promise<void> {
   const reply = await team.ask(person, `copy ${store.path}`, (client) =>
     client.store.copy({ ...about(store), name }),
   );
-  if (reply === undefined) await person.start();
+  // The machine may still lose power.
+  await team.pause(DEATH_MS_MAX);
+  await person.start();
   const { stores } = await person.client!.store.list({ rootsOnly: true });
   const made = stores.filter(({ id }) => !equalBytes(id, rootOf(team).id));
   if (made.some((each) => each.name !== name) || (reply instanceof LatticeError && made.length > 0))

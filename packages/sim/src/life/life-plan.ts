@@ -66,6 +66,8 @@ export interface LifePlan {
   readonly untilMs: number;
 }
 
+export const DEATH_MS_MAX = 60;
+
 /** They give up a copy, so two at once could each rely on the other. */
 const RACES: readonly CommandKind[] = ["deleteCopy", "dropFiles", "leave"];
 const INTERRUPTED: readonly CommandKind[] = [...RACES, "putFile", "createChild", "revoke", "import", "copy"];
@@ -95,6 +97,7 @@ function drawCommand(random: Prng, kind: CommandKind, at: number): Command {
     insists: random.chance(0.2),
     pauseMs: random.pick([0, 0, 30, 1_500, 1_500, 6_000]),
     ...(RACES.includes(kind) && random.chance(0.3) && { twin: random.below(12) }),
-    ...(INTERRUPTED.includes(kind) && random.chance(0.12) && { diesAfterMs: random.spread(0.5, 60) }),
+    ...(INTERRUPTED.includes(kind) &&
+      random.chance(0.12) && { diesAfterMs: random.spread(0.5, DEATH_MS_MAX) }),
   };
 }

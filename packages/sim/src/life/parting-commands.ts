@@ -55,7 +55,9 @@ export async function revoke(step: Step): Promise<void> {
     team.ledger.holders(item).some((holder) => holder !== member && !team.outsiders.has(holder));
   const isAtStake = (item: Item): boolean =>
     (known.has(item) || !keeps(owner, item)) && holds(member, item) && !team.outsiders.has(member);
-  const atStake = team.ledger.items().filter(isAtStake);
+  // A revocation reads no files, so it cannot know of damage.
+  const isSound = (item: Item): boolean => ![...team.damaged.values()].some((items) => items.has(item));
+  const atStake = team.ledger.items().filter((item) => isAtStake(item) && isSound(item));
   const request = { ...about(rootOf(team)), member: toHex(member.machine.key) };
   const state = { mayBeRevoked: false, isRevoked: false };
   const warning = await insisting(
