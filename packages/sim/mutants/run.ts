@@ -9,7 +9,15 @@ import { bundleSearch, type Entry } from "./bundle.ts";
 import type { SeedLine } from "./seed-lines.ts";
 import { churnMutants } from "./churn.ts";
 import { clusterMutants } from "./cluster.ts";
-import { CHURN_SEEDS_MAX, CLUSTER_SEEDS_MAX, RAFT_SEEDS_MAX, SEEDS_MAX, type Mutant } from "./mutant.ts";
+import {
+  CHURN_SEEDS_MAX,
+  CLUSTER_SEEDS_MAX,
+  LIFE_SEEDS_MAX,
+  RAFT_SEEDS_MAX,
+  SEEDS_MAX,
+  type Mutant,
+} from "./mutant.ts";
+import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
 import { raftMutants } from "./raft.ts";
 
@@ -27,6 +35,7 @@ const CHURN: Kind = {
   soundSeeds: 30,
   seedsMax: CHURN_SEEDS_MAX,
 };
+const LIFE: Kind = { entry: "life-entry", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
 const RAFT: Kind = { entry: "raft-entry", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
 const CLUSTER: Kind = {
   entry: "cluster-entry",
@@ -34,14 +43,14 @@ const CLUSTER: Kind = {
   soundSeeds: 20,
   seedsMax: CLUSTER_SEEDS_MAX,
 };
-const KINDS: Readonly<Record<string, Kind>> = { churn: CHURN, raft: RAFT, cluster: CLUSTER };
+const KINDS: Readonly<Record<string, Kind>> = { churn: CHURN, life: LIFE, raft: RAFT, cluster: CLUSTER };
 
-const HELP = `Usage: pnpm mutants [churn | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | life | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
-Without names it tries all mutants of replicated stores, of membership (churn), of Raft (raft) or of cluster servers (cluster).
+Without names it tries all mutants of replicated stores, of membership (churn), of custody (life), of Raft (raft) or of cluster servers (cluster).
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn ${CHURN_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 

@@ -5,7 +5,19 @@ import { simulateLife } from "../src/life/simulate-life.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
 const COMMANDS = [
-  ...["put", "putFile", "read", "createChild", "keepChildren", "dropFiles", "deleteCopy", "force", "leave"],
+  ...[
+    "put",
+    "putFile",
+    "restore",
+    "doctor",
+    "read",
+    "createChild",
+    "keepChildren",
+    "dropFiles",
+    "deleteCopy",
+    "force",
+    "leave",
+  ],
   ...[
     "archive",
     "destroy",

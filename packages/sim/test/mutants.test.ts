@@ -5,10 +5,11 @@ import { bundleSearch, ROOT } from "../mutants/bundle.ts";
 import { mutate } from "../mutants/mutant.ts";
 import { churnMutants } from "../mutants/churn.ts";
 import { clusterMutants } from "../mutants/cluster.ts";
+import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
 import { raftMutants } from "../mutants/raft.ts";
 
-const mutants = [...meshMutants, ...churnMutants, ...raftMutants, ...clusterMutants];
+const mutants = [...meshMutants, ...churnMutants, ...lifeMutants, ...raftMutants, ...clusterMutants];
 
 describe("the mutants", () => {
   it.each(mutants)("$name is up to date and changes something", (mutant) => {

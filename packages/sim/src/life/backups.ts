@@ -34,7 +34,7 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   const stranger = await team.stranger();
   await restore(team, stranger, backup);
   for (const item of backup.items.filter((each) => team.ledger.items().includes(each)))
-    if ((await isReadable(stranger, item).catch(isClosedStore)) === false)
+    if (!(await isReadable(stranger, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
   await stranger.stop();
 }

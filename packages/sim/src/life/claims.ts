@@ -83,11 +83,20 @@ async function checkFileList(step: Step): Promise<void> {
   }
 }
 
-export async function verify({ team, person, store }: Step): Promise<void> {
-  const reply = await team.ask(person, `verify ${store.path}`, (client) => client.store.verify(about(store)));
+/** The doctor checks the files of each store on its own. */
+export async function verify({ team, person, store, pick }: Step): Promise<void> {
+  const isDoctor = pick % 3 === 0;
+  const reply = await team.ask<{ problems: string[] }>(
+    person,
+    `${isDoctor ? "doctor" : "verify"} ${store.path}`,
+    (client) => (isDoctor ? client.store.checkFiles(about(store)) : client.store.verify(about(store))),
+  );
   if (!isDone(reply) || reply.problems.length > 0) return;
   const missed = [...(team.damaged.get(person) ?? [])].find(
-    (item) => isWithin(item.store, store) && team.ledger.items().includes(item) && !holds(person, item),
+    (item) =>
+      (isDoctor ? item.store === store : isWithin(item.store, store)) &&
+      team.ledger.items().includes(item) &&
+      !holds(person, item),
   );
   if (missed !== undefined)
     throw new Violation("verify", `${person.name} finds no problem, but has lost ${labelOf(missed)}`);

@@ -4,6 +4,7 @@ import {
   CHUNK_BYTES,
   concatBytes,
   equalBytes,
+  idHash,
   LatticeError,
   toHex,
   utf8,
@@ -11,10 +12,10 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { Violation } from "../violation.ts";
-import { labelOf, type Item } from "./ledger.ts";
+import { isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
 import { about, allOf, picked, type Step } from "./step.ts";
-import { isDone } from "./team.ts";
+import { isDone, type Team } from "./team.ts";
 
 /** One in this many writes replaces a key, and one in this many files has two chunks. */
 const REPLACE_EVERY = 5;
@@ -41,7 +42,7 @@ export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<
   );
   if (reply instanceof LatticeError && team.isCalm && reply.message.includes("schema"))
     throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
-  if (!isDone(reply) || team.outsiders.has(person)) return;
+  if (!isDone(reply) || !isCounted(team, person, store)) return;
   team.ledger.add({ store, key, author: person, content, ...reply });
   team.trace.count("writes acknowledged");
 }
@@ -58,8 +59,27 @@ export async function deleteKey(step: Step): Promise<void> {
 function replacedKey({ team, store, pick }: Step): string | undefined {
   const items = team.ledger.items().filter((item) => item.store === store);
   const key = picked(items, pick)?.key;
+  team.replaced.push(...items.filter((item) => item.key === key).slice(-1));
   team.ledger.retire((item) => item.key === key);
   return key;
+}
+
+/** An old version that comes back is a new write. The content of its file may have been freed everywhere. */
+export async function restore({ team, person, pick }: Step): Promise<void> {
+  const old = picked(team.replaced, pick);
+  if (old === undefined) return;
+  const { store, key } = old;
+  team.ledger.retire((item) => item.key === key);
+  const id = await team.ask(person, `restore ${store.path} ${key}`, async (client) => {
+    const { hash } = await person.keys(store.id).restore({ key: utf8(key), version: toHex(idHash(old.id)) });
+    return (await client.store.intention({ ...about(store), prefix: toHex(hash) })).id as IntentionId;
+  });
+  if (isDone(id) && isCounted(team, person, store)) team.ledger.add({ ...old, id, author: person });
+}
+
+/** A node that has not heard of a removal or a destruction still takes writes. */
+function isCounted({ outsiders, destroyed }: Team, author: Person, store: KnownStore): boolean {
+  return !outsiders.has(author) && ![...destroyed].some((top) => isWithin(store, top));
 }
 
 export async function read({ team, person, store, pick }: Step): Promise<void> {

@@ -6,6 +6,7 @@ const WEIGHTS = {
   put: 8,
   putFile: 10,
   deleteKey: 1,
+  restore: 2,
   read: 3,
   createChild: 4,
   keepChildren: 2,

@@ -1,7 +1,7 @@
 /** Runs one command of a plan. */
 import { copy, exportRoot, importBackup } from "./backups.ts";
 import { status, verify, wait } from "./claims.ts";
-import { createChild, deleteKey, put, read } from "./data-commands.ts";
+import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
 import { calm, disconnect, forgetRepaired, loseDisk, loseFolder, passDays, rot } from "./mishaps.ts";
 import { deleteCopy, destroy, dropFiles, leave, readmit, revoke } from "./parting-commands.ts";
@@ -12,6 +12,7 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   put: (step) => put(step, { isFile: false }),
   putFile: (step) => put(step, { isFile: true }),
   deleteKey,
+  restore,
   read,
   createChild,
   keepChildren: ({ team, person, store, pick }) => {
@@ -44,11 +45,20 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   wait,
   status,
   verify,
-  stop: ({ team, person }) => (team.tell(person, "stops"), person.stop()),
-  kill: ({ team, person }) => (team.tell(person, "loses power"), person.losePower()),
+  stop: ({ team, person }) => {
+    team.tell(person, "stops");
+    return person.stop();
+  },
+  kill: ({ team, person }) => {
+    team.tell(person, "loses power");
+    person.losePower();
+  },
   start: ({ team }) => Promise.all(team.people.map((person) => person.start())),
   disconnect,
-  reconnect: ({ team }) => (team.tell(undefined, "are connected again"), team.network.healAll()),
+  reconnect: ({ team }) => {
+    team.tell(undefined, "are connected again");
+    team.network.healAll();
+  },
   loseDisk,
   loseFolder,
   rot,

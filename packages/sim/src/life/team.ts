@@ -31,6 +31,8 @@ export class Team {
   readonly backups: Backup[] = [];
   /** They were removed, or do not know of their readmission yet, so their writes may be cut. */
   readonly outsiders = new Set<Person>();
+  /** Versions that were overwritten or deleted. */
+  readonly replaced: Item[] = [];
   readonly destroyed = new Set<KnownStore>();
   /** Content that was damaged, and that its node should miss. */
   readonly damaged = new Map<Person, Set<Item>>();

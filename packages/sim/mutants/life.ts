@@ -1,0 +1,77 @@
+/** Mutants of custody, exports and checks, for the simulation of a team's life. */
+import type { Mutant } from "./mutant.ts";
+
+const HANDOVER = "packages/node/src/custody/handover.ts";
+
+export const lifeMutants: readonly Mutant[] = [
+  {
+    name: "receipt-not-withdrawn",
+    file: "packages/node/src/receipts/receipts.ts",
+    find: "this.#withdrawals.add(withdrawal);",
+    replace: "",
+    about: "a node still counts as a holder while it deletes its copy",
+  },
+  {
+    name: "deletes-on-old-receipt",
+    file: HANDOVER,
+    find: "if (tips.every((tip) => present.some(({ peer }) => this.#confirms(store, peer, tip)))) return true;",
+    replace: "if (this.#options.receipts.heardFrom(store).size > 0) return true;",
+    about: "a node deletes its copy because a member once had the store",
+  },
+  {
+    name: "deletes-last-file",
+    file: HANDOVER,
+    find: "files.isUncounted ? [] : await files.unvouched(signal)",
+    replace: "[] as never[]",
+    about: "a node deletes a store without asking about its files",
+  },
+  {
+    name: "drops-at-once",
+    file: "packages/files/src/dropper.ts",
+    find: "this.#running.add(keys);",
+    replace: "",
+    about: "two nodes that drop a file at the same moment vouch for each other",
+  },
+  {
+    name: "vouches-unread",
+    file: "packages/files/src/responder.ts",
+    find: "if (vouch && isKept() && (await blobs.isComplete(file)))",
+    replace: "if (false as boolean)",
+    about: "a member vouches for a file that is damaged on its disk",
+  },
+  {
+    name: "orphans-ignored",
+    file: "packages/node/src/receipts/holdings.ts",
+    find: ".filter(isOrphan)",
+    replace: ".filter(() => false)",
+    about: "a node calls a store safe although it has the last copy of another member's writes",
+  },
+  {
+    name: "wait-skips-children",
+    file: "packages/node/src/custody/custody.ts",
+    find: '(options.scope === "family" ? open : open.slice(0, 1))',
+    replace: "open.slice(0, 1)",
+    about: "a wait on a root ignores its children",
+  },
+  {
+    name: "revokes-without-files",
+    file: "packages/node/src/custody/rescue.ts",
+    find: "if (wanted.length === 0) return;",
+    replace: "if (wanted.length >= 0) return;",
+    about: "a revocation loses the files that only the member holds",
+  },
+  {
+    name: "export-hides-child",
+    file: "packages/node/src/exporter.ts",
+    find: "...absent.map(",
+    replace: "...absent.slice(0, 0).map(",
+    about: "an export lacks a child and does not say so",
+  },
+  {
+    name: "verify-reads-nothing",
+    file: "packages/files/src/audit.ts",
+    find: "blobs.reread(file)",
+    replace: "[true]",
+    about: "a verification passes with a damaged chunk",
+  },
+];
