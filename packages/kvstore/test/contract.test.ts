@@ -57,7 +57,11 @@ const version = key.map((at) => (on: KvReplica) => {
   return { key: at, version: oldest === undefined ? "0" : toHex(idHash(oldest)) };
 });
 
+const batch = fc
+  .array(fc.record({ key, value: fc.constant(utf8("v")) }), { minLength: 1, maxLength: 3 })
+  .map((all) => () => ({ writes: all }));
+
 describeStore<KvStoreClient>(kvstore, {
   ops: fc.oneof({ weight: 9, arbitrary: writes }, { weight: 1, arbitrary: outOfBounds }),
-  requests: { resolve: resolution, getVersion: version, restore: version },
+  requests: { batch, resolve: resolution, getVersion: version, restore: version },
 });
