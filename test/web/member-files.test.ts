@@ -152,7 +152,9 @@ describeInBrowser("files in pages", () => {
     expect(await failure(ann, `notes.getFile("unread")`)).toMatch(/^unavailable: .*in this browser/);
     const hash = await putInPage(ann, "offline");
     expect(await run(ann, "return notes.status()")).toMatchObject({ unconfirmedFileCount: 1 });
-    expect(await failure(ann, "notes.forget()")).toMatch(/some files .*only in this browser/);
+    expect(await failure(ann, "notes.forget()")).toMatch(
+      /5 files in "notes" .*offline.* only in this browser/,
+    );
     await annsBrowser.kill();
 
     ann = await openTab(annsBrowser);

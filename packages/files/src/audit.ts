@@ -72,7 +72,7 @@ export class Audit {
     const { host, copies } = this.#options;
     const files = absent.map(({ file }) => file);
     const rest = new Set(await copies.unconfirmed(files, { vouch: false, signal }));
-    const keepers = host.keepers();
+    const keepers = host.possibleHolders();
     const isEverybodyOnline = keepers.length <= host.connected().length;
     const answers = isEverybodyOnline
       ? await Promise.all(keepers.map((peer) => copies.ask(peer, [...rest])))

@@ -4,6 +4,8 @@ export interface BlobStorage {
   open(): Promise<Map<string, number>>;
   /** Undefined if the blob is missing. */
   read(name: string): Promise<Uint8Array | undefined>;
+  /** Whether a blob is still there. Only for a place that people can change while the node runs. */
+  has?(name: string): Promise<boolean>;
   /** After a crash, the blob is complete or missing. Throws `disk-full`. */
   write(name: string, bytes: Uint8Array): Promise<void>;
   remove(name: string): Promise<void>;

@@ -89,6 +89,15 @@ export class Blobs {
       if (this.#sizes.has(name)) yield (await this.get(name)) !== undefined;
   }
 
+  /** Notices if a file has been taken off the disk. It looks at every chunk only if the list or the last one is gone. */
+  async lookFor(file: FileRef): Promise<void> {
+    const isGone = async (name: string): Promise<boolean> =>
+      this.#sizes.has(name) && (await this.#storage.has?.(name)) === false;
+    const names = [...(await this.namesOf([file]))];
+    if (!(await isGone(names[0]!)) && !(await isGone(names.at(-1)!))) return;
+    for (const name of names) if (await isGone(name)) await this.get(name);
+  }
+
   /** The lists of these files, and the chunks of the lists that are here. */
   async namesOf(files: Iterable<FileRef>): Promise<Set<string>> {
     const names = new Set<string>();

@@ -42,15 +42,27 @@ export interface ConfirmOptions {
 
 export class Copies {
   readonly #options: CopiesOptions;
+  readonly #byHex = new WeakMap<readonly PubKey[], Map<string, PubKey>>();
 
   constructor(options: CopiesOptions) {
     this.#options = options;
   }
 
-  /** The present members that are known to hold all of a file. */
-  holdersOf(file: FileRef, members = this.#options.host.keepers()): PubKey[] {
+  /** See `StoreHost.keepers`. A caller that looks at many files passes the same list each time. */
+  keepers(): readonly PubKey[] {
+    return this.#options.host.keepers();
+  }
+
+  /** The members that are known to hold all of a file. */
+  holdersOf(file: FileRef, members = this.keepers()): PubKey[] {
     const holders = this.#options.notes.holders.get(keyOf(file));
-    return holders === undefined ? [] : members.filter((member) => holders.has(toHex(member)));
+    if (holders === undefined) return [];
+    if (!this.#byHex.has(members)) this.#byHex.set(members, new Map(members.map((key) => [toHex(key), key])));
+    const byHex = this.#byHex.get(members)!;
+    return [...holders]
+      .sort()
+      .map((hex) => byHex.get(hex))
+      .filter((key) => key !== undefined);
   }
 
   /** The files that the state refers to, and that are complete here. */

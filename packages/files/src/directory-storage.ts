@@ -58,6 +58,10 @@ export class DirectoryStorage implements BlobStorage {
     }
   }
 
+  async has(name: string): Promise<boolean> {
+    return (await this.#read(stat(this.#path(name)))) !== undefined;
+  }
+
   write(name: string, bytes: Uint8Array): Promise<void> {
     const number = this.#writeCount++;
     const paths = { partial: this.#path(`${number}${PARTIAL}`), whole: this.#path(name) };
@@ -95,7 +99,11 @@ export class DirectoryStorage implements BlobStorage {
     await this.remove(OLD_NOTES);
   }
 
-  async #replace({ partial, whole }: { partial: string; whole: string }, bytes: Uint8Array): Promise<void> {
+  async #replace(
+    { partial, whole }: { partial: string; whole: string },
+    bytes: Uint8Array,
+    isRepeat = false,
+  ): Promise<void> {
     try {
       if (!this.#exists) await this.#create();
       const file = await open(partial, "w", 0o600);
@@ -107,8 +115,10 @@ export class DirectoryStorage implements BlobStorage {
       }
       await rename(partial, whole);
     } catch (error) {
+      const wasRemoved = !isRepeat && systemErrorName(error) === "ENOENT";
       this.#exists = false;
       await rm(partial, { force: true }).catch(() => undefined);
+      if (wasRemoved) return await this.#replace({ partial, whole }, bytes, true);
       throw this.#described(error, "write to");
     }
   }

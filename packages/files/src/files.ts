@@ -1,6 +1,14 @@
 /** The files of all stores of a node. Service. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, LatticeError, toHex, type Clock, type PubKey, type StoreId } from "@lattice/model";
+import {
+  equalBytes,
+  LatticeError,
+  toHex,
+  type Clock,
+  type FileRef,
+  type PubKey,
+  type StoreId,
+} from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import type { BlobStorage } from "./blob-storage.ts";
 import { storeClosed } from "./blobs.ts";
@@ -25,6 +33,7 @@ export interface FilesHost {
   readonly receipts: {
     isWithdrawn(store: Store): boolean;
     isAbsent(store: Store, member: PubKey): boolean;
+    isCertainlyAbsent(store: Store, member: PubKey): boolean;
   };
   readonly fetchModes: {
     of(store: Store): FetchMode;
@@ -75,13 +84,16 @@ export class Files {
   /** To be called when a store has opened. */
   add(store: Store): void {
     if (store.type.files === undefined) return;
-    store.useFileHolder(async (file, signal) =>
-      holdFile(await this.of(store), file, signal).then(
-        () => true,
-        (error: unknown) => (isLost(error) ? false : Promise.reject(error)),
-      ),
-    );
+    store.useFileHolder((file, signal) => this.hold(store, file, signal));
     void this.#open(store);
+  }
+
+  /** See `holdFile`. Returns false if no member online has the file. */
+  async hold(store: Store, file: FileRef, signal: AbortSignal | undefined): Promise<boolean> {
+    return await holdFile(await this.of(store), file, signal).then(
+      () => true,
+      (error: unknown) => (isLost(error) ? false : Promise.reject(error)),
+    );
   }
 
   /** See `StoreFiles.wake`. */
@@ -141,6 +153,8 @@ export class Files {
       fetchAlways: () => fetchModes.set(store, "always", { keepsBelow: true }),
       members: () => membership.peersOf(store),
       keepers: () => membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer)),
+      possibleHolders: () =>
+        membership.peersOf(store).filter((peer) => !receipts.isCertainlyAbsent(store, peer)),
       connected: () => connector.sessions(store).map(({ peer }) => peer),
       mayRead: (peer) => membership.mayRead(store, peer),
       connect: (signal) => {

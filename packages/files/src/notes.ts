@@ -37,13 +37,6 @@ export class Notes {
     else this.holders.get(file)?.delete(peer);
   }
 
-  /** Resolves when that is durable. */
-  async forgetHolders(file: string): Promise<void> {
-    const hadHolders = (this.holders.get(file)?.size ?? 0) > 0;
-    this.holders.delete(file);
-    if (hadHolders) await this.save();
-  }
-
   /** Writes only if something has changed. */
   save(): Promise<void> {
     const saving = this.#saving.then(() => this.#write());

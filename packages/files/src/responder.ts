@@ -41,12 +41,13 @@ export class Responder implements Served {
     // A file that the state does not refer to will be freed, so it does not count as held.
     const isKept = (): boolean => host.references().has(key) && !isReleasing(key);
     if (host.references().has(key)) notes.noteHolder(key, toHex(peer), holds);
-    onNoted();
+    await blobs.lookFor(file);
     if (vouch && isKept() && (await blobs.isComplete(file)))
       for await (const _ of blobs.reread(file)) yield Uint8Array.of(Answer.busy);
     const isComplete = await blobs.isComplete(file);
     if (isComplete) await blobs.flush();
-    if (isComplete && vouch) await notes.forgetHolders(key);
+    if (isComplete && vouch) notes.holders.delete(key);
+    onNoted();
     const isFull = keep && !isComplete && isKept() && !(await keeper.keep(file));
     const heldBytes = await blobs.heldBytes(file);
     // The last chunk may have arrived after the flush.

@@ -188,6 +188,11 @@ export class StoreFiles {
     return this.#blobs.sizes.size > 0 && !this.#host.isSettled();
   }
 
+  /** See `Dropper.entrusted`. */
+  entrusted(): Promise<Reference[]> {
+    return this.#dropper.entrusted();
+  }
+
   /** The files that would be lost with this copy, because no member vouches for them now. */
   async unvouched(signal?: AbortSignal): Promise<Reference[]> {
     const entrusted = await this.#dropper.entrusted();

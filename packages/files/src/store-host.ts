@@ -27,6 +27,8 @@ export interface StoreHost {
   members(): readonly PubKey[];
   /** The members, except those that are known not to have the store. */
   keepers(): readonly PubKey[];
+  /** The members, except those that certainly have no content of the store. */
+  possibleHolders(): readonly PubKey[];
   connected(): readonly PubKey[];
   mayRead(peer: PubKey): boolean;
   /** Tries once to connect to the other members. */

@@ -118,6 +118,7 @@ export class Holder {
       fetchMode: () => this.fetchMode,
       fetchAlways: async () => void (this.fetchMode = "always"),
       keepers: members,
+      possibleHolders: members,
       members,
       connected: members,
       mayRead: (peer) => members().some((key) => equalBytes(key, peer)),

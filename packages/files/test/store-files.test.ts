@@ -329,6 +329,15 @@ describe("checking", () => {
     expect(await ann.files.audit.check(NEVER)).toMatchObject({ intactCount: 1, repaired: [] });
   });
 
+  it("stops confirming a file whose folder is removed while the node runs, and fetches it again", async () => {
+    const { team, ann, ben, file } = await withFile();
+    await ben.read(file);
+    rmSync(ben.directory, { recursive: true });
+    const wish = { shortfall: ({ length }: readonly unknown[]) => Math.max(0, 1 - length), timeoutMs: 1e9 };
+    expect((await team.during(ann.files.spreader.spread([file], wish), POLL_MS / 20)).isDone).toBe(true);
+    expect(ben.blobNames()).toHaveLength(4);
+  });
+
   it("misses the whole folder, and tells that from files that were never here", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");

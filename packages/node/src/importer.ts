@@ -27,6 +27,8 @@ import { isAddressBook } from "@lattice/sync";
 import { mayWrite, Role } from "@lattice/systemstore";
 import type { Connector } from "./connector.ts";
 import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "./limits.ts";
+import { riskText } from "./custody/risk.ts";
+import { filePrefix, filePrefixes } from "./file-prefixes.ts";
 import { cutCreation } from "./members/cut-creation.ts";
 import type { Membership } from "./membership.ts";
 import type { Reach } from "./reach/reach.ts";
@@ -108,8 +110,23 @@ export class Importer {
       if (!target.tips.every(({ id }) => holds(store, id)))
         throw invalid(`some writes of ${labelOf(target)} are missing`);
       connector.retryNow(store);
+      notes.push(...(await this.#filesLeftOut(store, target)));
     }
     return { entry: catalog.entryOf(top)!, warnings: [...notes, ...this.#warningsAfter(header, top)] };
+  }
+
+  /** An earlier export may have brought only files, so that no missing write shows a gap in the chain. */
+  async #filesLeftOut(store: Store, { files: prefixes }: daemon.ExportedStore): Promise<string[]> {
+    const { catalog, files: all } = this.#options;
+    const files = prefixes.length === 0 ? undefined : await all?.ifUsed(store);
+    if (files === undefined) return [];
+    await store.rebuilt();
+    const named = filePrefixes(prefixes);
+    const { files: listed } = await files.status();
+    const lacked = listed.filter(({ file, isHere }) => !isHere && named.has(filePrefix(file)));
+    if (lacked.length === 0) return [];
+    const what = riskText({ path: catalog.pathOf(catalog.entryOf(store)!), kind: "files", files: lacked });
+    return [`this node lacks ${what}, which an earlier export contains: import all exports of the chain`];
   }
 
   #warningsAfter({ exporter }: daemon.ExportHeader, store: Store): string[] {

@@ -6,6 +6,7 @@ export type { OpenPart } from "./custody/family.ts";
 export { risksText, riskText, type Risk } from "./custody/risk.ts";
 export type { ExportedPart } from "./exporter.ts";
 export type { NodeEvent, NodeEventKind } from "./events.ts";
+export { FILE_PREFIX_BYTES, filePrefix, filePrefixes } from "./file-prefixes.ts";
 export type { NodeFigures, OpenStoreFigures, PeerFigures, StoreFigures } from "./figures.ts";
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./inventory.ts";
 export { conditionOf, type InviteCondition, type MadeInvite, type NewInvite } from "./invites.ts";

@@ -136,7 +136,7 @@ export class Lifecycle {
     if (risks.length === 0) return;
     const remedy = isOutside(root)
       ? 'this node is no longer a member, so it cannot ask: save them with "store export"'
-      : 'connect to a member that keeps the store and run "store wait 2", save them with "store export"';
+      : 'let a member that is online keep the store (see "store sync-children") and run "store wait 2", save them with "store export"';
     throw new LatticeError(
       "failed-precondition",
       `${risksText(risks)} may exist only on this node; ${remedy}, or add --force`,

@@ -382,7 +382,8 @@ export class NodeParts {
       this.events.publish({ kind: "peer-disconnected", text: `${name} has disconnected`, ...about });
     if (change !== "same") return;
     void this.peerStates.note(session);
-    void this.allowFiles(store);
+    // A write could fork the log of a copy that has met only empty ones.
+    if (!this.holdings.isBehind(store)) void this.allowFiles(store);
     this.events.publish({ kind: "synced", text: `in sync with ${name}`, ...about });
     void this.membership.endRecovery(store).catch(() => undefined);
   }

@@ -80,7 +80,7 @@ export class Upgrades {
 
   /**
    * Raises a store to the schema that its files need, if this node is an admin and all members support it. Writers can then
-   * store files while no admin is online. `newcomer` has not told its schemas yet, but is new enough. Never rejects.
+   * store files while no admin is online. `newcomer` has not told its schemas yet, but has the built-in types. Never rejects.
    */
   async allowFiles(store: Store, { newcomer }: { newcomer?: PubKey } = {}): Promise<void> {
     const { self, catalog, membership } = this.#options;
@@ -93,7 +93,7 @@ export class Upgrades {
       const root = catalog.rootOf(store)?.store;
       const isAgreed = root?.type === store.type && root.system.schemaNow() >= schema;
       const isReady = (peer: PubKey): boolean =>
-        (newcomer !== undefined && equalBytes(peer, newcomer)) ||
+        (newcomer !== undefined && equalBytes(peer, newcomer) && store.type.type.startsWith("core:")) ||
         this.#readiness(store, peer, { schema, level: 0 }) === "ready";
       if (isAgreed || membership.peersOf(store).every(isReady)) await store.raise({ schema });
     } catch {

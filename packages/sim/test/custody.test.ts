@@ -24,6 +24,7 @@ function scene(
     await team.finish(found(team, plan));
     await team.finish(of(team.people[0]!).create({ name: "photos", parent: "team" }));
     await team.finish(team.pause(3_000));
+    expect(team.people.map(({ machine }) => machine.stores().length)).toEqual(team.people.map(() => 2));
     await team.finish(play(team, ...(team.people as [Person, Person, Person])));
   });
 }
@@ -72,8 +73,8 @@ function revoke(admin: Person, member: Person, more = {}) {
   return of(admin).revoke({ ...TEAM, member: toHex(member.machine.key), ...more });
 }
 
-async function exported(person: Person) {
-  const parts = await allOf(of(person).export(TEAM));
+async function exported(person: Person, since?: Awaited<ReturnType<typeof verifyExport>>) {
+  const parts = await allOf(of(person).export({ ...TEAM, ...(since && { since }) }));
   return async function* file() {
     for (const { data } of parts) yield data;
   };
@@ -288,6 +289,54 @@ describe("removing a member", () => {
     3,
   );
 
+  scene(
+    "does not take an empty copy of a child for the real one",
+    async (team, ann, ben, cara) => {
+      await deletePhotos(cara);
+      await put(ann, "a");
+      await deletePhotos(ann);
+      await ben.stop();
+      await of(cara).syncChildren({ ...TEAM, pattern: "all" });
+      await team.pause(1_000);
+      await expect(revoke(ann, ben)).rejects.toThrow('only ben may hold the store "team/photos"');
+      expect((await verifyExport((await exported(cara))())).missing).toEqual([
+        expect.stringContaining("team/photos"),
+      ]);
+    },
+    3,
+  );
+
+  scene(
+    "first gets the writes that others have handed over to it",
+    async (_, ann, ben, cara) => {
+      await ann.stop();
+      await put(cara, "a");
+      await deletePhotos(cara);
+      await ann.start();
+      await revoke(ann, ben);
+      expect((await keys(ann).count({})).count).toBe(1n);
+    },
+    3,
+  );
+
+  scene(
+    "relies neither on a damaged copy nor on a member that is removed at the same time",
+    async (team, ann, ben, cara) => {
+      const files = [await putFile(ben, "cat"), await putFile(ben, "dog")];
+      await wait(ben, PHOTOS, ["cara"]);
+      cara.blobs
+        .of(cara.machine.node!.resolve("photos").row.id)
+        .set(toHex(files[0]!.hash), new Uint8Array(54));
+      await team.pause(100);
+      await Promise.all([revoke(ann, ben), revoke(ann, cara)]);
+      expect(await Promise.all(files.map((file) => read(ann, file)))).toEqual([
+        "content of cat",
+        "content of dog",
+      ]);
+    },
+    3,
+  );
+
   scene("tells it after a readmission that its work was cut", async (team, ann, ben) => {
     await goOffline(team, ben);
     await put(ben, "a");
@@ -341,6 +390,22 @@ describe("an export", () => {
     ]);
     const { warnings } = await importExport((await team.stranger()).client!, file());
     expect(warnings.slice(0, 2)).toEqual(missing.map((text) => `the export lacks ${text}`));
+  });
+
+  scene("that continues another one names the files of a link that was left out", async (team, ann, ben) => {
+    await putFile(ben, "cat");
+    await team.pause(100);
+    await ben.stop();
+    const first = await exported(ann);
+    await ben.start();
+    await team.pause(5_000);
+    const second = await exported(ann, await verifyExport(first()));
+    const third = await exported(ann, await verifyExport(second()));
+    const { client } = await team.stranger();
+    await importExport(client!, first());
+    expect((await importExport(client!, third())).warnings[0]).toContain(
+      'lacks 1 file in "team/photos" (cat)',
+    );
   });
 
   scene("restores a child on a node that does not want it", async (_, ann, ben) => {

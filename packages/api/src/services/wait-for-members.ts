@@ -35,6 +35,13 @@ export async function waitForMembers(
   if (request.dryRun) return { holders: [], warnings: [] };
   // It throws if the store cannot hold files.
   if (files.length > 0) await filesOf(node, store);
+  const { closed, absent } = request.oneWrite ? { closed: [], absent: [] } : node.familyOf(store);
+  const [unopened] = closed;
+  if (unopened !== undefined && quorum.count > 1)
+    throw new LatticeError(
+      "failed-precondition",
+      `the store "${unopened.path}" is not open: ${unopened.problem}`,
+    );
   const shortfall = (holders: readonly PubKey[]): number => quorum.count - heldCount(quorum, holders);
   const scope = request.oneWrite ? "write" : "family";
   const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
@@ -42,10 +49,18 @@ export async function waitForMembers(
   if (failed !== undefined) throw failureOf(node, failed, { quorum, isTop: failed.store === store });
   const hasAll = (key: PubKey): boolean =>
     parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
-  const absent = request.oneWrite ? [] : node.familyOf(store).absent;
   return {
     holders: parts[0]!.holders.filter(hasAll),
     warnings: [
+      ...parts.slice(1).flatMap(({ path, store: part }) =>
+        node.holdings
+          .of(part)
+          .members.filter(({ key, isAbsent }) => isAbsent && quorum.named.has(bytesKey(key)))
+          .map(
+            (member) =>
+              `${memberLabel(member)} does not keep "${path}", in which this node has no writes to wait for`,
+          ),
+      ),
       ...absent.map(({ path }) => `"${path}" is not on this node, so the wait does not cover it`),
       ...parts
         .filter(({ uncoveredFileCount }) => uncoveredFileCount > 0)

@@ -1,7 +1,7 @@
 /** Stands in for the files of a node, so that a page without any does not load their code. */
 import type { Files, FilesHost, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { LatticeError, type PubKey } from "@lattice/model";
+import { LatticeError, type FileRef, type PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import type { PageFiles } from "../files/index.ts";
 import { loadFiles } from "../load-files.ts";
@@ -56,7 +56,12 @@ export class LazyFiles implements Omit<Files, "restore"> {
 
   add(store: Store): void {
     this.#stores.add(store);
+    store.useFileHolder((file, signal) => this.hold(store, file, signal));
     this.#loaded?.add(store);
+  }
+
+  async hold(store: Store, file: FileRef, signal: AbortSignal | undefined): Promise<boolean> {
+    return await (await this.load()).hold(store, file, signal);
   }
 
   wake(store: Store, member?: PubKey): void {

@@ -21,7 +21,7 @@ import {
 import { joinOnce, type JoinRequest } from "./join-once.ts";
 import { LazyFiles } from "./lazy-files.ts";
 import { assertMember, callMethod, streamMethod, type MethodCall } from "./store-calls.ts";
-import { statusOf, watchStatus } from "./store-status.ts";
+import { failedAmong, statusOf, watchStatus } from "./store-status.ts";
 
 export interface MemberOptions {
   readonly lease: Lease;
@@ -142,8 +142,15 @@ async function untilConfirmed(node: Node, id: string, signal: AbortSignal): Prom
   for (;;) {
     const store = openedStore(node, id);
     await Promise.all(node.familyOf(store).open.map((part) => part.store.rebuilt()));
-    const { unconfirmedCount, onlyHereFileCount, closed } = await node.custody.report(store);
-    if (unconfirmedCount + onlyHereFileCount + closed.length === 0) return;
+    const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
+    const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
+    const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
+    if (failed !== undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        `"${failed.path}" cannot be confirmed: ${failed.problem}`,
+      );
+    if (unconfirmedCount + onlyHereFileCount === 0) return;
     assertMember(node, store);
     const parts = await node.custody.wait(store, {
       shortfall,

@@ -1,7 +1,7 @@
 /** Tells a page how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
 import { counted } from "@lattice/model";
-import type { Node, PartReport } from "@lattice/node";
+import type { CustodyReport, Node, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS, STATUS_IDLE_MS } from "../limits.ts";
 
 /** Covers the store and all stores below it. */
@@ -30,7 +30,7 @@ export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {
   const isInSync = (each: Store): boolean => node.livePeers(each).some((peer) => node.isInSync(each, peer));
   return {
     isOnline: node.livePeers(store).length > 0,
-    isInSync: closed.length === 0 && parts.every((part) => isInSync(part.store)),
+    isInSync: failedAmong(node, closed).length === 0 && parts.every((part) => isInSync(part.store)),
     unconfirmedCount,
     unconfirmedFileCount: onlyHereFileCount,
     membership: node.departures.stateOf(store)?.kind ?? "member",
@@ -40,10 +40,19 @@ export async function statusOf(node: Node, store: Store): Promise<StoreStatus> {
       ...parts.flatMap((part) =>
         problemsOf(node, part).map((text) => (part.store === store ? text : `${part.path}: ${text}`)),
       ),
-      ...closed.map(({ path, problem }) => `${path}: ${problem}`),
+      ...closed.map((part) =>
+        failedAmong(node, [part]).length > 0
+          ? `${part.path}: ${part.problem}`
+          : `${part.path} does not sync, and may have unconfirmed writes: pass its store type in the option types`,
+      ),
       (globalThis.isSecureContext as boolean | undefined) === false ? INSECURE : "",
     ].filter((text) => text !== ""),
   };
+}
+
+/** Leaves out the stores whose type this page has not loaded. They are the business of another page of the site. */
+export function failedAmong(node: Node, closed: CustodyReport["closed"]): CustodyReport["closed"] {
+  return closed.filter((part) => node.types.some(({ type }) => type === part.type));
 }
 
 function problemsOf(node: Node, { store, filesProblem, lostFileCount }: PartReport): string[] {

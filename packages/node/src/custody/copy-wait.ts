@@ -1,7 +1,7 @@
 /** Waits until enough members hold the writes of one store, and then its files, because a write is worth nothing without its file. */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { WaitLimit } from "../receipts/receipts.ts";
 
@@ -55,7 +55,7 @@ export class CopyWait {
 
   async run(): Promise<Waited> {
     const writers = await this.#writers(() => true);
-    if (this.#shortfall(writers) > 0) return this.#result(writers, { short: "writes" });
+    if (this.#hasWrites && this.#shortfall(writers) > 0) return this.#result(writers, { short: "writes" });
     const files = this.#shortfall([]) === 0 ? undefined : await this.#ports.files?.ifUsed(this.#store);
     return files === undefined ? this.#result(writers) : await this.#waitForFiles(files, writers);
   }
@@ -65,23 +65,28 @@ export class CopyWait {
     const { scope, files: named = [] } = this.#wish;
     const shortfall = (others: readonly PubKey[]): number => this.#shortfall(others);
     await this.#store.rebuilt();
+    if (scope === "family" && files.isUncounted) return this.#result([], { short: "files" });
     const referenced = scope === "family" ? files.referenced() : [];
     await copies.survey(referenced);
+    const keepers = copies.keepers();
     const covered = new Set([
       ...named,
       ...(scope === "family" ? await copies.here() : await copies.onlyHere()),
     ]);
     const wanted = [...covered].filter(
-      (file) => named.includes(file) || shortfall(copies.holdersOf(file)) > 0,
+      (file) => named.includes(file) || shortfall(copies.holdersOf(file, keepers)) > 0,
     );
     const spread =
       wanted.length === 0 ? undefined : await spreader.spread(wanted, { ...this.#limit(), shortfall });
     if (spread?.isDone === false) return this.#result(spread.holders, { short: "files", full: spread.full });
     const hasFiles = (key: PubKey): boolean =>
-      [...covered].every((file) => copies.holdersOf(file, [key]).length > 0);
+      covered.values().every((file) => copies.holdersOf(file, [key]).length > 0);
     // A member that has just fetched the files may not have confirmed the writes yet.
     const isLate = shortfall(spread?.holders.filter(hasFiles) ?? []) === 0;
-    const uncovered = referenced.filter((file) => !covered.has(file) && copies.holdersOf(file).length < 2);
+    const hashes = new Set(covered.values().map(({ hash }) => bytesKey(hash)));
+    const uncovered = referenced.filter(
+      (file) => !hashes.has(bytesKey(file.hash)) && copies.holdersOf(file, keepers).length < 2,
+    );
     const holders = isLate ? await this.#writers(hasFiles) : writers.filter(hasFiles);
     return this.#result(holders, { uncoveredFileCount: uncovered.length });
   }
@@ -92,7 +97,8 @@ export class CopyWait {
     const store = this.#store;
     const chosen = (keys: readonly PubKey[]): PubKey[] =>
       keys.filter((key) => !equalBytes(key, store.author) && test(key));
-    if (!this.#hasWrites) return chosen(holdings.of(store).members.map(({ key }) => key));
+    if (!this.#hasWrites)
+      return chosen(holdings.of(store).members.flatMap(({ key, isAbsent }) => (isAbsent ? [] : [key])));
     return chosen(
       await holdings.wait(store, (holders) => this.#shortfall(chosen(holders)) === 0, this.#limit()),
     );

@@ -93,15 +93,9 @@ export class Custody {
     await Promise.all(refreshing);
   }
 
-  /** Waits until enough members hold the data, or the time is up. Returns the top store first. */
+  /** Waits until enough members hold the data, or the time is up. Returns the open stores, the top one first. */
   async wait(top: Store, options: WaitOptions): Promise<(OpenPart & Waited)[]> {
-    const { open, closed } = familyOf(this.#options.catalog, top);
-    const [failed] = options.scope === "family" ? closed : [];
-    if (failed !== undefined)
-      throw new LatticeError(
-        "failed-precondition",
-        `the store "${failed.path}" is not open: ${failed.problem}`,
-      );
+    const { open } = familyOf(this.#options.catalog, top);
     const waiting = (options.scope === "family" ? open : open.slice(0, 1)).map(async (part) => {
       const wish = part.store === top ? { ...options, isTop: true } : { ...options, files: [], isTop: false };
       return { ...part, ...(await new CopyWait(part.store, wish, this.#options).run()) };

@@ -1,4 +1,4 @@
-/** A store and all stores below it that are not destroyed, whether this node has them or not. */
+/** A store and all stores below it, except destroyed children, whether this node has them or not. */
 import type { Store } from "@lattice/kernel";
 import type { Hash } from "@lattice/model";
 import { childrenOf } from "../child-stores.ts";
@@ -9,7 +9,7 @@ export interface Family {
   /** The top comes first. */
   readonly open: readonly OpenPart[];
   /** They have failed, and may hold anything. */
-  readonly closed: readonly { readonly path: string; readonly problem: string }[];
+  readonly closed: readonly { readonly path: string; readonly type: string; readonly problem: string }[];
   /** This node has nothing of them, and does not know what is below them. */
   readonly absent: readonly AbsentPart[];
 }
@@ -34,11 +34,11 @@ export function familyOf(catalog: StoreCatalog, top: Store): Family {
   };
   const visit = (entry: Entry, path: string): void => {
     const { row, store, problem } = entry;
-    if (store === undefined) family.closed.push({ path, problem });
+    if (store === undefined) family.closed.push({ path, type: row.type, problem });
     else family.open.push({ path, store });
     for (const child of childrenOf(entry, catalog)) {
       const { genesisHash } = child;
-      if (catalog.isDestroyed(genesisHash, row)) continue;
+      if (child.status === "destroyed") continue;
       if (hasBegun(child.entry)) visit(child.entry!, child.path);
       else if (store !== undefined) family.absent.push({ path: child.path, parent: store, genesisHash });
     }

@@ -61,24 +61,29 @@ export class Handover {
 
   /** Gets members to take what they lack, without withdrawing anything. Returns what is still at risk. */
   async offer(top: Store): Promise<Risk[]> {
-    const offering = familyOf(this.#options.catalog, top).open.map(
-      async ({ store, path }): Promise<Risk[]> => {
-        if (!(await this.#awaitReceipts(store, writesOf(store), undefined)))
-          return [{ path, kind: "writes" }];
-        const files = await this.#options.files?.ifUsed(store);
-        if (files === undefined) return [];
-        const wanted = await files.copies.unconfirmed(await files.copies.here(), { vouch: false });
-        const wish = {
-          shortfall: ({ length }: readonly PubKey[]) => Number(length === 0),
-          timeoutMs: HAND_OVER_MS,
-        };
-        if (wanted.length === 0 || (await files.spreader.spread(wanted, wish)).isDone) return [];
-        return [
-          { path, kind: "files", files: files.references().filter(({ file }) => wanted.includes(file)) },
-        ];
-      },
+    const { open, closed } = familyOf(this.#options.catalog, top);
+    const offered = await Promise.all(open.map((part) => this.#offer(part)));
+    return [...offered.flat(), ...closed.map(({ path }): Risk => ({ path, kind: "store" }))];
+  }
+
+  async #offer({ store, path }: OpenPart): Promise<Risk[]> {
+    if (!(await this.#awaitReceipts(store, writesOf(store), undefined))) return [{ path, kind: "writes" }];
+    const files = await this.#options.files?.ifUsed(store);
+    if (files === undefined) return [];
+    if (files.isUncounted) return [{ path, kind: "files", files: [] }];
+    const entrusted = await files.entrusted();
+    const wanted = new Set(
+      await files.copies.unconfirmed(
+        entrusted.map(({ file }) => file),
+        { vouch: false },
+      ),
     );
-    return (await Promise.all(offering)).flat();
+    const wish = {
+      shortfall: ({ length }: readonly PubKey[]) => Number(length === 0),
+      timeoutMs: HAND_OVER_MS,
+    };
+    if (wanted.size === 0 || (await files.spreader.spread([...wanted], wish)).isDone) return [];
+    return [{ path, kind: "files", files: entrusted.filter(({ file }) => wanted.has(file)) }];
   }
 
   async #ask(top: Entry, signal: AbortSignal | undefined): Promise<Risk[]> {

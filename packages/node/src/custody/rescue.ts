@@ -1,8 +1,10 @@
 /** Fetches what only one member holds, before that member is removed. Service. */
 import type { Files, Reference } from "@lattice/files";
-import type { Store } from "@lattice/kernel";
-import { bytesKey, type Clock, type PubKey } from "@lattice/model";
+import type { Store, Tip } from "@lattice/kernel";
+import { bytesKey, equalBytes, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import type { Connector } from "../connector.ts";
+import { CONFIRM_MS } from "../limits.ts";
+import type { Membership } from "../membership.ts";
 import { syncWithPeer } from "../peer-sync.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { Receipts } from "../receipts/receipts.ts";
@@ -17,6 +19,7 @@ export interface RescueOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly holdings: Holdings;
+  readonly membership: Membership;
   readonly connector: Connector;
   readonly receipts: Receipts;
   readonly handover: Handover;
@@ -37,6 +40,8 @@ interface Wish {
 
 export class Rescue {
   readonly #options: RescueOptions;
+  /** Two removals at once would each rely on the other member. */
+  #running: Promise<unknown> = Promise.resolve();
 
   constructor(options: RescueOptions) {
     this.#options = options;
@@ -46,30 +51,40 @@ export class Rescue {
   async plan(root: Store, wish: Wish): Promise<Risk[]> {
     const { open } = familyOf(this.#options.catalog, root);
     const ofFiles = await Promise.all(
-      open.map(async ({ store, path }) => filesRisk(path, await this.#filesAtRisk(store, wish))),
+      open.map(async ({ store, path }) =>
+        filesRisk(path, await this.#filesAtRisk(store, wish, { vouch: false })),
+      ),
     );
-    return [...this.#storesAtRisk(root), ...ofFiles.flat()];
+    return [...this.#storesAtRisk(root, wish), ...ofFiles.flat()];
   }
 
   /**
    * Fetches all that it can, and calls `remove` if nothing is left at risk. A child that this node does not keep is here
    * only for that time, unless nobody else has it.
    */
-  async run(root: Store, wish: Wish, remove: () => Promise<void>): Promise<Rescued> {
+  run(root: Store, wish: Wish, remove: () => Promise<void>): Promise<Rescued> {
+    const running = this.#running.then(() => this.#run(root, wish, remove));
+    this.#running = Promise.allSettled([running]);
+    return running;
+  }
+
+  async #run(root: Store, wish: Wish, remove: () => Promise<void>): Promise<Rescued> {
     const { catalog, stores, handover } = this.#options;
     const borrowed: Entry[] = [];
     const rescued: Rescued = { fetched: [], risks: [] };
     try {
       await this.#fetchStores(root, wish, borrowed);
       for (const part of familyOf(catalog, root).open) await this.#fetchFiles(part, wish, rescued);
-      rescued.risks.unshift(...this.#storesAtRisk(root));
+      rescued.risks.unshift(...this.#storesAtRisk(root, wish));
       if (rescued.risks.length === 0) await remove();
     } finally {
       for (const { row } of borrowed.toReversed()) {
         const entry = catalog.get(row.id);
         if (entry === undefined) continue;
-        const risks = await handover.release(entry, { letGo: () => stores.remove(catalog.subtree(entry)) });
-        if (risks.length > 0) rescued.fetched.push({ path: catalog.pathOf(entry), kind: "store" });
+        const letGo = (): Promise<void> => stores.remove(catalog.subtree(entry));
+        // The member is removed already, so an error here only leaves the copy.
+        const risks = await handover.release(entry, { letGo }).catch(() => undefined);
+        if (risks?.length !== 0) rescued.fetched.push({ path: catalog.pathOf(entry), kind: "store" });
       }
     }
     return rescued;
@@ -77,42 +92,46 @@ export class Rescue {
 
   /** Goes down level by level, because only a child knows its own children. */
   async #fetchStores(root: Store, wish: Wish, borrowed: Entry[]): Promise<void> {
-    const { catalog, stores, holdings } = this.#options;
+    const { catalog, stores, holdings, connector, clock } = this.#options;
+    const { member, signal } = wish;
     const tried = new Set<string>();
     const isNew = (hash: Uint8Array): boolean => tried.size < tried.add(bytesKey(hash)).size;
-    for (let count = -1; count < tried.size;) {
+    const borrow = async ({ parent, genesisHash }: AbsentPart): Promise<void> => {
+      const listed = parent.system.child(genesisHash);
+      if (listed === undefined || catalog.byGenesis(genesisHash) !== undefined) return;
+      const genesis = { body: listed.genesisBody, signature: listed.genesisSignature };
+      // After an error, it stays among the risks.
+      const entry = await stores.adopt(parent, genesis).catch(() => undefined);
+      if (entry !== undefined) borrowed.push(entry);
+    };
+    const sync = async (store: Store): Promise<void> => {
+      const online = connector.sessions(root).map(({ peer }) => peer);
+      const peers = online.filter((peer) => holdings.isBehind(store) || equalBytes(peer, member));
+      if (store !== root) connector.retrySoon(store);
+      await Promise.all(peers.map((peer) => syncWithPeer(store, peer, { clock, connector, signal })));
+    };
+    // This node may have started a moment ago.
+    connector.redial(member, { hasNewWay: false });
+    await withTimeout({ clock, timeoutMs: CONFIRM_MS, signal }, (over) =>
+      connector.attempt(root, member, over),
+    );
+    for (let count = -1; count < tried.size; signal.throwIfAborted()) {
       count = tried.size;
-      const borrow = async ({ parent, genesisHash }: AbsentPart): Promise<void> => {
-        const listed = parent.system.child(genesisHash);
-        if (listed === undefined) return;
-        const genesis = { body: listed.genesisBody, signature: listed.genesisSignature };
-        // It stays among the risks.
-        const entry = await stores.adopt(parent, genesis).catch(() => undefined);
-        if (entry?.store !== undefined) borrowed.push(entry);
-      };
       await Promise.all(
         familyOf(catalog, root)
           .absent.filter(({ genesisHash }) => isNew(genesisHash))
           .map(borrow),
       );
-      const behind = familyOf(catalog, root).open.filter(
-        ({ store }) => holdings.isBehind(store) && isNew(store.id),
+      await Promise.all(
+        familyOf(catalog, root)
+          .open.filter(({ store }) => isNew(store.id))
+          .map(({ store }) => sync(store)),
       );
-      await Promise.all(behind.map(({ store }) => this.#sync(root, store, wish)));
     }
   }
 
-  async #sync(root: Store, store: Store, { signal }: Wish): Promise<void> {
-    const { connector, clock } = this.#options;
-    connector.retryNow(store);
-    await Promise.all(
-      connector.sessions(root).map(({ peer }) => syncWithPeer(store, peer, { clock, connector, signal })),
-    );
-    signal.throwIfAborted();
-  }
-
   async #fetchFiles({ store, path }: OpenPart, wish: Wish, { fetched, risks }: Rescued): Promise<void> {
-    const wanted = await this.#filesAtRisk(store, wish);
+    const wanted = await this.#filesAtRisk(store, wish, { vouch: true });
     if (wanted.length === 0) return;
     const { fetcher } = await this.#options.files!.of(store);
     const left: Reference[] = [];
@@ -124,25 +143,54 @@ export class Rescue {
     risks.push(...filesRisk(path, left));
   }
 
-  #storesAtRisk(root: Store): Risk[] {
+  #storesAtRisk(root: Store, { member }: Wish): Risk[] {
     const { open, closed, absent } = familyOf(this.#options.catalog, root);
-    const empty = open.filter(({ store }) => this.#options.holdings.isBehind(store));
-    return [...absent, ...closed, ...empty].map(({ path }) => ({ path, kind: "store" }));
+    const { empty = [], begun = [] } = Object.groupBy(open, ({ store }) =>
+      this.#options.holdings.isBehind(store) ? "empty" : "begun",
+    );
+    return [
+      ...[...absent, ...closed, ...empty].map(({ path }): Risk => ({ path, kind: "store" })),
+      ...begun
+        .filter(({ store }) => this.#holdsAlone(store, member))
+        .map(({ path }): Risk => ({ path, kind: "writes" })),
+    ];
   }
 
-  /** The files that are not here, that no other member confirms now, and that the member does not deny. */
-  async #filesAtRisk(store: Store, { member, signal }: Wish): Promise<Reference[]> {
+  /** Whether the member's receipt names writes of others that no other member is known to have. Its own ones are cut. */
+  #holdsAlone(store: Store, member: PubKey): boolean {
+    const { membership, receipts } = this.#options;
+    const lacked = (receipts.of(store, member)?.tips ?? []).filter(
+      ({ author, id }) => !equalBytes(author, member) && !store.log.has(id),
+    );
+    if (lacked.length === 0) return false;
+    const others = membership
+      .peersOf(store)
+      .filter((peer) => !equalBytes(peer, member) && !receipts.isAbsent(store, peer));
+    const isHeldBy = (peer: PubKey, { author, seq }: Tip): boolean =>
+      equalBytes(peer, author) ||
+      receipts.of(store, peer)?.tips.some((tip) => equalBytes(tip.author, author) && tip.seq >= seq) === true;
+    return lacked.some((tip) => !others.some((peer) => isHeldBy(peer, tip)));
+  }
+
+  /** The files that are not here, that the member does not deny, and that no other member confirms now. */
+  async #filesAtRisk(
+    store: Store,
+    { member, signal }: Wish,
+    { vouch }: { vouch: boolean },
+  ): Promise<Reference[]> {
     const { files: all, connector, receipts } = this.#options;
-    if (all === undefined || store.type.files === undefined || receipts.isAbsent(store, member)) return [];
+    if (all === undefined || store.type.files === undefined || receipts.isCertainlyAbsent(store, member))
+      return [];
     await store.rebuilt();
     const files = await all.of(store);
     const { copies } = files;
     const references = files.references();
-    const here = new Set(await copies.here());
-    const absent = references.map(({ file }) => file).filter((file) => !here.has(file));
-    const rest = await copies.unconfirmed(absent, { vouch: false, except: member, signal });
-    const isAsked = rest.length > 0 && connector.session(store, member) !== undefined;
-    const atRisk = new Set(rest).difference(new Set(isAsked ? (await copies.ask(member, rest)).lacked : []));
+    const here = new Set((await copies.here()).map(({ hash }) => bytesKey(hash)));
+    const absent = references.map(({ file }) => file).filter(({ hash }) => !here.has(bytesKey(hash)));
+    const isAsked = absent.length > 0 && connector.session(store, member)?.isLive === true;
+    const denied = new Set(isAsked ? (await copies.ask(member, absent)).lacked : []);
+    const held = absent.filter((file) => !denied.has(file));
+    const atRisk = new Set(await copies.unconfirmed(held, { vouch, except: member, signal }));
     return references.filter(({ file }) => atRisk.has(file));
   }
 }

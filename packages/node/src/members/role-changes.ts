@@ -109,7 +109,7 @@ export class RoleChanges {
     const name = membership.labelOf(root, member);
     throw new LatticeError(
       "failed-precondition",
-      `only ${name} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online and this disk has room, or add --force`,
+      `only ${name} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or add --force`,
     );
   }
 

@@ -135,17 +135,22 @@ export class Holdings {
     return [...ownWrites(store), ...fitTips(store.durableTips()).filter(isOrphan)];
   }
 
-  /** Whether this node has just begun its copy of a child, and has not caught up with a member that may have it. */
+  /** Whether this node has just begun its copy of a child, and a member may have writes of it that have not arrived. */
   isBehind(store: Store): boolean {
-    const { catalog, connector, membership, receipts } = this.#options;
+    const { catalog, membership, receipts } = this.#options;
     const { log, author, parent } = store;
-    const isFresh = log.head.wseq === 1 && !equalBytes(log.at(1).intention.author, author);
-    if (parent === undefined || (!isFresh && catalog.entryOf(store)?.row.isReturning !== true)) return false;
-    if (connector.sessions(store).some(({ isLive }) => isLive)) return false;
-    const holders = membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer));
+    const row = catalog.entryOf(store)?.row;
+    if (parent === undefined || row === undefined || log.head.wseq > 1) return false;
+    const creator = log.at(1).intention.author;
+    const wasHere = row.isReturning === true || row.returnedMs !== undefined;
+    if (equalBytes(creator, author) && !wasHere) return false;
+    const holders = membership.peersOf(store).filter((peer) => !receipts.isCertainlyAbsent(store, peer));
     const isEmptyAt = (peer: PubKey): boolean =>
       receipts.of(store, peer)?.tips.every(({ seq }) => seq === 0) === true;
-    return holders.length > 0 && !(isFresh && holders.some(isEmptyAt));
+    const hasReceipt = (peer: PubKey): boolean => receipts.of(store, peer) !== undefined;
+    // An empty copy says little, because its member may be as far behind. That of the creator says more.
+    const isCreatorHeard = holders.some((peer) => equalBytes(peer, creator) && hasReceipt(peer));
+    return !holders.filter((peer) => !isCreatorHeard || hasReceipt(peer)).every(isEmptyAt);
   }
 
   /** Whether this node has writes that no other member is known to hold. */

@@ -89,6 +89,11 @@ export class Receipts {
     );
   }
 
+  /** Like `isAbsent`, but not for a member that has had the store and only refuses: its copy may be closed for a repair. */
+  isCertainlyAbsent(store: Store, member: PubKey): boolean {
+    return this.isAbsent(store, member) && (this.of(store, member)?.tips.length ?? 0) === 0;
+  }
+
   /** To be called when a member refuses or accepts a session. A member that has deleted a store can only refuse. */
   noteAnswer(store: Store, member: PubKey, answer: "refused" | "accepted"): void {
     const refusals = this.#refusalsOf(store);
