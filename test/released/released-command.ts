@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
 const VERSION = "0.1.0";
@@ -13,11 +13,22 @@ const archive = resolve(
   process.env["LATTICE_RELEASED"] ?? `../shared/released/lattice-cli-${VERSION}.tgz`,
 );
 
+const secondArchive = join(dirname(archive), `a12e7a6/lattice-cli-${VERSION}.tgz`);
+
 export const isReleasedMissing = !existsSync(archive);
 
 /** Installs the package once per checkout. Returns the path of its program for `node`. */
 export function releasedCommand(): string {
-  const folder = join(root, "node_modules/.cache", `lattice-${VERSION}`);
+  return installed(archive, `lattice-${VERSION}`);
+}
+
+/** The same for the second release, the first one with files. */
+export function secondReleasedCommand(): string {
+  return installed(secondArchive, "lattice-a12e7a6");
+}
+
+function installed(file: string, name: string): string {
+  const folder = join(root, "node_modules/.cache", name);
   const program = join(folder, "node_modules/@lattice/cli/dist/lattice.js");
   if (existsSync(program)) return program;
   // A temporary folder, so that an interrupted run leaves nothing that looks complete.
@@ -26,7 +37,7 @@ export function releasedCommand(): string {
   const quiet = ["--no-audit", "--no-fund", "--no-package-lock", "--loglevel=error"];
   // Without a network, npm uses its cache or fails quickly.
   const flags = [...quiet, "--prefer-offline", "--fetch-retries=0"];
-  const { status, stderr } = spawnSync("npm", ["install", ...flags, "--prefix", fresh, archive], {
+  const { status, stderr } = spawnSync("npm", ["install", ...flags, "--prefix", fresh, file], {
     cwd: fresh,
     encoding: "utf8",
   });

@@ -130,9 +130,21 @@ describeInBrowser("pages that are members", () => {
       ann,
       `boss = await lattice.join("${admin}", { database: "admin" });
       const drafts = await boss.createChild("drafts");
-      await drafts.put("plan", "none"); await drafts.confirmed(); await drafts.close()`,
+      await drafts.put("plan", "none"); await boss.confirmed(); await drafts.close()`,
     );
     expect(await node.answer("get", "plan", "--store", "drafts")).toBe("none");
+  });
+
+  it("counts the writes of a child in the status of its root", async () => {
+    await run(ann, `drafts = await boss.child("drafts")`);
+    process.kill(node.pid!, "SIGSTOP");
+    const status = await run(
+      ann,
+      `await drafts.put("plan", "later"); await drafts.close(); return boss.status()`,
+    ).finally(() => process.kill(node.pid!, "SIGCONT"));
+    expect(status).toMatchObject({ unconfirmedCount: 1, isInSync: false });
+    await run(ann, "await boss.confirmed()");
+    expect(await node.answer("get", "plan", "--store", "drafts")).toBe("later");
   });
 
   it("reports a name that two children have, and ignores a destroyed one", async () => {

@@ -1,0 +1,91 @@
+/** A team shares a store with a child and files, removes a member, loses a disk, and loses nothing. */
+import { randomBytes } from "node:crypto";
+import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { expectRefusal, startNode, temporaryDirectory, withIdentityOf, type NodeProcess } from "./daemon.ts";
+import { eventually, SharedStore } from "./shared-store.ts";
+
+const CONTENT = randomBytes(600_000);
+
+async function team(count: number): Promise<{ folder: string; photo: string; stores: SharedStore[] }> {
+  const folder = temporaryDirectory();
+  const nodes = await Promise.all(Array.from({ length: count }, () => startNode()));
+  const stores = nodes.map((node) => new SharedStore(node, "team"));
+  for (const [at, node] of nodes.entries())
+    await node.answer("node", "set-name", ["ann", "ben", "cara"][at]!);
+  await stores[0]!.create();
+  for (const guest of stores.slice(1)) await stores[0]!.admit(guest);
+  await stores[0]!.answer("store wait all");
+  writeFileSync(join(folder, "photo"), CONTENT);
+  return { folder, photo: `@${join(folder, "photo")}`, stores };
+}
+
+async function expectPhoto(store: SharedStore): Promise<void> {
+  const copy = join(temporaryDirectory(), "copy");
+  await store.answer(`get cat --output ${copy}`);
+  expect(readFileSync(copy).equals(CONTENT)).toBe(true);
+}
+
+function chunksOf({ dataDirectory }: NodeProcess): string[] {
+  return globSync(join(dataDirectory, "stores/*/files/*"));
+}
+
+it("a backup restores the file that only a removed member had", async () => {
+  const { folder, photo, stores } = await team(3);
+  const [ann, ben, cara] = stores as [SharedStore, SharedStore, SharedStore];
+  await cara.deep.answer(`put cat ${photo}`);
+  await ann.deep.shows("store files", /cat/);
+  await cara.node.stop();
+
+  const backup = join(folder, "backup.lattice");
+  const incomplete = await ann.run(`store export ${backup}`);
+  expect([incomplete.code, existsSync(backup)]).toEqual([1, true]);
+  expect(incomplete.err).toContain('1 file in "team/team-child/team-deep" (cat)');
+  expect(await ann.answer(`store import --dry-run ${backup}`)).toContain("intact: incomplete export");
+  expect((await ann.run(`store export ${backup} --force`)).err).toContain("stays as it is");
+  expect((await ann.run(`store export ${backup} --force --accept-incomplete`)).code).toBe(0);
+  expectRefusal(await ann.run("peer revoke cara --yes"), "only cara may hold 1 file", "--force");
+
+  await cara.node.start();
+  await eventually(() => cara.answer("store wait ann --wait-timeout 1s").then(() => undefined));
+  await ann.deep.answer("store files --drop");
+  expect(chunksOf(ann.node)).toEqual([]);
+  expect(await ann.answer("peer revoke cara --dry-run")).toMatch(/at risk +1 file .*\(cat\)/);
+  expect(await ann.answer("peer revoke cara --yes")).toMatch(/fetched +1 file/);
+  await ann.answer(`store export ${backup} --force`);
+
+  await Promise.all([ann, ben, cara].map(({ node }) => node.kill()));
+  const back = new SharedStore(await withIdentityOf(ann.node), "team");
+  await back.node.answer("store", "import", backup);
+  await expectPhoto(back.deep);
+  expect(await back.answer("store verify")).toMatch(/file-count +1/);
+});
+
+it("the last copy of a child needs --force", async () => {
+  const [ann, ben] = (await team(2)).stores as [SharedStore, SharedStore];
+  await ann.child.answer("put a 1 --wait 2");
+  for (const each of [ann, ben]) await each.answer("store sync-children none");
+  await ben.child.answer("store delete --yes");
+  expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "ben does not keep this store");
+  expect(await ann.answer("store status")).toContain('ben does not keep "team/team-child"');
+  expectRefusal(await ann.child.run("store delete --yes"), 'some writes in "team/team-child"', "--force");
+  expect(await ann.child.answer("get a")).toBe("1");
+});
+
+it.each(["a damaged chunk", "no folder"])("verify and the doctor fail with %s", async (damage) => {
+  const { photo, stores } = await team(1);
+  const { node, child } = stores[0]!;
+  await child.answer(`put cat ${photo}`);
+  await node.stop();
+  const chunk = chunksOf(node).find((path) => readFileSync(path).length === CONTENT.length)!;
+  if (damage === "no folder") rmSync(join(chunk, ".."), { recursive: true });
+  else writeFileSync(chunk, Buffer.alloc(CONTENT.length));
+  await node.start();
+  for (const command of ["node doctor", "store verify"]) {
+    const { code, out } = await stores[0]!.run(command);
+    expect([code, out]).toEqual([1, expect.stringContaining("(cat): damaged or missing")]);
+  }
+  await child.answer(`put cat ${photo}`);
+  await stores[0]!.answer("store verify");
+});

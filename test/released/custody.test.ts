@@ -1,0 +1,63 @@
+/** Copies, files and backups together with both released versions. */
+import { randomBytes } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { expectRefusal, newNode, startNode, temporaryDirectory } from "../e2e/daemon.ts";
+import { eventually, SharedStore } from "../e2e/shared-store.ts";
+import { isReleasedMissing, releasedCommand, secondReleasedCommand } from "./released-command.ts";
+
+async function pairWith(program: string): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
+  const [ann, old] = [newNode(), newNode(undefined, {}, program)].map(
+    (node) => new SharedStore(node, "team"),
+  );
+  await Promise.all([ann!.node.start(), old!.node.start()]);
+  await old!.node.answer("node", "set-name", "eve");
+  await ann!.create();
+  await ann!.admit(old!);
+  await ann!.child.answer("put a 1");
+  await old!.child.shows("get a", /1/);
+  const path = join(temporaryDirectory(), "photo");
+  writeFileSync(path, randomBytes(600_000));
+  return { ann: ann!, old: old!, photo: `@${path}` };
+}
+
+describe.skipIf(isReleasedMissing)("beside a released node", () => {
+  it("the first release blocks the first file, and holds a child for a node that deletes it", async () => {
+    const { ann, old, photo } = await pairWith(releasedCommand());
+    expectRefusal(await ann.run(`put cat ${photo}`), "files need a newer Lattice on eve");
+    await ann.answer("store sync-children none");
+    await eventually(() => ann.child.answer("store delete --yes"));
+    expect(await old.child.answer("get a")).toBe("1");
+  });
+
+  it("the second release exchanges files, and stops counting once it has deleted a child", async () => {
+    const { ann, old, photo } = await pairWith(secondReleasedCommand());
+    await old.child.answer(`put cat ${photo} --wait 2`);
+    await ann.child.answer("store files --drop");
+    expect(await ann.child.answer("store files")).toMatch(/cat .* no +eve/);
+    await old.child.answer("delete cat --wait 2");
+    await ann.answer("store wait 2");
+    await old.answer("store sync-children none");
+    await old.child.answer("store delete --yes");
+    await ann.answer("store sync-children none");
+    expectRefusal(await ann.child.run("store delete --yes"), "may exist only on this node");
+    expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "eve does not keep this store");
+  });
+
+  it("a backup of the second release with a destroyed child restores the others", async () => {
+    const old = new SharedStore(newNode(undefined, {}, secondReleasedCommand()), "team");
+    await old.node.start();
+    await old.create();
+    await old.answer("store create zzz");
+    const last = new SharedStore(old.node, "zzz");
+    for (const store of [old.child, old.deep, last]) await store.answer("put a 1");
+    await old.child.answer("store destroy --yes");
+    const backup = join(temporaryDirectory(), "backup.lattice");
+    await old.answer(`store export ${backup}`);
+    const empty = await startNode();
+    await empty.answer("store", "import", backup);
+    expect(await new SharedStore(empty, "zzz").answer("get a")).toBe("1");
+    expect((await new SharedStore(empty, "team").child.run("get a")).code).toBe(1);
+  });
+});
