@@ -137,11 +137,11 @@ describeInBrowser("pages that are members", () => {
 
   it("counts the writes of a child in the status of its root", async () => {
     await run(ann, `drafts = await boss.child("drafts")`);
-    process.kill(node.pid!, "SIGSTOP");
+    process.kill(node.pid, "SIGSTOP");
     const status = await run(
       ann,
       `await drafts.put("plan", "later"); await drafts.close(); return boss.status()`,
-    ).finally(() => process.kill(node.pid!, "SIGCONT"));
+    ).finally(() => process.kill(node.pid, "SIGCONT"));
     expect(status).toMatchObject({ unconfirmedCount: 1, isInSync: false });
     await run(ann, "await boss.confirmed()");
     expect(await node.answer("get", "plan", "--store", "drafts")).toBe("later");
