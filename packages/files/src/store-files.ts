@@ -210,7 +210,9 @@ export class StoreFiles {
     this.#assertSettled();
     // It ends the protection of uploads that a write has named.
     await this.#collector.sweep();
-    return await this.#dropper.drop(isChosen, signal);
+    const dropped = await this.#dropper.drop(isChosen, signal);
+    this.#keeper.retry();
+    return dropped;
   }
 
   /** Frees what nothing refers to, without the grace period. Returns the number of bytes. */

@@ -269,6 +269,8 @@ describe("the reserve", () => {
     expect((await ben.files.status()).problem).toContain("the disk is almost full");
     await Promise.all([ben.read(file), ben.read(second)]);
     expect(await ben.files.copies.here()).toHaveLength(2);
+    await ben.files.drop(() => true, NEVER);
+    await expect.poll(async () => (await ben.files.status()).problem).toBe("");
   });
 
   it("is not announced to a sender that would take the answer for a fault", async () => {
