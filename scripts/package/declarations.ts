@@ -7,6 +7,8 @@ import { dirname, join, relative, sep } from "node:path";
 
 /** A comment of protobuf-ts that only repeats the declaration. They are half of the generated types. */
 const BARE_NOTE = /^ *\/\*\*\n *\* @generated [^\n]*\n *\*\/\n/gm;
+/** The same note at the end of a comment that says more. */
+const TRAILING_NOTE = /^ *\*\n *\* @generated [^\n]*\n/gm;
 const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")/g;
 const NAMES = /(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/g;
 /** Such as all messages of a .proto file. These are copied only if they are used, because they are large. */
@@ -70,7 +72,7 @@ export function copyDeclarations({ packages, entries, into }: CopyOptions): Read
         return `${before}${path.startsWith(".") ? path : `./${path}`}${after}`;
       });
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, forOlderTypeScript(own.replaceAll(BARE_NOTE, "")));
+    writeFileSync(target, forOlderTypeScript(own.replaceAll(BARE_NOTE, "").replaceAll(TRAILING_NOTE, "")));
   }
   return new Map(entries.map((entry) => [entry, placeOf(entry)]));
 }
