@@ -95,7 +95,9 @@ export class Upgrades {
       const isReady = (peer: PubKey): boolean =>
         (newcomer !== undefined && equalBytes(peer, newcomer) && store.type.type.startsWith("core:")) ||
         this.#readiness(store, peer, { schema, level: 0 }) === "ready";
-      if (isAgreed || membership.peersOf(store).every(isReady)) await store.raise({ schema });
+      // `raise` would date it ahead, and this node's next writes would win against later ones of others.
+      if (isAgreed || membership.peersOf(store).every(isReady))
+        await store.submitSystem({ oneofKind: "setSchema", setSchema: { schema } });
     } catch {
       // The store cannot be written now. The next sync or upload tries again.
     }

@@ -1,7 +1,7 @@
 /** Who holds a store, its children and its files: one scene for each promise, through the API and in simulated time. */
 import { downloadFile, uploadFile, type LatticeClient } from "@lattice/api";
 import { importExport, verifyExport } from "@lattice/api/backup";
-import { equalBytes, toHex, utf8, type FileRef } from "@lattice/model";
+import { equalBytes, hlcToMs, toHex, utf8, type FileRef } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { disconnect } from "../src/life/mishaps.ts";
 import type { Person } from "../src/life/person.ts";
@@ -356,6 +356,14 @@ describe("removing a member", () => {
 });
 
 describe("files", () => {
+  scene("are allowed in a new child without dating its next writes ahead", async (_, ann) => {
+    await of(ann).create({ name: "scans", parent: "team" });
+    await put(ann, "a", "scans");
+    const [latest] = (await of(ann).history({ store: "scans", limit: 1 })).intentions;
+    expect((await of(ann).status({ store: "scans" })).schema).toBe(2);
+    expect(hlcToMs(latest!.timestamp)).toBeLessThanOrEqual(ann.machine.clock!.now());
+  });
+
   scene("work for a writer in a new child while no admin is online", async (team, ann, ben) => {
     await of(ann).create({ name: "scans", parent: "photos" });
     await team.pause(100);
