@@ -222,7 +222,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
     await expectSame();
 
     await run([third, LATTICE], [first, LATTICE]);
-    while (!(await cluster.answer("status")).endsWith("\ncluster version 2"));
+    while (!(await cluster.answer("status")).endsWith("\ncluster version 3"));
 
     // After a kill, the state on disk is older than the cluster version, which the member then learns from
     // the log or its peers.
@@ -235,7 +235,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
       await member.ended();
       expect(member.ending).toBe(1);
       expect(member.output.slice(printed)).toMatch(
-        /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 2/,
+        /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 3/,
       );
       await run([member, LATTICE]);
       await expectSame();
@@ -286,7 +286,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
     const { run, expectSame } = await underLoad(cluster);
     await run([first, LATTICE]);
     await expectSame();
-    await run([second, LATTICE], [third, LATTICE], [first, released]);
+    await run([second, LATTICE], [first, released]);
     await expectSame();
     const [theirs, ours] = await playAuth(cluster.addresses);
     expect(ours).toBe(theirs);

@@ -18,8 +18,9 @@ import { decodeRequest, encodeRequest, RequestKind } from "./request.ts";
  *
  *   2  an op raises the schema of its store; a store remembers the layout of its rows; members count leases down;
  *      the status of a member needs a login; the steps of an import from etcd
+ *   3  large changes share blocks of the history
  */
-export const LATEST_VERSION = 2;
+export const LATEST_VERSION = 3;
 export const FIRST_VERSION = 1;
 
 /** Longer than a store name may be, so that no store can have it. */

@@ -131,16 +131,16 @@ describe("a snapshot", () => {
   it("of an earlier version starts a cluster that rises by itself", async () => {
     await restore(await save(1));
     const seat = await members.start("m2", { initial: undefined });
-    await untilVersion(members, 2);
+    await untilVersion(members, 3);
     await members.leader();
     expect(await valueOf(seat, "key")).toBe("kept");
   });
 
   it("of a later version is refused and changes nothing", async () => {
-    const file = await save(3);
+    const file = await save(4);
     for (let tries = 0; tries < 2; tries++)
       await expect(restore(file)).rejects.toThrow(
-        "the snapshot needs cluster version 3, and this Lattice supports only version 2: update Lattice",
+        "the snapshot needs cluster version 4, and this Lattice supports only version 3: update Lattice",
       );
   });
 });

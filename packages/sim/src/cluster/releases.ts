@@ -8,7 +8,7 @@ import type { Prng } from "../prng.ts";
 /** The earlier release supports only cluster version 1 and cannot report its version. */
 export type Release = "earlier" | "current";
 
-export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 1, current: 2 };
+export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 1, current: 3 };
 /** The call that the earlier release does not have. */
 export const VERSION_METHOD = "raft.version";
 
