@@ -5,6 +5,7 @@ import { versionOf } from "@lattice/testkit/clusters";
 import { contestantNames, isContestant, startContestant, type Contestant } from "./cluster/contestant.ts";
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
+import { measureLarge, reportLarge } from "./cluster/large.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
 import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
@@ -58,6 +59,11 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
       if (wants("failover") && Number(values.members) >= 3) await reportFailover([first, second], extent);
       if (wants("footprint")) await reportFootprint([first, second], extent);
       if (wants("lists")) await reportAllLists([first, second], extent);
+      if (wants("large")) {
+        const keyCount = Math.round(300_000 * extent.share);
+        const options = { keyCount, chosen: values.rows };
+        reportLarge(names, [await measureLarge(first, options), await measureLarge(second, options)]);
+      }
     } finally {
       for (const { cluster } of contestants) await cluster.end();
     }

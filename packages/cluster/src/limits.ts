@@ -15,6 +15,10 @@ export const SHORT_RANGE_BYTES = 64 << 10;
 export const HELD_RANGE_BYTES = 1 << 20;
 /** The size of such a part. */
 export const RANGE_PART_BYTES = 64 << 10;
+/** As in etcd. Only a transaction or a range can have a response this large. */
+export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
+/** Keys or ids in one part of an answer about leases. */
+export const LEASE_ITEMS_PER_PART = 1_000;
 /** etcd's `--max-txn-ops`. */
 export const TXN_OPS_MAX = 128;
 /** A higher `--max-txn-ops` allows this many elements for each: 5 for a compare and both branches, and some spare. */

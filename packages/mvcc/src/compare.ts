@@ -1,9 +1,10 @@
 /** Evaluates the conditions of a transaction. */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { compareBytes } from "@lattice/model";
-import { keyRange } from "./key-range.ts";
+import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { decodeKeyValue, EMPTY, NO_LEASE } from "./key-value.ts";
 import type { Reading, Version } from "./reading.ts";
+import type { Pace, Steps } from "./steps.ts";
 
 const { Compare_CompareResult: CompareResult, Compare_CompareTarget: CompareTarget } = etcdserverpb;
 
@@ -13,20 +14,38 @@ type Compared = Pick<Version, "createRevision" | "modRevision" | "version" | "le
 
 const ABSENT: Compared = { createRevision: 0, modRevision: 0, version: 0, lease: NO_LEASE };
 
-/** On a range, a condition must hold for every key, or for a missing key if the range is empty. */
-export function holds(reading: Reading, compare: Compare): boolean {
-  const range = keyRange(compare);
-  if (range.bounds === undefined) {
-    const row = reading.row(range.key);
-    const version = row && reading.versionAt(range.key, row, reading.revision);
-    return version === undefined ? holdsForNone(compare) : holdsFor(reading, compare, version);
-  }
+export interface Comparing {
+  /** Returns the current state. */
+  readonly open: () => Reading;
+  readonly revision: number;
+  readonly pace: Pace;
+}
+
+/**
+ * On a range, a condition must hold for every key, or for a missing key if the range is empty. Returns undefined
+ * if the revision is compacted meanwhile.
+ */
+export function* holds({ open, revision, pace }: Comparing, compare: Compare): Steps<boolean | undefined> {
   let isEmpty = true;
-  for (const [key, row] of reading.rows(range)) {
-    const version = reading.versionAt(key, row, reading.revision);
-    if (version === undefined) continue;
-    isEmpty = false;
-    if (!holdsFor(reading, compare, version)) return false;
+  let rest: KeyRange | undefined = keyRange(compare);
+  while (rest !== undefined) {
+    if (pace.takePause()) yield;
+    const reading = open();
+    if (revision < reading.compactRevision) return undefined;
+    const range: KeyRange = rest;
+    rest = undefined;
+    pace.spend(1);
+    for (const [key, row] of reading.rowsOf(range)) {
+      const version = reading.versionAt(key, row, revision);
+      const keyValue =
+        version && compare.target === CompareTarget.VALUE ? reading.keyValueOf(version) : EMPTY;
+      pace.spend(1, keyValue.length);
+      if (version !== undefined && !holdsFor(compare, version, keyValue)) return false;
+      isEmpty &&= version === undefined;
+      if (range.bounds === undefined || pace.keysLeft > 1) continue;
+      rest = rangeAfter(range, key);
+      break;
+    }
   }
   return !isEmpty || holdsForNone(compare);
 }
@@ -35,10 +54,10 @@ function holdsForNone(compare: Compare): boolean {
   return compare.target !== CompareTarget.VALUE && isResult(compare.result, orderOf(ABSENT, compare));
 }
 
-function holdsFor(reading: Reading, compare: Compare, version: Version): boolean {
+function holdsFor(compare: Compare, version: Version, keyValue: Uint8Array): boolean {
   const order =
     compare.target === CompareTarget.VALUE
-      ? compareBytes(decodeKeyValue(reading.keyValueOf(version)).value, valueIn(compare))
+      ? compareBytes(decodeKeyValue(keyValue).value, valueIn(compare))
       : orderOf(version, compare);
   return isResult(compare.result, order);
 }

@@ -22,6 +22,8 @@ export function* eventsFrom(
   let revision = from - 1;
   let events: KeyEvent[] = [];
   for (const change of changesFrom(reading.history, { main: from, sub: 0 })) {
+    // A long request is partly written.
+    if (change.main > reading.revision) break;
     if (change.main > revision) {
       if (revision >= from) yield { revision, events };
       revision = change.main;

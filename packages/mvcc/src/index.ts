@@ -1,4 +1,4 @@
-export { KeySpace, type WriteOptions } from "./key-space.ts";
+export { KeySpace, type WriteOptions, type WritePause } from "./key-space.ts";
 export type { KeySpaceWriter } from "./writer.ts";
 export { isInRange, keyRange, type KeyRange } from "./key-range.ts";
 export type { KeyEvent } from "./key-event.ts";
@@ -6,6 +6,10 @@ export type { RevisionEvents } from "./events.ts";
 export type { KeySpaceHash } from "./hash.ts";
 export type { LeaseRow } from "./leases.ts";
 export { LongRange } from "./long-range.ts";
+export { isLongResponse, type MaybeLong } from "./long-response.ts";
+export type { Forecast } from "./forecast.ts";
+export type { Held } from "./request-reads.ts";
+export { finish, type Steps } from "./steps.ts";
 export type { RangeResult } from "./range.ts";
 export { keyOf } from "./key-value.ts";
 export { verifyChange, type StoredChange } from "./stored-change.ts";

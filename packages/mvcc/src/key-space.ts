@@ -4,25 +4,38 @@
  * long range still has to read.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
+import type { CheckpointedStorage } from "@lattice/storage";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
+import { Forecast } from "./forecast.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
 import { changesFrom, type TailMemory } from "./history.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
+import { leaseKeysInSteps } from "./lease-keys.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
 import { LongRange } from "./long-range.ts";
 import { LongRanges } from "./long-ranges.ts";
-import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from "./range.ts";
+import { range, rangeInSteps, rangeResponse, type RangeResult } from "./range.ts";
+import { readTxn } from "./read-txn.ts";
 import { Readings } from "./readings.ts";
 import { readState } from "./state.ts";
+import { finish, Pace, type Steps } from "./steps.ts";
 import type { StoredChange } from "./stored-change.ts";
 import { STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
-import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
 import { KeySpaceWriter } from "./writer.ts";
 
 export interface WriteOptions {
   /** Called for every change, in order, before the transaction ends. */
   readonly onEvent?: (event: KeyEvent) => void;
+  /** The length of a step. Results do not depend on it. Default: a few milliseconds. */
+  readonly keysPerStep?: number | undefined;
+}
+
+/** A pause of `KeySpace.writeInSteps`. */
+export interface WritePause {
+  /** Returns undefined unless a request is partly executed, and it is known what it will change. */
+  readonly forecast: () => Forecast | undefined;
 }
 
 export class KeySpace {
@@ -54,15 +67,47 @@ export class KeySpace {
 
   /** Runs `body` within a transaction of the storage. Until it returns, read only through the writer. */
   write<T>(tables: WritableTables, body: (writer: KeySpaceWriter) => T, options: WriteOptions = {}): T {
-    const writer = new KeySpaceWriter(tables, {
-      onEvent: options.onEvent,
-      findBefore: this.#findBefore,
-      longRanges: this.#longRanges,
-      tailMemory: this.#tailMemory,
-    });
+    const writer = this.#newWriter(tables, options);
     const result = body(writer);
     writer.end();
     return result;
+  }
+
+  /**
+   * Runs each step of `body` in a transaction of its own. In between, the key space can be read: it shows the
+   * requests that are complete. Nothing else may write, and checkpoints wait until the end. If it ends early after
+   * a pause, the earlier steps remain, and the storage makes no more checkpoints.
+   */
+  *writeInSteps<T>(
+    storage: Pick<CheckpointedStorage, "transaction" | "holdCheckpoints">,
+    body: (writer: KeySpaceWriter, tables: WritableTables) => Steps<T>,
+    options: WriteOptions = {},
+  ): Generator<WritePause, T> {
+    let writer: KeySpaceWriter | undefined;
+    let steps: Steps<T> | undefined;
+    const runStep = (tables: WritableTables): IteratorResult<void, T> => {
+      writer ??= this.#newWriter(tables, options);
+      const step = (steps ??= body(writer, tables)).next();
+      writer.end();
+      return step;
+    };
+    let step = storage.transaction(runStep);
+    if (step.done === true) return step.value;
+    const forecast = (): Forecast | undefined => {
+      const { pending } = writer!;
+      return pending && Forecast.after(pending, this.#tables);
+    };
+    const whole = Promise.withResolvers<void>();
+    storage.holdCheckpoints(whole.promise);
+    try {
+      for (; step.done !== true; step = storage.transaction(runStep)) yield { forecast };
+      whole.resolve();
+      return step.value;
+    } finally {
+      whole.promise.catch(() => {});
+      // This has no effect after the last step.
+      whole.reject(new LatticeError("internal", "the state has only a part of a request"));
+    }
   }
 
   range(request: etcdserverpb.RangeRequest): etcdserverpb.RangeResponse | EtcdError {
@@ -92,17 +137,19 @@ export class KeySpace {
 
   /** For read-only transactions. */
   readTxn(request: etcdserverpb.TxnRequest): etcdserverpb.TxnResponse | EtcdError {
-    const reading = this.#readings.current();
-    const path = pathOf(reading, request);
-    const refusal = findRefusal(path, (each) => refuseRange(reading, each));
-    if (refusal !== undefined) return refusal;
-    return walk(path, {
-      reading,
-      perform: (each) =>
-        each.oneofKind === "requestRange"
-          ? { oneofKind: "responseRange", responseRange: readInTxn(reading, each.requestRange) }
-          : { oneofKind: undefined },
-    });
+    return finish(this.readTxnInSteps(request, Infinity));
+  }
+
+  /**
+   * Like `rangeInSteps`: all conditions and ranges see the revision at which it started. Key-values beyond
+   * `heldBytesMax` are not in the response itself; see `MaybeLong`.
+   */
+  readTxnInSteps(
+    request: etcdserverpb.TxnRequest,
+    heldBytesMax: number,
+  ): Steps<etcdserverpb.TxnResponse | EtcdError> {
+    const open = () => this.#readings.current();
+    return readTxn(request, { open, longRanges: this.#longRanges, pace: new Pace() }, heldBytesMax);
   }
 
   /**
@@ -129,12 +176,19 @@ export class KeySpace {
     return new Leases(this.#tables).get(id);
   }
 
-  leases(): Iterable<LeaseRow> {
-    return new Leases(this.#tables).all();
+  /** Starts behind the lease `after`, if that is given. */
+  leases(after?: bigint): Iterable<LeaseRow> {
+    return new Leases(this.#tables).all(after);
   }
 
-  leaseKeys(id: bigint): Iterable<Uint8Array> {
-    return new Leases(this.#tables).keysOf(id);
+  /** In ascending order, starting at `from`. During a pause of a write, it shows the part that is done. */
+  leaseKeys(id: bigint, from?: Uint8Array): Iterable<Uint8Array> {
+    return new Leases(this.#tables).keysOf(id, from);
+  }
+
+  /** Returns the keys at the revision at which it started, with writes possible in between. */
+  leaseKeysInSteps(id: bigint): Steps<Uint8Array[]> {
+    return leaseKeysInSteps({ open: () => this.#readings.current(), leases: new Leases(this.#tables), id });
   }
 
   /**
@@ -148,6 +202,16 @@ export class KeySpace {
   /** In steps of one or two milliseconds, with writes possible in between. */
   hashInSteps(revision: number): Generator<void, KeySpaceHash | EtcdError> {
     return hashInSteps(() => this.#readings.current(), revision);
+  }
+
+  #newWriter(tables: WritableTables, { onEvent, keysPerStep }: WriteOptions): KeySpaceWriter {
+    return new KeySpaceWriter(tables, {
+      onEvent,
+      findBefore: this.#findBefore,
+      longRanges: this.#longRanges,
+      tailMemory: this.#tailMemory,
+      pace: new Pace(keysPerStep),
+    });
   }
 
   readonly #findBefore: FindBefore = (revision, previous) =>

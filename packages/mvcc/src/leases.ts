@@ -35,18 +35,18 @@ export class Leases {
     return value && decodeLease(id, value);
   }
 
-  /** The order is the same on every member. */
-  *all(): Generator<LeaseRow> {
-    for (const [key, value] of this.#leases.range())
+  /** The order is the same on every member. Starts behind the lease `after`, if that is given. */
+  *all(after?: bigint): Generator<LeaseRow> {
+    for (const [key, value] of this.#leases.range(after === undefined ? {} : { gt: idBytes(after) }))
       yield decodeLease(BigInt.asIntN(64, readU64be(key)), value);
   }
 
-  /** In ascending order. */
-  *keysOf(id: bigint): Generator<Uint8Array> {
-    const prefix = idBytes(id);
+  /** In ascending order, starting at the key `from`. */
+  *keysOf(id: bigint, from: Uint8Array = EMPTY): Generator<Uint8Array> {
+    const start = concatBytes(idBytes(id), from);
     const end = idBytes(id + 1n);
     // Ids are sorted as unsigned numbers, so -1 is the greatest.
-    for (const [key] of this.#keys.range(id === -1n ? { gte: prefix } : { gte: prefix, lt: end })) {
+    for (const [key] of this.#keys.range(id === -1n ? { gte: start } : { gte: start, lt: end })) {
       yield key.subarray(ID_BYTES);
     }
   }

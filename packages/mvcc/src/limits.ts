@@ -32,8 +32,14 @@ export const BYTES_PER_STEP = 256 << 10;
 export const KEPT_BYTES_MAX = 64 << 20;
 /** Blocks hashed in one step. */
 export const BLOCKS_PER_STEP = 100;
-/** A large range is deleted in portions, so that it does not have to fit in memory. */
-export const KEYS_PER_DELETE = 1_000;
+/** Keys that a transaction or a batch of writes handles in one step, which takes a few milliseconds. */
+export const KEYS_PER_PAUSE = 1_000;
+/** Copying this many bytes takes about as long as handling a key. */
+export const BYTES_PER_KEY = 1_024;
+/** The rows that a forecast keeps in memory. */
+export const FORECAST_BYTES_MAX = 32 << 20;
+/** There is no forecast after a request with more deletes, because it would check each of them for each key. */
+export const FORECAST_DELETES_MAX = 128;
 
 /** For a piece of a dump. */
 export const PIECE_BYTES_MAX = 256 << 10;

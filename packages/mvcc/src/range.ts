@@ -7,7 +7,7 @@
  *  3. Equal versions are in ascending order of their keys.
  */
 import { EtcdError, etcdserverpb, type mvccpb } from "@lattice/etcd-proto";
-import { assert, compareBytes } from "@lattice/model";
+import { compareBytes } from "@lattice/model";
 import { FoundKeyValues } from "./found-key-values.ts";
 import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { decodeKeyValue, encodeKeyValue, toMessage } from "./key-value.ts";
@@ -15,6 +15,7 @@ import { BYTES_PER_STEP, KEYS_IN_FIRST_STEP, KEYS_PER_STEP } from "./limits.ts";
 import { LongRange } from "./long-range.ts";
 import { withoutValue, type Reading, type Version } from "./reading.ts";
 import { responseHeader } from "./response-header.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
 
 const { RangeRequest_SortOrder: SortOrder, RangeRequest_SortTarget: SortTarget } = etcdserverpb;
 
@@ -59,13 +60,6 @@ function revisionOf(reading: Reading, wanted: bigint): number | EtcdError {
   if (wanted > BigInt(reading.revision)) return EtcdError.of("futureRev");
   const revision = wanted <= 0n ? reading.revision : Number(wanted);
   return revision < reading.compactRevision ? EtcdError.of("compacted") : revision;
-}
-
-/** The transaction has already checked that this read is possible. */
-export function readInTxn(reading: Reading, request: RangeRequest): etcdserverpb.RangeResponse {
-  const result = range(reading, request);
-  assert(!(result instanceof EtcdError), "reads of a transaction were checked before");
-  return rangeResponse(result);
 }
 
 export function rangeResponse(result: RangeResult): etcdserverpb.RangeResponse {
@@ -156,7 +150,10 @@ class RangeRead {
       if (!(yield* this.#pause())) return undefined;
       rest = this.#findSome(rest);
     }
-    for (const version of sorted(this.#versions, this.#request)) {
+    const versions = yield* sorted(this.#versions, this.#request);
+    // The sort has paused if there were this many.
+    if (versions.length > KEYS_PER_STEP && !(yield* this.#pause())) return undefined;
+    for (const version of versions) {
       this.#take(version);
       if (this.#isStepOver() && !(yield* this.#pause())) return undefined;
     }
@@ -241,11 +238,11 @@ function isWithinBounds({ modRevision, createRevision }: Version, request: Range
 }
 
 /** `versions` are in the order of their keys. */
-function sorted(versions: Version[], { sortOrder, sortTarget }: RangeRequest): Version[] {
+function* sorted(versions: Version[], { sortOrder, sortTarget }: RangeRequest): Generator<void, Version[]> {
   if (sortTarget === SortTarget.KEY) return sortOrder === SortOrder.DESCEND ? versions.reverse() : versions;
   const compare = comparisons[sortTarget];
   if (compare === undefined) return versions;
-  return versions.sort(sortOrder === SortOrder.DESCEND ? (a, b) => compare(b, a) : compare);
+  return yield* sortInSteps(versions, sortOrder === SortOrder.DESCEND ? (a, b) => compare(b, a) : compare);
 }
 
 const comparisons: Readonly<Partial<Record<number, (a: Version, b: Version) => number>>> = {

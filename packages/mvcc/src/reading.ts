@@ -57,6 +57,13 @@ export class Reading {
     for (const [key, bytes] of this.#keys.range(bounds)) yield [key, decodeKeyRow(bytes)];
   }
 
+  /** Like `rows`, also for a single key. */
+  rowsOf(range: KeyRange): Iterable<readonly [key: Uint8Array, row: KeyRow]> {
+    if (range.bounds !== undefined) return this.rows(range);
+    const row = range.key.length === 0 ? undefined : this.row(range.key);
+    return row === undefined ? [] : [[range.key, row]];
+  }
+
   /** Returns undefined if the key did not exist. The revision must not be compacted. */
   versionAt(key: Uint8Array, row: KeyRow, revision: number): Version | undefined {
     const { last } = row;

@@ -3,9 +3,10 @@
  * transactions. Then all operations on the chosen path are checked: first the puts, then the reads.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
-import { holds } from "./compare.ts";
+import { holds, type Comparing } from "./compare.ts";
 import type { Reading } from "./reading.ts";
 import { responseHeader } from "./response-header.ts";
+import type { Pace, Steps } from "./steps.ts";
 
 type Request = etcdserverpb.RequestOp["request"];
 type Response = etcdserverpb.ResponseOp["response"];
@@ -21,16 +22,27 @@ interface TxnStep {
   readonly path: TxnPath | undefined;
 }
 
-export function pathOf(reading: Reading, request: etcdserverpb.TxnRequest): TxnPath {
-  const succeeded = request.compare.every((compare) => holds(reading, compare));
-  const steps = (succeeded ? request.success : request.failure).map((operation): TxnStep => {
-    const { request: each } = operation;
-    return {
-      request: each,
-      path: each.oneofKind === "requestTxn" ? pathOf(reading, each.requestTxn) : undefined,
-    };
-  });
+/** Returns undefined if the revision is compacted meanwhile. */
+export function* pathOf(comparing: Comparing, request: etcdserverpb.TxnRequest): Steps<TxnPath | undefined> {
+  let succeeded: boolean | undefined = true;
+  for (const compare of request.compare) succeeded &&= yield* holds(comparing, compare);
+  if (succeeded === undefined) return undefined;
+  const steps: TxnStep[] = [];
+  for (const { request: each } of succeeded ? request.success : request.failure) {
+    const isNested = each.oneofKind === "requestTxn";
+    const path = isNested ? yield* pathOf(comparing, each.requestTxn) : undefined;
+    if (isNested && path === undefined) return undefined;
+    steps.push({ request: each, path });
+  }
   return { succeeded, steps };
+}
+
+/** Includes those of nested transactions. */
+export function* operationsOf({ steps }: TxnPath): Generator<Request> {
+  for (const { request, path } of steps) {
+    if (path === undefined) yield request;
+    else yield* operationsOf(path);
+  }
 }
 
 export function findRefusal(
@@ -48,7 +60,10 @@ export function findRefusal(
  * Checks a read within a transaction. Unlike in a single read, a revision below the compacted one is refused
  * even if it is negative.
  */
-export function refuseRange(reading: Reading, request: Request): EtcdError | undefined {
+export function refuseRange(
+  reading: Pick<Reading, "revision" | "compactRevision">,
+  request: Request,
+): EtcdError | undefined {
   if (request.oneofKind !== "requestRange") return undefined;
   const { revision } = request.requestRange;
   if (revision === 0n) return undefined;
@@ -56,26 +71,32 @@ export function refuseRange(reading: Reading, request: Request): EtcdError | und
   return revision < BigInt(reading.compactRevision) ? EtcdError.of("compacted") : undefined;
 }
 
-/** `perform` executes everything except nested transactions. */
-export function walk(path: TxnPath, walking: Walking): etcdserverpb.TxnResponse {
-  const responses = walkSteps(path, walking);
-  return { header: responseHeader(walking.reading.revision), succeeded: path.succeeded, responses };
+/** `perform` executes everything except nested transactions. If it returns undefined, so does this. */
+export function* walk(
+  { steps }: TxnPath,
+  pace: Pace,
+  perform: (request: Request) => Steps<Response | undefined>,
+): Steps<etcdserverpb.ResponseOp[] | undefined> {
+  const responses: etcdserverpb.ResponseOp[] = [];
+  for (const { request, path } of steps) {
+    if (pace.takePause()) yield;
+    let response: Response | undefined;
+    if (path === undefined) response = yield* perform(request);
+    else {
+      const nested = yield* walk(path, pace, perform);
+      // Like in etcd, the response of a nested transaction has no revision.
+      response = nested && { oneofKind: "responseTxn", responseTxn: txnResponse(path, nested, 0) };
+    }
+    if (response === undefined) return undefined;
+    responses.push({ response });
+  }
+  return responses;
 }
 
-interface Walking {
-  readonly reading: Reading;
-  readonly perform: (request: Request) => Response;
-}
-
-/** Like in etcd, the response of a nested transaction has no revision. */
-function walkSteps({ steps }: TxnPath, walking: Walking): etcdserverpb.ResponseOp[] {
-  return steps.map(({ request, path }) => {
-    if (path === undefined) return { response: walking.perform(request) };
-    const responseTxn = {
-      header: responseHeader(0),
-      succeeded: path.succeeded,
-      responses: walkSteps(path, walking),
-    };
-    return { response: { oneofKind: "responseTxn", responseTxn } };
-  });
+export function txnResponse(
+  { succeeded }: TxnPath,
+  responses: etcdserverpb.ResponseOp[],
+  revision: number,
+): etcdserverpb.TxnResponse {
+  return { header: responseHeader(revision), succeeded, responses };
 }

@@ -1,9 +1,11 @@
 /**
- * Executes requests on a key space, one at a time, within a transaction of the storage.
+ * Executes requests on a key space, one at a time, within transactions of the storage.
  *
  *  1. Each request that changes something gets its own revision, one more than the last. Other requests get none.
  *  2. A request is either executed, or refused with etcd's error before it has changed anything.
  *  3. The result depends only on the requests and their order, not on how they are distributed over transactions.
+ *  4. A long request may pause, and go on in a later transaction. Readers do not see it meanwhile, because the stored
+ *     revision rises only at its end.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { Table } from "@lattice/storage";
@@ -13,17 +15,19 @@ import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { encodeKeyRow, nextLinks, type KeyRow } from "./key-row.ts";
 import { decodeKeyValue, EMPTY, NO_LEASE, type KeyValue } from "./key-value.ts";
 import { LeasesWriter, type LeaseRow } from "./leases.ts";
-import { CHANGE_BYTES_MAX, KEY_BYTES_MAX, KEYS_PER_DELETE, LEASE_TTL_MAX_S } from "./limits.ts";
+import { CHANGE_BYTES_MAX, KEY_BYTES_MAX, LEASE_TTL_MAX_S } from "./limits.ts";
 import type { LongRanges } from "./long-ranges.ts";
-import { messageOf, readInTxn } from "./range.ts";
+import { messageOf } from "./range.ts";
 import type { Place } from "./place.ts";
 import { Reading } from "./reading.ts";
+import { RequestReads, type Held, type RequestReadsOptions } from "./request-reads.ts";
 import { responseHeader } from "./response-header.ts";
 import { FIRST_STATE, readState, writeState, type State } from "./state.ts";
+import { finish, type Pace, type Steps } from "./steps.ts";
 import type { StoredChange } from "./stored-change.ts";
 import { sweep } from "./sweep.ts";
 import { HISTORY_TABLE, KEYS_TABLE, LEASE_KEYS_TABLE, STATE_TABLE, type WritableTables } from "./tables.ts";
-import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
+import { findRefusal, operationsOf, pathOf, refuseRange, txnResponse, walk } from "./txn-path.ts";
 
 type PutRequest = etcdserverpb.PutRequest;
 type DeleteRangeRequest = etcdserverpb.DeleteRangeRequest;
@@ -37,6 +41,15 @@ export interface WriterOptions {
   readonly findBefore: FindBefore;
   readonly longRanges: LongRanges;
   readonly tailMemory: TailMemory;
+  readonly pace: Pace;
+}
+
+/** A request that has passed its checks and is being executed. */
+export interface PendingRequest {
+  readonly operations: Iterable<Operation>;
+  /** The lease that it revokes. */
+  readonly revoked?: bigint;
+  readonly hasChanged: boolean;
 }
 
 interface LeaseCheckpoint {
@@ -52,10 +65,12 @@ export class KeySpaceWriter {
   readonly #history: HistoryWriter;
   readonly #leases: LeasesWriter;
   readonly #reading: Reading;
+  readonly #readOptions: RequestReadsOptions;
   #state: Omit<State, "revision" | "tailMain" | "tailSub">;
   #revision: number;
   /** In the current request. */
   #changeCount = 0;
+  #describePending: (() => Omit<PendingRequest, "hasChanged">) | undefined;
   /** The puts of this writer whose key did not exist. */
   createdKeyCount = 0;
 
@@ -72,6 +87,17 @@ export class KeySpaceWriter {
     this.#revision = revision;
     this.#history = new HistoryWriter(tables(HISTORY_TABLE), { main, sub }, options.tailMemory);
     this.#reading = new Reading({ keys: this.#keys, history: this.#history, revision, compactRevision });
+    this.#readOptions = readOptionsOf(this.#reading, options);
+  }
+
+  /** Callers add their own work to it, and pause between requests when it says so. */
+  get pace(): Pace {
+    return this.#options.pace;
+  }
+
+  /** Set during a pause within a request, unless that is still comparing. */
+  get pending(): PendingRequest | undefined {
+    return this.#describePending && { ...this.#describePending(), hasChanged: this.#changeCount > 0 };
   }
 
   get revision(): number {
@@ -99,22 +125,36 @@ export class KeySpaceWriter {
   }
 
   deleteRange(request: DeleteRangeRequest): etcdserverpb.DeleteRangeResponse {
-    const response = this.#deleteRange(request);
+    return finish(this.deleteRangeInSteps(request, Infinity));
+  }
+
+  *deleteRangeInSteps(request: DeleteRangeRequest, held: Held): Steps<etcdserverpb.DeleteRangeResponse> {
+    this.#describePending = () => ({
+      operations: [{ oneofKind: "requestDeleteRange", requestDeleteRange: request }],
+    });
+    const response = yield* this.#deleteRange(request, new RequestReads(this.#readOptions, held));
     this.#endRequest();
     return response;
   }
 
   /** The caller must have checked that no key is put twice and that no operation is empty. */
   txn(request: TxnRequest): etcdserverpb.TxnResponse | EtcdError {
-    const reading = this.#reading;
-    const path = pathOf(reading, request);
+    return finish(this.txnInSteps(request, Infinity));
+  }
+
+  *txnInSteps(request: TxnRequest, held: Held): Steps<etcdserverpb.TxnResponse | EtcdError> {
+    const { open, pace } = this.#readOptions;
+    // No compaction comes between the steps of a writer.
+    const path = (yield* pathOf({ open, pace, revision: this.#revision }, request))!;
     const refusal =
       findRefusal(path, (each) => this.#refusePutIn(each)) ??
-      findRefusal(path, (each) => refuseRange(reading, each));
+      findRefusal(path, (each) => refuseRange(this.#reading, each));
     if (refusal !== undefined) return refusal;
-    const response = walk(path, { reading, perform: (each) => this.#perform(each) });
+    this.#describePending = () => ({ operations: operationsOf(path) });
+    const reads = new RequestReads(this.#readOptions, held);
+    const responses = (yield* walk(path, pace, (each) => this.#perform(each, reads)))!;
     this.#endRequest();
-    return response;
+    return txnResponse(path, responses, this.#revision);
   }
 
   /** `sweep` removes the compacted changes. */
@@ -141,6 +181,7 @@ export class KeySpaceWriter {
    */
   sweep(changesMax: number): boolean {
     if (!this.#state.isSweeping) return false;
+    this.pace.spend(changesMax);
     this.#history.settle();
     const onRemove = this.#options.longRanges.isEmpty ? undefined : this.#keepRemoved;
     this.#state = sweep(this.#state, { history: this.#history, keys: this.#keys, changesMax, onRemove });
@@ -157,11 +198,27 @@ export class KeySpaceWriter {
   }
 
   /** Also deletes its keys, in one revision. */
-  revokeLease({ id }: etcdserverpb.LeaseRevokeRequest): etcdserverpb.LeaseRevokeResponse | EtcdError {
+  revokeLease(request: etcdserverpb.LeaseRevokeRequest): etcdserverpb.LeaseRevokeResponse | EtcdError {
+    return finish(this.revokeLeaseInSteps(request));
+  }
+
+  *revokeLeaseInSteps({
+    id,
+  }: etcdserverpb.LeaseRevokeRequest): Steps<etcdserverpb.LeaseRevokeResponse | EtcdError> {
     if (!this.#leases.has(id)) return EtcdError.of("leaseNotFound");
-    for (const key of [...this.#leases.keysOf(id)]) {
-      const row = this.#reading.row(key);
-      if (row !== undefined && !row.isDeleted) this.#delete(key, row);
+    this.#describePending = () => ({ operations: [], revoked: id });
+    for (let from: Uint8Array | undefined = EMPTY; from !== undefined;) {
+      if (this.pace.takePause()) yield;
+      const keys: Uint8Array[] = this.#leases
+        .keysOf(id, from)
+        .take(this.pace.keysLeft + 1)
+        .toArray();
+      from = keys.length > this.pace.keysLeft ? keys.pop() : undefined;
+      this.pace.spend(2 * keys.length);
+      for (const key of keys) {
+        const row = this.#reading.row(key);
+        if (row !== undefined && !row.isDeleted) this.#delete(key, row);
+      }
     }
     this.#leases.remove(id);
     this.#endRequest();
@@ -170,6 +227,7 @@ export class KeySpaceWriter {
 
   /** Ignores leases that no longer exist. */
   checkpointLeases(checkpoints: readonly LeaseCheckpoint[]): void {
+    this.pace.spend(checkpoints.length);
     for (const { id, remainingSeconds } of checkpoints) {
       const lease = this.#leases.get(id);
       if (lease !== undefined) this.#leases.write({ ...lease, remainingSeconds });
@@ -227,8 +285,8 @@ export class KeySpaceWriter {
     return this.#leases.get(id);
   }
 
-  leaseKeys(id: bigint): Iterable<Uint8Array> {
-    return this.#leases.keysOf(id);
+  leaseKeys(id: bigint, from?: Uint8Array): Iterable<Uint8Array> {
+    return this.#leases.keysOf(id, from);
   }
 
   #refusePut(request: PutRequest, row: KeyRow | undefined): EtcdError | undefined {
@@ -247,6 +305,7 @@ export class KeySpaceWriter {
     const valueBefore = keyValueBefore === undefined ? EMPTY : decodeKeyValue(keyValueBefore).value;
     const value = ignoreValue ? valueBefore : request.value;
     const lease = ignoreLease ? (before?.lease ?? NO_LEASE) : request.lease;
+    this.pace.spend(1, value.length + valueBefore.length);
     const main = this.#mainRevision;
     const createRevision = before?.createRevision ?? main;
     const version = (before?.version ?? 0) + 1;
@@ -259,36 +318,32 @@ export class KeySpaceWriter {
     return prevKv && keyValueBefore ? { header, prevKv: messageOf(keyValueBefore) } : { header };
   }
 
-  #deleteRange(request: DeleteRangeRequest): etcdserverpb.DeleteRangeResponse {
-    const prevKvs: etcdserverpb.DeleteRangeResponse["prevKvs"] = [];
+  *#deleteRange(request: DeleteRangeRequest, reads: RequestReads): Steps<etcdserverpb.DeleteRangeResponse> {
+    const previous = request.prevKv ? yield* reads.previous(request.key, request.rangeEnd) : undefined;
     let deleted = 0;
-    let rest: KeyRange | undefined = keyRange(request);
-    while (rest !== undefined) {
-      const found = this.#findSome(rest);
-      for (const [key, row] of found) {
-        if (request.prevKv) prevKvs.push(messageOf(this.#reading.changeAt(row.last).keyValue));
+    for (let rest: KeyRange | undefined = keyRange(request); rest !== undefined;) {
+      if (this.pace.takePause()) yield;
+      const rows = this.#someRows(rest);
+      const isAll: boolean = rest.bounds === undefined || rows.length < this.pace.keysLeft;
+      rest = isAll ? undefined : rangeAfter(rest, rows.at(-1)![0]);
+      this.pace.spend(rows.length || 1);
+      for (const [key, row] of rows) {
+        if (row.isDeleted) continue;
         this.#delete(key, row);
+        deleted += 1;
       }
-      deleted += found.length;
-      rest = found.length < KEYS_PER_DELETE ? undefined : rangeAfter(rest, found.at(-1)![0]);
     }
-    return { header: responseHeader(this.#reading.revision), deleted: BigInt(deleted), prevKvs };
+    const header = responseHeader(this.#reading.revision);
+    const response = { header, deleted: BigInt(deleted), prevKvs: previous?.kvs ?? [] };
+    return previous?.long === undefined ? response : Object.assign(response, { long: previous.long });
   }
 
-  /** Returns up to KEYS_PER_DELETE existing keys. */
-  #findSome(range: KeyRange): (readonly [key: Uint8Array, row: KeyRow])[] {
-    const found: (readonly [Uint8Array, KeyRow])[] = [];
-    for (const entry of this.#rows(range)) {
-      if (!entry[1].isDeleted) found.push(entry);
-      if (found.length === KEYS_PER_DELETE) break;
-    }
-    return found;
-  }
-
-  #rows(range: KeyRange): Iterable<readonly [key: Uint8Array, row: KeyRow]> {
-    if (range.bounds !== undefined) return this.#reading.rows(range);
-    const row = range.key.length === 0 ? undefined : this.#reading.row(range.key);
-    return row === undefined ? [] : [[range.key, row]];
+  /** Returns as many rows as the step has room for, including those of deleted keys. */
+  #someRows(range: KeyRange): (readonly [key: Uint8Array, row: KeyRow])[] {
+    const { keysLeft } = this.pace;
+    const rows: (readonly [Uint8Array, KeyRow])[] = [];
+    for (const entry of this.#reading.rowsOf(range)) if (rows.push(entry) === keysLeft) break;
+    return rows;
   }
 
   #delete(key: Uint8Array, row: KeyRow): void {
@@ -303,25 +358,32 @@ export class KeySpaceWriter {
     return refuseSize(put) ?? refuseAbsent(put, this.#reading.row(put.key)) ?? this.#refuseLease(put);
   }
 
-  #perform(request: Operation): ResponseOp["response"] {
+  *#perform(request: Operation, reads: RequestReads): Steps<ResponseOp["response"]> {
     switch (request.oneofKind) {
       case "requestRange":
-        return { oneofKind: "responseRange", responseRange: readInTxn(this.#reading, request.requestRange) };
-      case "requestPut": {
-        const { requestPut } = request;
         return {
-          oneofKind: "responsePut",
-          responsePut: this.#put(requestPut, this.#reading.row(requestPut.key)),
+          oneofKind: "responseRange",
+          responseRange: (yield* reads.range(request.requestRange, this.#reading.revision))!,
         };
-      }
+      case "requestPut":
+        return { oneofKind: "responsePut", responsePut: yield* this.#putInTxn(request.requestPut, reads) };
       case "requestDeleteRange":
         return {
           oneofKind: "responseDeleteRange",
-          responseDeleteRange: this.#deleteRange(request.requestDeleteRange),
+          responseDeleteRange: yield* this.#deleteRange(request.requestDeleteRange, reads),
         };
       default:
         return { oneofKind: undefined };
     }
+  }
+
+  /** The previous values of many puts may be too large for memory. */
+  *#putInTxn(request: PutRequest, reads: RequestReads): Steps<etcdserverpb.PutResponse> {
+    const row = this.#reading.row(request.key);
+    if (!request.prevKv) return this.#put(request, row);
+    const { kvs, long } = yield* reads.previous(request.key);
+    const response = this.#put({ ...request, prevKv: false }, row);
+    return Object.assign(response, long && { long }, kvs[0] && { prevKv: kvs[0] });
   }
 
   readonly #keepRemoved = (place: Place, until: number): void => {
@@ -354,10 +416,16 @@ export class KeySpaceWriter {
   }
 
   #endRequest(): void {
+    this.#describePending = undefined;
     if (this.#changeCount === 0) return;
     this.#revision += 1;
     this.#changeCount = 0;
   }
+}
+
+/** A long response keeps these alive, so they must not refer to the writer. */
+function readOptionsOf(reading: Reading, { longRanges, pace }: WriterOptions): RequestReadsOptions {
+  return { open: () => reading, longRanges, pace };
 }
 
 function refuseSize({ key, value }: PutRequest): EtcdError | undefined {

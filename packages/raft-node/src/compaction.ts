@@ -15,12 +15,12 @@ import {
 } from "@lattice/raft";
 import type { Exclusive } from "./exclusive.ts";
 import type { Driver } from "./driver.ts";
-import { SNAPSHOT_BYTES, SNAPSHOT_RETRY_MS, TAIL_BYTES, TAIL_COUNT } from "./limits.ts";
+import { PENDING_BYTES_MAX, SNAPSHOT_BYTES, SNAPSHOT_RETRY_MS, TAIL_BYTES, TAIL_COUNT } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 export interface CompactionOptions {
-  readonly machine: Pick<StateMachine<unknown>, "applied" | "checkpoint">;
+  readonly machine: Pick<StateMachine<unknown>, "applied" | "checkpoint" | "pendingBytes">;
   /** Serializes checkpoints, views and installed snapshots. */
   readonly machineTurn: Exclusive;
   readonly clock: MonotonicClock;
@@ -51,7 +51,8 @@ export class Compaction {
     if (this.#isBusy) return;
     const { machine, snapshotCount, clock } = this.#options;
     const count = machine.applied.index - (driver.raft.snapshot?.index ?? NO_INDEX);
-    const isTime = count >= snapshotCount || (this.#bytes >= SNAPSHOT_BYTES && count > 0);
+    const isLarge = this.#bytes >= SNAPSHOT_BYTES || (machine.pendingBytes ?? 0) >= PENDING_BYTES_MAX;
+    const isTime = count >= snapshotCount || (isLarge && count > 0);
     if (!isTime || clock.nowMs() < this.#notBeforeMs) return;
     this.#isBusy = true;
     this.#bytes = 0;

@@ -21,7 +21,7 @@ export interface DriverPorts {
   /** Starts a turn: passes pending requests to Raft. */
   readonly enter: (raft: Raft) => void;
   readonly readsAnswered: (reads: readonly ReadResult[]) => void;
-  /** If it throws, the driver fails. */
+  /** Applies entries now or later, and tells Raft then. If it throws, the driver fails. */
   readonly apply: (entries: readonly Entry[]) => void;
   /** Ends a turn, in which Raft's state may have changed. */
   readonly leave: (raft: Raft) => void;
@@ -170,7 +170,6 @@ export class Driver {
     if (entries.length === 0) return;
     this.#ports.apply(entries);
     const { index } = entries.at(-1)!;
-    this.raft.applied(index);
     // Entries come in portions, so that other work can run in between.
     if (index < this.raft.commit) this.wake();
   }

@@ -4,8 +4,10 @@
 export const REQUEST_BYTES_MAX = 32 << 20;
 /** Requests share an entry up to this size. A larger one gets its own. */
 export const ENTRY_BYTES_MAX = 1 << 20;
-/** Entries applied at once. Nothing else runs meanwhile. */
+/** Entries given to the state machine at once. */
 export const APPLY_BYTES = 1 << 20;
+/** Queued requests whose results are computed ahead in one turn of the event loop. */
+export const FORESEEN_PER_STEP = 500;
 /** If more requests wait to be proposed, new ones are refused. */
 export const QUEUED_REQUESTS_MAX = 100_000;
 export const QUEUED_BYTES_MAX = 64 << 20;
@@ -19,6 +21,8 @@ export const SNAPSHOT_COUNT_DEFAULT = 10_000;
  * memory.
  */
 export const SNAPSHOT_BYTES = 4 << 20;
+/** The log is also compacted if the state machine has this much in memory, because a small request can change a lot. */
+export const PENDING_BYTES_MAX = 24 << 20;
 /** Kept before a snapshot for followers that are slightly behind. */
 export const TAIL_COUNT = 5000;
 export const TAIL_BYTES = 8 << 20;

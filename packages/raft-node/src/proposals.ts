@@ -145,6 +145,21 @@ export class Proposals<Result> {
     }
   }
 
+  /** Whether the request with the number `at` in an entry with these groups came from this process. */
+  awaits(groups: readonly RequestGroup[], at: number): boolean {
+    return this.#numberOf(groups, at) !== undefined;
+  }
+
+  /** Answers such a request before `applied` is called for its entry. Returns whether it was waiting. */
+  answerEarly(groups: readonly RequestGroup[], at: number, result: Result): boolean {
+    const number = this.#numberOf(groups, at);
+    const pending = number === undefined ? undefined : this.#proposed.take(number);
+    if (pending === undefined || pending.isSettled) return false;
+    pending.isSettled = true;
+    pending.resolve(result);
+    return true;
+  }
+
   /** An entry of this term is applied, so none of earlier terms can follow. */
   noteTerm(term: Term): void {
     if (term <= this.#termApplied) return;
@@ -345,6 +360,16 @@ export class Proposals<Result> {
     for (const [at, pending] of pendings.entries()) this.#proposed.set(first + at, pending);
     const requests = pendings.map(({ request }) => request);
     return { first, pendings, group: encodeGroup({ member, session, first, requests }) };
+  }
+
+  #numberOf(groups: readonly RequestGroup[], at: number): number | undefined {
+    let left = at;
+    for (const { member, session, first, requests } of groups) {
+      const isOwn = member === this.#options.member && session === this.#options.session;
+      if (left < requests.length) return isOwn ? first + left : undefined;
+      left -= requests.length;
+    }
+    return undefined;
   }
 
   #settle(group: RequestGroup, results: readonly Result[], from: number): void {

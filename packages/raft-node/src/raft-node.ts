@@ -8,7 +8,6 @@
  */
 import { LatticeError } from "@lattice/model";
 import {
-  EntryKind,
   isJoint,
   isMember,
   NOBODY,
@@ -16,7 +15,6 @@ import {
   PackWriter,
   Raft,
   term,
-  type Entry,
   type EntryId,
   type MemberId,
   type Membership,
@@ -29,9 +27,9 @@ import {
   type Term,
 } from "@lattice/raft";
 import type { CallHandler, CallOptions, HandleOptions, PeerNetwork, RefusedBecause } from "@lattice/raft-net";
+import { Applier, type QueuedEntry } from "./applier.ts";
 import { openOrBegin } from "./bootstrap.ts";
 import { ClusterVersion, type MemberVersion } from "./cluster-version.ts";
-import { committedOf } from "./committed.ts";
 import { Compaction } from "./compaction.ts";
 import { failure } from "./errors.ts";
 import { Exclusive } from "./exclusive.ts";
@@ -67,6 +65,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #clock: MonotonicClock;
   readonly #tickMs: number;
   readonly #proposals: Proposals<Result>;
+  readonly #applier: Applier<Result>;
   readonly #reads: ReadBarriers;
   readonly #changes: MembershipChanges;
   readonly #transfers: Transfers;
@@ -142,6 +141,16 @@ export class RaftNode<Result> implements AsyncDisposable {
       session: Math.floor(random() * 2 ** 48),
       forward: (leader, inTerm, group) => this.#forward(leader, inTerm, group),
     });
+    this.#applier = new Applier({
+      ...{ machine, clock, proposals: this.#proposals },
+      // The member that forwarded a request waits until it has applied the entry.
+      queued: ({ groups }) => {
+        for (const { member } of groups) this.#driver.hurry(member);
+      },
+      applied: (entries, results) => this.#applied(entries, results),
+      failed: (error) => this.#supervisor.fail(error),
+    });
+    const idle = async (): Promise<void> => await this.#applier.until(Infinity);
     this.#reads = new ReadBarriers(waiting);
     this.#changes = new MembershipChanges({ nowMs, timeoutMs });
     this.#transfers = new Transfers({ nowMs, timeoutMs: 2 * electionTimeoutMs });
@@ -163,7 +172,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#messages = { send, flush: () => network.flush() };
     const common = { machine, machineTurn: this.#machineTurn, clock };
     this.#sender = new SnapshotSender({ ...common, files, chunkBytesMax, electionTimeoutMs, send });
-    this.#receiver = new SnapshotReceiver({ ...common, files, adopted: (meta) => this.#adopted(meta) });
+    this.#receiver = new SnapshotReceiver({ ...common, files, idle, adopted: (meta) => this.#adopted(meta) });
     this.#compaction = new Compaction({
       ...common,
       snapshotCount: options.snapshotCount ?? SNAPSHOT_COUNT_DEFAULT,
@@ -181,7 +190,8 @@ export class RaftNode<Result> implements AsyncDisposable {
     if (options.isReplacement === true) this.#promotion = new SelfPromotion({ id, network, clock, signal });
     this.#supervisor = new DriverSupervisor({
       log,
-      openLog: options.openLog,
+      // The next Raft instance starts from the last applied entry.
+      openLog: () => idle().then(options.openLog),
       hasRoom: options.hasRoom,
       start: (from, failed) => this.#startDriver(from, failed),
       network: this.#messages,
@@ -224,6 +234,22 @@ export class RaftNode<Result> implements AsyncDisposable {
    */
   readBarrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     return this.#reads.add(signal);
+  }
+
+  /**
+   * Like `readBarrier`, but does not wait for long requests: the state machine has either applied or previewed
+   * every request that any member had answered before this call.
+   */
+  previewBarrier(): Promise<void> {
+    return this.#reads.add(undefined, true);
+  }
+
+  /**
+   * Waits until the state machine has applied an entry that it has previewed. Default: all requests that this member
+   * has answered, which a read without a barrier may have to wait for. Returns undefined if there is no need to wait.
+   */
+  caughtUp(index: number = this.#applier.answeredIndex): Promise<void> | undefined {
+    return this.#applier.until(index);
   }
 
   /**
@@ -299,7 +325,7 @@ export class RaftNode<Result> implements AsyncDisposable {
         steps: this.#receiver,
         enter: (each) => this.#enter(each),
         readsAnswered: (reads) => this.#reads.answered(reads, machine.applied.index),
-        apply: (entries) => this.#apply(entries),
+        apply: (entries) => this.#applier.add(entries),
         leave: () => this.#look(driver),
         sendChunk: (chunk) => this.#sender.send(driver, chunk),
         failed,
@@ -327,22 +353,19 @@ export class RaftNode<Result> implements AsyncDisposable {
     if (this.#promotion?.look(raft) === true) this.#promotion = undefined;
   }
 
-  #apply(entries: readonly Entry[]): void {
-    const groups = entries.map(({ kind, data }) => (kind === EntryKind.DATA ? decodeGroups(data) : []));
+  #applied(entries: readonly QueuedEntry[], results: readonly (readonly Result[])[]): void {
     const { machine } = this.#options;
-    const results = machine.apply(entries.map((entry, at) => committedOf(entry, groups[at]!)));
     let bytes = 0;
-    for (const [at, entry] of entries.entries()) {
+    for (const [at, { entry, groups }] of entries.entries()) {
       const id = { index: entry.index, term: entry.term };
-      this.#proposals.applied(entry.term, groups[at]!, results[at] ?? []);
-      // The member that forwarded the request waits until it has applied the entry.
-      for (const { member } of groups[at]!) this.#driver.hurry(member);
+      this.#proposals.applied(entry.term, groups, results[at] ?? []);
       this.#changes.applied(id, entry.membership);
       if (entry.membership !== undefined) this.#membershipApplied(entry.membership, id);
       bytes += entry.data.length;
     }
     this.#compaction.applied(bytes);
     this.#reads.applied(machine.applied.index);
+    this.#driver.raft.applied(entries.at(-1)!.entry.index);
   }
 
   #membershipApplied(membership: Membership, id: EntryId): void {
@@ -369,6 +392,7 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   #look(driver: Driver): void {
     const { raft } = driver;
+    this.#reads.queued(this.#applier.queuedIndex);
     this.#transfers.look(raft);
     this.#compaction.look(driver);
     this.#sender.look(driver);
@@ -438,6 +462,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#calls.abort();
     await this.#supervisor.stop();
     await this.#network.close();
+    await this.#applier.until(Infinity)?.catch(() => undefined);
     await this.#sender.close();
     await this.#receiver.forget();
     const { machine } = this.#options;

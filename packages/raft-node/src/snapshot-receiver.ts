@@ -21,6 +21,8 @@ export interface SnapshotReceiverOptions {
   readonly machine: Pick<StateMachine<unknown>, "stage" | "adopt">;
   readonly machineTurn: Exclusive;
   readonly files: SnapshotFiles;
+  /** Resolves when no entry is being applied. */
+  readonly idle: () => Promise<void>;
   /** The snapshot has replaced the state. */
   readonly adopted: (snapshot: SnapshotMeta) => void;
 }
@@ -52,7 +54,8 @@ export class SnapshotReceiver implements WriteSteps {
   };
 
   readonly adopt = async ({ install }: PersistentChange): Promise<void> => {
-    const { machine, machineTurn, adopted } = this.#options;
+    const { machine, machineTurn, idle, adopted } = this.#options;
+    await idle();
     await machineTurn.run(() => machine.adopt());
     await this.forget();
     adopted(install!);

@@ -7,9 +7,9 @@
  *     randomness; times are part of the requests.
  *  2. The state and `applied` change in one transaction. After a crash, the machine returns to some earlier `applied`, at or
  *     after the last completed `checkpoint`, and the entries after it are applied again.
- *  3. `apply` is synchronous. A request that cannot be carried out has an error as its result. If `apply` throws, the member
- *     fails.
- *  4. `stage` and `adopt` never run at the same time as each other or as `checkpoint`.
+ *  3. `apply` is synchronous, and so is each step of `applyInSteps`. A request that cannot be carried out has an error as
+ *     its result. If `apply` throws, the member fails.
+ *  4. `stage` and `adopt` never run at the same time as each other or as `checkpoint`. `adopt` never runs during a pause.
  *  5. Members may run different releases. If a release changes an outcome of `apply`, the change must depend on the cluster
  *     version, which rises once all members support it.
  */
@@ -41,10 +41,26 @@ export interface MachineVersions {
 export interface StateMachine<Result> {
   /** Its index is 0 at first. */
   readonly applied: EntryId;
+  /** The memory of the changes since the last checkpoint, if it can be much more than the size of their requests. */
+  readonly pendingBytes?: number;
   /** Omit it if there is only one version. */
   readonly versions?: MachineVersions | undefined;
   /** Applies entries in one transaction. Returns the results of each entry's requests. */
   apply(committed: readonly Committed[]): readonly (readonly Result[])[];
+  /**
+   * Used instead of `apply` if it exists, with the same results. It pauses every few milliseconds, also within a
+   * request, and the member goes on meanwhile. Readers must not see a part of a request, and a checkpoint must wait
+   * for the end, when `applied` changes. A result that `isAwaited` denies is thrown away, so it may be incomplete.
+   */
+  applyInSteps?(
+    committed: readonly Committed[],
+    isAwaited: (entry: EntryId, at: number) => boolean,
+  ): Iterator<ApplyPause<Result>, readonly (readonly Result[])[]>;
+  /**
+   * Called once for each request that has to wait for a pause. Returns its result if that depends on no state
+   * and readers cannot observe the request.
+   */
+  preview?(request: Uint8Array, entry: EntryId): Result | undefined;
   /**
    * Makes everything applied so far durable, possibly with newer entries, and returns the last durable one.
    * Rejects with `disk-full` if there is no space; the machine is then unchanged, and the call can be
@@ -65,6 +81,22 @@ export interface StateMachine<Result> {
   unstage(): Promise<void>;
   close(): Promise<void>;
 }
+
+export interface ApplyPause<Result> {
+  /** The results so far. The last list is that of the current entry, whose next request may be partly applied. */
+  readonly results: readonly (readonly Result[])[];
+  /** Starts a forecast of the requests after the partly applied one, if that is possible. */
+  readonly forecast: () => ResultForecast<Result> | undefined;
+}
+
+/**
+ * Computes the results that requests will have when they are applied. It is called for all of them in order, each
+ * before it is applied, until it returns "unknown". "skipped" is for a request that affects no other result.
+ */
+export type ResultForecast<Result> = (
+  request: Uint8Array,
+  entry: EntryId,
+) => { readonly result: Result } | "skipped" | "unknown";
 
 export interface StateView extends AsyncDisposable {
   readonly id: EntryId;

@@ -78,6 +78,10 @@ export class MemoryStorage implements CheckpointedStorage {
     return this.#transactor.flush();
   }
 
+  holdCheckpoints(whole: Promise<void>): void {
+    this.#transactor.hold = whole;
+  }
+
   defragment(): Promise<void> {
     return this.checkpoint();
   }

@@ -99,6 +99,11 @@ export interface CheckpointedStorage extends Storage {
    * nothing is lost: the disk has the previous checkpoint, and the call can be repeated.
    */
   checkpoint(): Promise<void>;
+  /**
+   * Joins the last transaction and the following ones: no checkpoint begins until `whole` resolves, not even one that
+   * was requested earlier. If it rejects, so do all checkpoints. The tables of a transaction also work in later ones.
+   */
+  holdCheckpoints(whole: Promise<void>): void;
   /** The approximate memory of all writes since the last checkpoint. It tells when the next one is due. */
   bytesPending(): number;
   size(): StorageSize;

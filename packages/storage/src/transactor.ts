@@ -37,6 +37,8 @@ export class Transactor<C extends Change> {
   #asked = 0;
   /** The error for transactions that were rolled back before their writers called `flush` (invariant 2). */
   #untold: LatticeError | undefined;
+  /** See `CheckpointedStorage.holdCheckpoints`. */
+  hold: Promise<void> | undefined;
 
   constructor(options: TransactorOptions<C>) {
     this.#options = options;
@@ -155,6 +157,10 @@ export class Transactor<C extends Change> {
   }
 
   async #commit(): Promise<void> {
+    for (let hold; (hold = this.hold);) {
+      await hold;
+      if (hold === this.hold) this.hold = undefined;
+    }
     if (this.#state === "closed") throw closedError();
     const asked = this.#asked;
     const sealed = this.#undo.end;

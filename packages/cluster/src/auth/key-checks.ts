@@ -12,8 +12,8 @@ import type { KeyRange } from "./permissions.ts";
 
 export interface KeyChecker {
   readonly auth: AuthState;
-  /** The keys attached to a lease. Empty if the lease does not exist. */
-  readonly leaseKeys: (lease: bigint) => Iterable<Uint8Array>;
+  /** The keys attached to a lease, in ascending order and starting at `from`. Empty if the lease does not exist. */
+  readonly leaseKeys: (lease: bigint, from: Uint8Array) => Iterable<Uint8Array>;
 }
 
 type Asker = RequestUser | undefined;
@@ -86,7 +86,7 @@ function refuseOperation(checker: KeyChecker, user: Asker, { request }: etcdserv
 
 /** Revoking a lease deletes its keys, and renewing it keeps them. */
 export function refuseLeaseRevoke({ auth, leaseKeys }: KeyChecker, user: Asker, lease: bigint): Refusal {
-  return refuse(auth, user, ({ keys }) => everyKey(leaseKeys(lease), (key) => keys.mayWrite(key)));
+  return refuse(auth, user, ({ keys }) => keys.mayWriteAll((from) => leaseKeys(lease, from)));
 }
 
 /** A user sees leases, or their keys, only with read permission for all of those keys. */
@@ -96,13 +96,8 @@ export function refuseLeasesShown(
   leases: readonly bigint[],
 ): Refusal {
   return refuse(auth, user, ({ keys }) =>
-    leases.every((lease) => everyKey(leaseKeys(lease), (key) => keys.mayRead(key))),
+    leases.every((lease) => keys.mayReadAll((from) => leaseKeys(lease, from))),
   );
-}
-
-function everyKey(keys: Iterable<Uint8Array>, isPermitted: (key: KeyRange) => boolean): boolean {
-  for (const key of keys) if (!isPermitted({ key, rangeEnd: SINGLE })) return false;
-  return true;
 }
 
 /** Permits any existing user, and everyone if authentication is disabled. */

@@ -17,6 +17,9 @@ export interface KeyRange {
   readonly rangeEnd: Uint8Array;
 }
 
+/** Lists keys in ascending order, starting at `from`. */
+export type SortedKeys = (from: Uint8Array) => Iterable<Uint8Array>;
+
 export class Permissions {
   readonly #read: KeyIntervals;
   readonly #write: KeyIntervals;
@@ -33,6 +36,14 @@ export class Permissions {
 
   mayWrite(range: KeyRange): boolean {
     return this.#write.cover(range);
+  }
+
+  mayReadAll(keys: SortedKeys): boolean {
+    return this.#read.coverAll(keys);
+  }
+
+  mayWriteAll(keys: SortedKeys): boolean {
+    return this.#write.coverAll(keys);
   }
 }
 
@@ -64,6 +75,18 @@ class KeyIntervals {
     const { begin, end } = intervalOf(range);
     const last = this.#lastFrom(begin);
     return last !== undefined && isBelow(begin, last.end) && !isAbove(end, last.end);
+  }
+
+  /** Looks at one key for each interval, however many keys there are. */
+  coverAll(keys: SortedKeys): boolean {
+    for (let from: Uint8Array | undefined = new Uint8Array(0); from !== undefined;) {
+      const [key]: Iterable<Uint8Array> = keys(from);
+      if (key === undefined) break;
+      const interval = this.#lastFrom(key);
+      if (interval === undefined || !isBelow(key, interval.end)) return false;
+      from = interval.end;
+    }
+    return true;
   }
 
   /** Returns the last interval that begins at or before `key`. */

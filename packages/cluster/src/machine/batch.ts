@@ -1,6 +1,6 @@
-/** Applies committed log entries in one transaction. */
+/** Applies committed log entries in steps. */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
-import type { KeyEvent, KeySpaceWriter, LeaseRow } from "@lattice/mvcc";
+import type { Held, KeyEvent, KeySpaceWriter, LeaseRow, Steps } from "@lattice/mvcc";
 import { isMember, memberId, type EntryId, type Membership } from "@lattice/raft";
 import { tooOld, type Committed } from "@lattice/raft-node";
 import type { Table } from "@lattice/storage";
@@ -19,6 +19,7 @@ import { stillImporting } from "../import/target/import-errors.ts";
 import { isUnderWay, readImport } from "../import/target/import-rows.ts";
 import { SWEPT_CHANGES_MAX } from "../limits.ts";
 import { hasPut } from "../services/check-kv-request.ts";
+import { ANSWER_BYTES_MAX } from "../sessions/limits.ts";
 import type { Sessions } from "../sessions/sessions.ts";
 import { applyStoreRequest, type StoreChange, type StoreTypes } from "../store/apply-store-request.ts";
 import type { StoreRequest } from "../store/store-request.ts";
@@ -38,8 +39,8 @@ export interface BatchParts {
   readonly sessions: Sessions;
   /** The cluster version before this batch. */
   readonly version: number;
-  /** Whether an import was under way before this batch. */
-  readonly isImporting: boolean;
+  /** Whether an import was under way before `changes`. */
+  readonly isImporting: () => boolean;
   /** The active alarms. */
   readonly alarms: readonly etcdserverpb.AlarmMember[];
   /** The store types that this member knows. */
@@ -57,10 +58,10 @@ export type LeaseChange =
 
 /** The changes of a batch, for those who must be notified. */
 export class BatchChanges {
-  readonly events: KeyEvent[] = [];
+  events: KeyEvent[] = [];
   /** In the order of the log. */
-  readonly leases: LeaseChange[] = [];
-  readonly stores: StoreChange[] = [];
+  leases: LeaseChange[] = [];
+  stores: StoreChange[] = [];
   /** The revision of the keys after the batch. */
   revision = 0;
   createdKeyCount = 0;
@@ -70,6 +71,28 @@ export class BatchChanges {
   /** An import has begun or ended. */
   isImportNew = false;
   hasCompacted = false;
+
+  /** Moves the changes of complete requests to a new object. `revision` must be up to date. */
+  takeComplete(): BatchChanges {
+    // Changes of members are announced again at the end, together with the applied entry.
+    const { events, revision, areMembersNew } = this;
+    const complete = Object.assign(new BatchChanges(), this);
+    Object.assign(this, new BatchChanges(), { revision, areMembersNew });
+    // A request that goes on for many steps has all of the events.
+    const count =
+      (events[0]?.revision ?? 0) > revision
+        ? 0
+        : events.findLastIndex((each) => each.revision <= revision) + 1;
+    if (count < events.length) [complete.events, this.events] = [events.splice(0, count), events];
+    return complete;
+  }
+}
+
+interface Asked {
+  readonly request: ClusterRequest;
+  readonly id: EntryId;
+  /** Whether a client waits for the result at this member. */
+  readonly isAwaited: () => boolean;
 }
 
 const { NOSPACE, CORRUPT } = etcdserverpb.AlarmType;
@@ -83,7 +106,8 @@ const CHANGING_KEYS: ReadonlySet<Command["kind"]> = new Set([
   RequestKind.LEASE_EXPIRE,
   RequestKind.STORE,
 ]);
-const NO_RESULTS: readonly Outcome[] = [];
+/** The op of a typed store takes about as long as this many keys. */
+const KEYS_PER_STORE_REQUEST = 10;
 const NOTHING = {};
 
 export class Batch {
@@ -97,20 +121,29 @@ export class Batch {
   constructor(parts: BatchParts) {
     this.#parts = parts;
     const { keys, auth, alarms } = parts;
-    this.#checker = { auth, leaseKeys: (id) => keys.leaseKeys(id) };
+    this.#checker = { auth, leaseKeys: (id, from) => keys.leaseKeys(id, from) };
+    parts.changes.revision = keys.revision;
     this.#version = parts.version;
     this.#heed(alarms);
   }
 
-  apply(entry: Committed): readonly Outcome[] {
-    switch (entry.kind) {
-      case "requests":
-        return entry.requests.map((bytes) => this.#applyRequest(decodeRequest(bytes), entry.id));
-      case "membership":
-        this.#applyMembership(entry.membership);
-        return NO_RESULTS;
-      case "nothing":
-        return NO_RESULTS;
+  /** Adds the outcome of each request to `results` as soon as it is complete. */
+  *apply(
+    entry: Committed,
+    results: Outcome[],
+    isAwaited: (entry: EntryId, at: number) => boolean,
+  ): Steps<void> {
+    if (entry.kind === "membership") this.#applyMembership(entry.membership);
+    if (entry.kind !== "requests") return;
+    const { keys, changes } = this.#parts;
+    const isNextAwaited = (): boolean => isAwaited(entry.id, results.length);
+    for (const bytes of entry.requests) {
+      if (keys.pace.takePause()) yield;
+      const createdBefore = keys.createdKeyCount;
+      results.push(yield* this.applyRequest(decodeRequest(bytes), entry.id, isNextAwaited));
+      keys.pace.spend(bytes[0] === RequestKind.STORE ? KEYS_PER_STORE_REQUEST : 1, bytes.length);
+      changes.createdKeyCount += keys.createdKeyCount - createdBefore;
+      changes.revision = keys.revision;
     }
   }
 
@@ -124,7 +157,7 @@ export class Batch {
     this.#alarmsChanged();
   }
 
-  #applyRequest(request: ClusterRequest, id: EntryId): Outcome {
+  *applyRequest(request: ClusterRequest, id: EntryId, isAwaited: () => boolean): Steps<Outcome> {
     const command = commandOf(request);
     // The request is invalid or from a later version. It must not stop a member.
     if (command === undefined) return EtcdError.of("notCapable");
@@ -132,33 +165,29 @@ export class Batch {
       return EtcdError.of("notCapable");
     const refusal = this.#refuseByUser(command, request) ?? this.#refuseByImport(command);
     if (refusal !== undefined) return refusal;
-    const { sessions, table } = this.#parts;
+    const { sessions, table, keys } = this.#parts;
     // Sessions come before alarms, so that a repeated request gets its answer even if there is no space now.
     const before = sessions.lookup(request);
     if (before !== undefined) return before;
     const alarm = this.#refuseByAlarm(command);
     if (alarm !== undefined) return alarm;
-    const outcome = this.#run(command, request, id);
+    const response = yield* this.#perform(command, { request, id, isAwaited });
+    const outcome = response instanceof EtcdError ? response : { revision: keys.revision, response };
     if (request.session === undefined) return outcome;
     sessions.record(table, request, outcome);
     return outcome;
   }
 
-  #run(command: Command, request: ClusterRequest, id: EntryId): Outcome {
-    const { keys } = this.#parts;
-    const response = this.#perform(command, request, id);
-    return response instanceof EtcdError ? response : { revision: keys.revision, response };
-  }
-
-  #perform(command: Command, request: ClusterRequest, { index, term }: EntryId): object | EtcdError {
+  *#perform(command: Command, asked: Asked): Steps<object | EtcdError> {
+    const { index, term } = asked.id;
     const { keys, table, auth } = this.#parts;
     switch (command.kind) {
       case RequestKind.PUT:
         return keys.put(command.message);
       case RequestKind.DELETE_RANGE:
-        return keys.deleteRange(command.message);
+        return yield* keys.deleteRangeInSteps(command.message, heldFor(asked));
       case RequestKind.TXN:
-        return keys.txn(command.message);
+        return yield* keys.txnInSteps(command.message, heldFor(asked));
       case RequestKind.COMPACT:
         this.#parts.changes.hasCompacted = true;
         return keys.compact(command.message);
@@ -168,10 +197,10 @@ export class Batch {
       case RequestKind.LEASE_GRANT:
         return this.#grantLease(command.message);
       case RequestKind.LEASE_REVOKE:
-        return this.#revokeLease(command.message.id);
+        return yield* this.#revokeLease(command.message.id);
       case RequestKind.LEASE_EXPIRE:
         if (command.message.term !== term) return EtcdError.of("notLeader");
-        return this.#revokeLease(command.message.id);
+        return yield* this.#revokeLease(command.message.id);
       case RequestKind.LEASE_CHECKPOINT:
         if (command.message.term !== term) return EtcdError.of("notLeader");
         keys.checkpointLeases(command.message.checkpoints);
@@ -190,7 +219,7 @@ export class Batch {
       case RequestKind.IMPORT:
         return applyImportStep(this.#parts, command.message);
       case "auth":
-        return auth.apply(request, { table, index });
+        return auth.apply(asked.request, { table, index });
     }
   }
 
@@ -202,9 +231,9 @@ export class Batch {
     return response;
   }
 
-  #revokeLease(id: bigint): object | EtcdError {
+  *#revokeLease(id: bigint): Steps<object | EtcdError> {
     const { keys, changes } = this.#parts;
-    const response = keys.revokeLease({ id });
+    const response = yield* keys.revokeLeaseInSteps({ id });
     if (!(response instanceof EtcdError)) changes.leases.push({ kind: "revoked", id });
     return response;
   }
@@ -257,7 +286,7 @@ export class Batch {
 
   #refuseByImport({ kind }: Command): EtcdError | undefined {
     const { isImporting, changes, table } = this.#parts;
-    const isNow = changes.isImportNew ? isUnderWay(readImport(table(META_TABLE))) : isImporting;
+    const isNow = changes.isImportNew ? isUnderWay(readImport(table(META_TABLE))) : isImporting();
     return isNow && kind !== RequestKind.STORE && CHANGING_KEYS.has(kind) ? stillImporting() : undefined;
   }
 
@@ -280,4 +309,9 @@ export class Batch {
         return undefined;
     }
   }
+}
+
+/** A session stores a short response on every member. Otherwise only the member with the client builds it. */
+function heldFor({ request, isAwaited }: Asked): Held {
+  return request.session !== undefined || isAwaited() ? ANSWER_BYTES_MAX : "none";
 }

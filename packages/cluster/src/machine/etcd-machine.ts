@@ -1,14 +1,30 @@
 /**
  * The replicated state of a cluster: keys, leases, users, roles, sessions, members, alarms and typed stores.
- * Only log entries change it. Each batch is one transaction, which also records the last applied entry.
+ * Only log entries change it. A batch runs in steps; checkpoints have whole batches, with the last applied entry.
  *
  * Changes stay in memory until a checkpoint writes them. After a crash, the log replays what came after the
  * last checkpoint. The state depends neither on the time nor on who leads.
  */
 import type { etcdserverpb } from "@lattice/etcd-proto";
-import { KeySpace, MVCC_TABLES, type KeyEvent, type KeySpaceWriter } from "@lattice/mvcc";
+import { LatticeError } from "@lattice/model";
+import {
+  finish,
+  KeySpace,
+  MVCC_TABLES,
+  type KeyEvent,
+  type KeySpaceWriter,
+  type Steps,
+  type WritePause,
+} from "@lattice/mvcc";
 import { NO_MEMBERS, type EntryId, type Membership } from "@lattice/raft";
-import type { Committed, MachineVersions, StateMachine, StateView } from "@lattice/raft-node";
+import type {
+  ApplyPause,
+  Committed,
+  MachineVersions,
+  ResultForecast,
+  StateMachine,
+  StateView,
+} from "@lattice/raft-node";
 import type { CheckpointedStorage, Table } from "@lattice/storage";
 import { AUTH_TABLES } from "../auth/auth-rows.ts";
 import { AuthState } from "../auth/auth-state.ts";
@@ -18,7 +34,8 @@ import type { StoreTypes } from "../store/apply-store-request.ts";
 import { makeIndexes } from "../store/make-indexes.ts";
 import { STORES_TABLE, STORE_TABLES } from "../store/store-rows.ts";
 import { ALARMS_TABLE, readAlarms } from "./alarm-rows.ts";
-import { Batch, BatchChanges } from "./batch.ts";
+import { Batch, BatchChanges, type BatchParts } from "./batch.ts";
+import { resultForecast, WaitingLeases } from "./foresight.ts";
 import { MEMBERS_TABLE, readMembers, type MemberRow } from "./member-rows.ts";
 import { META_TABLE, readApplied, readMembership, writeApplied } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
@@ -60,9 +77,12 @@ export interface EtcdMachineOptions {
   readonly storeTypes?: StoreTypes | undefined;
   /** The highest cluster version that this member can apply. Default: the latest of this release. */
   readonly supportedVersion?: number | undefined;
+  /** See `WriteOptions.keysPerStep`. */
+  readonly keysPerStep?: number | undefined;
 }
 
 type WriteTable = (name: string) => Table;
+type Results = readonly (readonly Outcome[])[];
 
 const NO_LISTENER: MachineListener = { applied: () => {}, replaced: () => {} };
 
@@ -71,7 +91,9 @@ export class EtcdMachine implements StateMachine<Outcome> {
   readonly sessions: Sessions;
   readonly storeTypes: StoreTypes;
   readonly versions: MachineVersions;
+  readonly waitingLeases = new WaitingLeases();
   readonly #directory: StateDirectory;
+  readonly #keysPerStep: number | undefined;
   #storage: CheckpointedStorage;
   #keys: KeySpace;
   #applied: EntryId;
@@ -91,7 +113,9 @@ export class EtcdMachine implements StateMachine<Outcome> {
     nowMs,
     storeTypes = new Map(),
     supportedVersion = LATEST_VERSION,
+    keysPerStep,
   }: EtcdMachineOptions) {
+    this.#keysPerStep = keysPerStep;
     this.storeTypes = storeTypes;
     this.versions = this.#versionsUpTo(supportedVersion);
     this.#directory = new StateDirectory({
@@ -144,19 +168,42 @@ export class EtcdMachine implements StateMachine<Outcome> {
     return this.#isImporting;
   }
 
-  apply(committed: readonly Committed[]): readonly (readonly Outcome[])[] {
+  get pendingBytes(): number {
+    return this.#storage.bytesPending();
+  }
+
+  apply(committed: readonly Committed[]): Results {
+    return finish(this.applyInSteps(committed, () => true));
+  }
+
+  /** The listener learns of complete requests at each pause, because readers see them from then on. */
+  *applyInSteps(
+    committed: readonly Committed[],
+    isAwaited: (entry: EntryId, at: number) => boolean,
+  ): Generator<ApplyPause<Outcome>, Results> {
     const changes = new BatchChanges();
+    const results: Outcome[][] = [];
     const last = committed.at(-1)!.id;
-    const results = this.#storage.transaction((table) => {
+    const newBatch = (keys: KeySpaceWriter, table: WriteTable) => this.#newBatch({ keys, table, changes });
+    function* applyAll(keys: KeySpaceWriter, table: WriteTable): Steps<void> {
       writeApplied(table(META_TABLE), last);
-      return this.#applyTo(table, committed, changes);
-    });
+      const batch = newBatch(keys, table);
+      for (const entry of committed) yield* batch.apply(entry, (results[results.length] = []), isAwaited);
+    }
+    const onEvent = (event: KeyEvent): void => void changes.events.push(event);
+    const options = { onEvent, keysPerStep: this.#keysPerStep };
+    for (const pause of this.#keys.writeInSteps(this.#storage, applyAll, options)) {
+      this.#announce(changes.takeComplete());
+      yield { results, forecast: () => this.#forecast(pause) };
+    }
     this.#applied = last;
-    this.#revision = changes.revision;
-    if (changes.areMembersNew || changes.areAlarmsNew || changes.isVersionNew || changes.isImportNew)
-      this.#readRest();
-    this.listener.applied(changes);
+    this.waitingLeases.applied(last.index);
+    this.#announce(changes);
     return results;
+  }
+
+  preview(request: Uint8Array, entry: EntryId): Outcome | undefined {
+    return this.waitingLeases.preview(request, entry);
   }
 
   /**
@@ -244,25 +291,42 @@ export class EtcdMachine implements StateMachine<Outcome> {
     await makeIndexes(storage, this.storeTypes);
   }
 
-  #applyTo(
-    table: WriteTable,
-    committed: readonly Committed[],
-    changes: BatchChanges,
-  ): readonly (readonly Outcome[])[] {
-    const onEvent = (event: KeyEvent): void => void changes.events.push(event);
-    const apply = (keys: KeySpaceWriter) => {
-      const { auth, sessions, alarms, storeTypes } = this;
-      const { inForce: version, supported: supportedVersion } = this.versions;
-      const batch = new Batch({
-        ...{ table, keys, auth, sessions, alarms, storeTypes, changes, version, supportedVersion },
-        isImporting: this.#isImporting,
-      });
-      const results = committed.map((entry) => batch.apply(entry));
-      changes.revision = keys.revision;
-      changes.createdKeyCount = keys.createdKeyCount;
-      return results;
+  #newBatch(parts: Pick<BatchParts, "keys" | "table" | "changes">): Batch {
+    const { auth, sessions, alarms, storeTypes } = this;
+    const { inForce: version, supported: supportedVersion } = this.versions;
+    const { keys, table, changes } = parts;
+    const isImporting = (): boolean => this.#isImporting;
+    return new Batch({
+      table,
+      keys,
+      auth,
+      sessions,
+      alarms,
+      storeTypes,
+      changes,
+      version,
+      supportedVersion,
+      isImporting,
+    });
+  }
+
+  #forecast(pause: WritePause): ResultForecast<Outcome> | undefined {
+    const forecast = pause.forecast();
+    if (forecast === undefined) return undefined;
+    const table = (): never => {
+      throw new LatticeError("internal", "a forecast may change only keys and leases");
     };
-    return this.#keys.write(table, apply, { onEvent });
+    return resultForecast(
+      forecast,
+      this.#newBatch({ keys: forecast.writer, table, changes: new BatchChanges() }),
+    );
+  }
+
+  #announce(changes: BatchChanges): void {
+    this.#revision = changes.revision;
+    if (changes.areMembersNew || changes.areAlarmsNew || changes.isVersionNew || changes.isImportNew)
+      this.#readRest();
+    this.listener.applied(changes);
   }
 
   #openKeys(): KeySpace {

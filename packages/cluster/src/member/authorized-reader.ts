@@ -1,7 +1,7 @@
 /** Reads keys on behalf of a user. Throws an `EtcdError` if the user lacks permission. */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
-import type { CallContext, StreamCall } from "@lattice/grpc-front";
-import type { LongRange, RangeResult } from "@lattice/mvcc";
+import type { StreamCall } from "@lattice/grpc-front";
+import type { LongRange, RangeResult, Steps } from "@lattice/mvcc";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import {
   refuseLeaseRevoke,
@@ -10,15 +10,16 @@ import {
   refuseTxn,
   type KeyChecker,
 } from "../auth/key-checks.ts";
+import { LEASE_ITEMS_PER_PART } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { RequestUser } from "../machine/request.ts";
 import type { KeyReader } from "../services/kv-service.ts";
-import type { RenewalPermit } from "../services/lease-service.ts";
+import type { LeaseReader, RenewalPermit } from "../services/lease-service.ts";
 import type { WatchedRange, WatchPermit } from "../services/watch-service.ts";
 
 type User = RequestUser | undefined;
 
-export class AuthorizedReader implements KeyReader {
+export class AuthorizedReader implements KeyReader, LeaseReader {
   readonly #machine: EtcdMachine;
   readonly #gate: AuthGate;
   readonly #checker: KeyChecker;
@@ -26,7 +27,7 @@ export class AuthorizedReader implements KeyReader {
   constructor(machine: EtcdMachine, gate: AuthGate) {
     this.#machine = machine;
     this.#gate = gate;
-    this.#checker = { auth: machine.auth, leaseKeys: (id) => machine.keys.leaseKeys(id) };
+    this.#checker = { auth: machine.auth, leaseKeys: (id, from) => machine.keys.leaseKeys(id, from) };
   }
 
   *range(
@@ -42,10 +43,11 @@ export class AuthorizedReader implements KeyReader {
     return result;
   }
 
-  txn(request: etcdserverpb.TxnRequest, user: User): etcdserverpb.TxnResponse {
+  *txn(request: etcdserverpb.TxnRequest, user: User, heldBytesMax: number): Steps<etcdserverpb.TxnResponse> {
     throwIf(refuseTxn(this.#checker, user, request));
-    const response = this.#machine.keys.readTxn(request);
+    const response = yield* this.#machine.keys.readTxnInSteps(request, heldBytesMax);
     if (response instanceof EtcdError) throw response;
+    throwIf(refuseTxn(this.#checker, user, request));
     return response;
   }
 
@@ -59,19 +61,26 @@ export class AuthorizedReader implements KeyReader {
     return (lease) => refuseLeaseRevoke(this.#checker, user(), lease);
   }
 
-  async leaseKeys(call: CallContext, lease: bigint): Promise<readonly Uint8Array[]> {
-    return await this.#gate.asCaller(call, (user) => {
-      throwIf(refuseLeasesShown(this.#checker, user, [lease]));
-      return [...this.#checker.leaseKeys(lease)];
-    });
+  *leaseKeys(lease: bigint, user: User): Steps<readonly Uint8Array[]> {
+    throwIf(refuseLeasesShown(this.#checker, user, [lease]));
+    const keys = yield* this.#machine.keys.leaseKeysInSteps(lease);
+    // These are the keys of a revision, and the lease may have others by now.
+    const leaseKeys = (_: bigint, from: Uint8Array) => keysFrom(keys, from);
+    throwIf(refuseLeasesShown({ ...this.#checker, leaseKeys }, user, [lease]));
+    return keys;
   }
 
-  async leases(call: CallContext): Promise<readonly bigint[]> {
-    return await this.#gate.asCaller(call, (user) => {
-      const leases = Array.from(this.#machine.keys.leases(), ({ id }) => id);
-      throwIf(refuseLeasesShown(this.#checker, user, leases));
-      return leases;
-    });
+  /** Leases that are granted or revoked meanwhile may be listed or not. */
+  *leases(user: User): Steps<readonly bigint[]> {
+    const all: bigint[] = [];
+    for (;;) {
+      const rows = Iterator.from(this.#machine.keys.leases(all.at(-1))).take(LEASE_ITEMS_PER_PART);
+      const some = Array.from(rows, ({ id }) => id);
+      throwIf(refuseLeasesShown(this.#checker, user, some));
+      all.push(...some);
+      if (some.length < LEASE_ITEMS_PER_PART) return all;
+      yield;
+    }
   }
 
   /** A stream outlives its token: its user is identified once, and always has the current permissions. */
@@ -80,6 +89,17 @@ export class AuthorizedReader implements KeyReader {
     const name = await this.#gate.nameOf(call);
     return () => (name === undefined ? undefined : { name, authRevision: auth.revision });
   }
+}
+
+/** Returns the first of the sorted keys that is not less than `from`, if there is one. */
+function keysFrom(keys: readonly Uint8Array[], from: Uint8Array): readonly Uint8Array[] {
+  let [low, high] = [0, keys.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (Buffer.compare(keys[middle]!, from) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return keys.slice(low, low + 1);
 }
 
 function throwIf(refusal: EtcdError | undefined): void {

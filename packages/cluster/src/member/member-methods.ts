@@ -62,7 +62,11 @@ export function memberMethods(
       header,
       term,
       leader,
-      permit: (call, range) => reader.watchPermit(call, range),
+      // A watch that starts now must not see writes that this member has answered.
+      permit: async (call, range) => {
+        await member.caughtUp();
+        return await reader.watchPermit(call, range);
+      },
       onPermissionsChanged: (listener) => machine.auth.onChange(listener),
     }),
   );
@@ -72,9 +76,8 @@ export function memberMethods(
       gate,
       leader,
       clock: parts.leases.clock,
-      leases: (call) => reader.leases(call),
+      reader,
       permit: (call) => reader.renewalPermit(call),
-      keysOf: (call, id) => reader.leaseKeys(call, id),
       ttlMin: BigInt(Math.ceil((1.5 * parts.electionTimeoutMs) / 1000)),
       freshId: () => readU64be(randomBytes(8)) >> 1n || 1n,
       checkRoom,

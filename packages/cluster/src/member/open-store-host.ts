@@ -48,7 +48,7 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
     requireSchema: (type, schema) => requireSchema({ type, schema }, otherMembers()),
     requireMakeable: (type) => requireMakeable(type, otherMembers()),
     gate,
-    checker: { auth: machine.auth, leaseKeys: (id) => machine.keys.leaseKeys(id) },
+    checker: { auth: machine.auth, leaseKeys: (id, from) => machine.keys.leaseKeys(id, from) },
   });
   serveCommands(leaderCalls, host);
   return host;

@@ -14,7 +14,7 @@ import type { MemberList } from "./member-list.ts";
 import { throwEtcdError } from "./node-errors.ts";
 
 export interface RaftMemberPortOptions {
-  readonly node: Pick<RaftNode<Outcome>, "propose" | "readBarrier">;
+  readonly node: Pick<RaftNode<Outcome>, "propose" | "readBarrier" | "caughtUp">;
   readonly machine: Pick<EtcdMachine, "revision" | "isImporting">;
   readonly leadership: Leadership;
   readonly members: MemberList;
@@ -42,6 +42,10 @@ export class RaftMemberPort implements MemberPort {
 
   readBarrier(): Promise<void> {
     return this.#options.node.readBarrier().catch(this.#notConfirmed);
+  }
+
+  caughtUp(): Promise<void> | undefined {
+    return this.#options.node.caughtUp()?.catch(throwEtcdError);
   }
 
   header(revision = this.#options.machine.revision): etcdserverpb.ResponseHeader {

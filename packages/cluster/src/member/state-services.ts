@@ -43,7 +43,8 @@ export async function defragment({ machine, space }: MemberParts): Promise<void>
   space.size.measure();
 }
 
-export async function hashState({ machine }: MemberParts): Promise<number> {
+export async function hashState({ machine, port }: MemberParts): Promise<number> {
+  await port.caughtUp();
   await machine.checkpoint();
   await using view = machine.view();
   let hash = 0;
@@ -54,7 +55,8 @@ export async function hashState({ machine }: MemberParts): Promise<number> {
   return hash;
 }
 
-export async function hashKeys({ machine }: MemberParts, revision: bigint) {
+export async function hashKeys({ machine, port }: MemberParts, revision: bigint) {
+  await port.caughtUp();
   const steps = machine.keys.hashInSteps(Number(revision));
   for (;;) {
     const { done, value } = steps.next();
@@ -65,9 +67,10 @@ export async function hashKeys({ machine }: MemberParts, revision: bigint) {
 }
 
 export async function openSnapshot(
-  { machine, space, log }: MemberParts,
+  { machine, port, space, log }: MemberParts,
   call: CallContext,
 ): Promise<Snapshot> {
+  await port.caughtUp();
   await machine.checkpoint();
   if (wantedFormat(call.metadata) === "etcd") {
     const { openEtcdSnapshot } = await import("../restore/etcd-snapshot.ts");

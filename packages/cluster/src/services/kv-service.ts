@@ -1,7 +1,8 @@
 /** etcd's KV service. Writes are proposed unchanged; reads are answered from this member's state. */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { Answer, AnswerParts, CallContext, Method, StreamCall, UnaryHandler } from "@lattice/grpc-front";
-import { LongRange, type RangeResult } from "@lattice/mvcc";
+import { isLongResponse, LongRange, type RangeResult } from "@lattice/mvcc";
+import type { IMessageType } from "@protobuf-ts/runtime";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import { HELD_RANGE_BYTES, RANGE_PART_BYTES, REQUEST_BYTES_MAX, SHORT_RANGE_BYTES } from "../limits.ts";
 import type { Done } from "../machine/outcome.ts";
@@ -9,6 +10,7 @@ import { RequestKind, type RequestSession, type RequestUser } from "../machine/r
 import { sessionOf } from "../sessions/session-metadata.ts";
 import { decodePut, decodeRange } from "../wire/decode-request.ts";
 import type { HeaderWriter } from "../wire/header-writer.ts";
+import { encodeLongResponse } from "../wire/long-response.ts";
 import {
   encodeLongRangeResponse,
   encodeRangeResponse,
@@ -45,8 +47,12 @@ export interface KeyReader {
     user: User,
     heldBytesMax: number,
   ): Iterator<void, RangeResult | LongRange>;
-  /** For a transaction that only reads. */
-  txn(request: etcdserverpb.TxnRequest, user: User): etcdserverpb.TxnResponse;
+  /** For a transaction that only reads. Key-values beyond `heldBytesMax` make the response long. */
+  txn(
+    request: etcdserverpb.TxnRequest,
+    user: User,
+    heldBytesMax: number,
+  ): Iterator<void, etcdserverpb.TxnResponse>;
 }
 
 export interface KvServiceOptions {
@@ -104,7 +110,7 @@ class KvService {
     member.admit(call, { isServedByLearner: serializable });
     checkRange(request);
     const read = () => gate.asCaller(call, (user) => this.#range(request, user, call));
-    return serializable ? read() : member.readBarrier(call).then(read);
+    return this.#barrier(call, serializable)?.then(read) ?? read();
   }
 
   async rangeStream(call: StreamCall): Promise<void> {
@@ -113,12 +119,12 @@ class KvService {
     member.admit(call, { isServedByLearner: request.serializable });
     checkRange(request);
     checkRangeStream(request);
-    if (!request.serializable) await member.readBarrier(call);
+    await this.#barrier(call, request.serializable);
     const short = await gate.asCaller(call, (user) => this.#readShort(request, user));
     if (short === undefined) await call.takePlace();
     const result = short ?? (await this.#readInTurns(request, call, SHORT_RANGE_BYTES));
     const messages = rangeStreamMessages(header.field(result.revision, term()), result);
-    for await (const message of this.#inTurns(messages)) {
+    for await (const message of this.#turns.parts(messages)) {
       if (!call.send(message)) await call.drained();
       call.signal.throwIfAborted();
     }
@@ -138,31 +144,32 @@ class KvService {
     );
   }
 
-  async deleteRange(bytes: Uint8Array, call: CallContext): Promise<Uint8Array> {
+  async deleteRange(bytes: Uint8Array, call: CallContext): Promise<Answer> {
     this.#options.member.admit(call);
     checkDeleteRange(decodeMessage(DeleteRangeRequest, bytes));
     const session = sessionOf(call.metadata);
     const done = await this.#propose(call, { kind: RequestKind.DELETE_RANGE, body: bytes, session });
-    return this.#encode(DeleteRangeResponse, done);
+    return this.#answer(DeleteRangeResponse, done);
   }
 
   /** A large transaction takes much more memory than its bytes, so it waits in its encoded form. */
-  async txn(bytes: Uint8Array, call: CallContext): Promise<Uint8Array> {
-    const { member, gate, reader, checkRoom, wasDone } = this.#options;
+  async txn(bytes: Uint8Array, call: CallContext): Promise<Answer> {
+    const { gate, reader, checkRoom, wasDone } = this.#options;
     const { writes, puts, serializable } = this.#admitTxn(bytes, call);
     if (writes) {
       const session = sessionOf(call.metadata);
       // Deletions must work in a full cluster, because they are the way to make space.
       if (puts && (session === undefined || !wasDone(session))) checkRoom(bytes.length);
-      return this.#encode(
+      return this.#answer(
         TxnResponse,
         await this.#propose(call, { kind: RequestKind.TXN, body: bytes, session }),
       );
     }
-    if (!serializable) await member.readBarrier(call);
+    await this.#barrier(call, serializable);
     return gate.asCaller(call, (user) => {
-      const response = reader.txn(TxnRequest.fromBinary(bytes), user);
-      return TxnResponse.toBinary({ ...response, header: member.header(Number(response.header!.revision)) });
+      const { done, value } = reader.txn(TxnRequest.fromBinary(bytes), user, SHORT_RANGE_BYTES).next();
+      const isShort = done === true && !isLongResponse(value);
+      return isShort ? this.#encode(TxnResponse, doneOf(value)) : () => this.#longTxn(bytes, call);
     });
   }
 
@@ -177,6 +184,32 @@ class KvService {
     );
     if (physical) await swept(call);
     return this.#encode(CompactionResponse, done);
+  }
+
+  #barrier(call: CallContext, serializable: boolean): Promise<void> | undefined {
+    const { member } = this.#options;
+    return serializable ? member.caughtUp() : member.readBarrier(call);
+  }
+
+  /** Like a long range, it starts again when the connection has a free slot. */
+  async #longTxn(bytes: Uint8Array, call: CallContext): Promise<AnswerParts> {
+    const { gate, reader } = this.#options;
+    const response = await gate.asCaller(call, (user) =>
+      this.#turns.run(reader.txn(TxnRequest.fromBinary(bytes), user, SHORT_RANGE_BYTES), call.signal),
+    );
+    return this.#encodeLong(TxnResponse, doneOf(response));
+  }
+
+  #answer(type: IMessageType<object>, done: Done): Answer {
+    return isLongResponse(done.response)
+      ? async () => this.#encodeLong(type, done)
+      : this.#encode(type, done);
+  }
+
+  #encodeLong(type: IMessageType<object>, { response, revision }: Done): AnswerParts {
+    const header = this.#options.member.header(revision);
+    const { length, parts } = encodeLongResponse(type, { ...response, header });
+    return { length, parts: this.#turns.parts(parts) };
   }
 
   #admitTxn(bytes: Uint8Array, call: CallContext): { writes: boolean; puts: boolean; serializable: boolean } {
@@ -219,15 +252,9 @@ class KvService {
     heldBytesMax: number,
   ): Promise<RangeResult | LongRange> {
     const { gate, reader } = this.#options;
-    return await gate.asCaller(call, async (user) => {
-      const steps = reader.range(request, user, heldBytesMax);
-      for (;;) {
-        await this.#turns.next();
-        call.signal.throwIfAborted();
-        const { done, value } = steps.next();
-        if (done === true) return value;
-      }
-    });
+    return await gate.asCaller(call, (user) =>
+      this.#turns.run(reader.range(request, user, heldBytesMax), call.signal),
+    );
   }
 
   #partsOf(result: RangeResult | LongRange): AnswerParts {
@@ -237,18 +264,7 @@ class KvService {
     }
     const header = this.#options.header.field(result.revision, this.#options.term());
     const parts = encodeLongRangeResponse(header, result, RANGE_PART_BYTES);
-    return { length: longRangeResponseBytes(header, result), parts: this.#inTurns(parts) };
-  }
-
-  async *#inTurns(parts: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    try {
-      for (const part of parts) {
-        yield part;
-        await this.#turns.next();
-      }
-    } catch (error) {
-      throw asGrpcError(error);
-    }
+    return { length: longRangeResponseBytes(header, result), parts: this.#turns.parts(parts) };
   }
 
   #encodeRange(result: RangeResult): Uint8Array {
@@ -264,6 +280,10 @@ class KvService {
     const message = { ...response, header: this.#options.member.header(revision) };
     return type.toBinary(message as never);
   }
+}
+
+function doneOf(response: etcdserverpb.TxnResponse): Done {
+  return { response, revision: Number(response.header!.revision) };
 }
 
 function method(name: string, handle: UnaryHandler): [path: string, method: Method] {

@@ -3,14 +3,15 @@
  * times.
  */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
-import type { CallContext, Method, StreamCall } from "@lattice/grpc-front";
+import type { Answer, CallContext, Method, StreamCall } from "@lattice/grpc-front";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { AuthGate } from "../auth/auth-gate.ts";
-import { LEASE_TTL_MAX, RENEWALS_MAX } from "../limits.ts";
-import { RequestKind, type RequestSession } from "../machine/request.ts";
+import { LEASE_ITEMS_PER_PART, LEASE_TTL_MAX, RENEWALS_MAX } from "../limits.ts";
+import { RequestKind, type RequestSession, type RequestUser } from "../machine/request.ts";
 import { leaseIdOf, sessionOf } from "../sessions/session-metadata.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { MemberPort, ServiceMethods } from "./member-port.ts";
+import { StepTurns } from "./step-turns.ts";
 import { asGrpcError, decodeMessage, unaryMethod } from "./unary-method.ts";
 
 /** Lease times from the leader. The methods reject with an `EtcdError`. */
@@ -26,17 +27,20 @@ export interface LeaseClock {
 /** Returns an error if the caller may not renew the lease now. */
 export type RenewalPermit = (lease: bigint) => EtcdError | undefined;
 
+/** Reads in steps. Throws an `EtcdError` if the user may not see all keys of the leases. */
+export interface LeaseReader {
+  leases(user: RequestUser | undefined): Iterator<void, readonly bigint[]>;
+  leaseKeys(lease: bigint, user: RequestUser | undefined): Iterator<void, readonly Uint8Array[]>;
+}
+
 export interface LeaseServiceOptions {
   readonly member: MemberPort;
   readonly gate: AuthGate;
   readonly leader: LeaderWatch;
   readonly clock: LeaseClock;
-  /** The leases that this member knows. Rejects with an `EtcdError` if the caller may not see them all. */
-  readonly leases: (call: CallContext) => Promise<readonly bigint[]>;
+  readonly reader: LeaseReader;
   /** Identifies the caller. Rejects with an `EtcdError` if its token is invalid. */
   readonly permit: (call: StreamCall) => Promise<RenewalPermit>;
-  /** Rejects with an `EtcdError` if the caller may not see the keys of the lease. */
-  readonly keysOf: (call: CallContext, id: bigint) => Promise<readonly Uint8Array[]>;
   /** The minimum TTL in seconds. */
   readonly ttlMin: bigint;
   readonly freshId: () => bigint;
@@ -57,15 +61,30 @@ export function* leaseService(options: LeaseServiceOptions): ServiceMethods {
   yield method("LeaseRevoke", pb.LeaseRevokeRequest, pb.LeaseRevokeResponse, (request, call) =>
     service.revoke(request, call),
   );
-  yield method("LeaseTimeToLive", pb.LeaseTimeToLiveRequest, pb.LeaseTimeToLiveResponse, (request, call) =>
-    service.timeToLive(request, call),
-  );
-  yield method("LeaseLeases", pb.LeaseLeasesRequest, pb.LeaseLeasesResponse, (_, call) => service.list(call));
+  yield [
+    "/etcdserverpb.Lease/LeaseTimeToLive",
+    unaryMethod({
+      request: pb.LeaseTimeToLiveRequest,
+      response: pb.LeaseTimeToLiveResponse,
+      handle: (request, call) => service.timeToLive(request, call),
+      encode: (response) => service.encodeList(pb.LeaseTimeToLiveResponse, response, "keys"),
+    }),
+  ];
+  yield [
+    "/etcdserverpb.Lease/LeaseLeases",
+    unaryMethod({
+      request: pb.LeaseLeasesRequest,
+      response: pb.LeaseLeasesResponse,
+      handle: (_, call) => service.list(call),
+      encode: (response) => service.encodeList(pb.LeaseLeasesResponse, response, "leases"),
+    }),
+  ];
   yield ["/etcdserverpb.Lease/LeaseKeepAlive", { kind: "stream", handle: (call) => service.keepAlive(call) }];
 }
 
 class LeaseService {
   readonly #options: LeaseServiceOptions;
+  readonly #turns = new StepTurns();
 
   constructor(options: LeaseServiceOptions) {
     this.#options = options;
@@ -107,10 +126,10 @@ class LeaseService {
     { id, keys }: etcdserverpb.LeaseTimeToLiveRequest,
     call: CallContext,
   ): Promise<etcdserverpb.LeaseTimeToLiveResponse> {
-    const { member, gate, clock, keysOf } = this.#options;
+    const { member, gate, clock, reader } = this.#options;
     member.admit(call);
     await gate.admitKnown(call);
-    const shown = keys ? await keysOf(call, id) : [];
+    const shown = keys ? await this.#read(call, (user) => reader.leaseKeys(id, user)) : [];
     const left = await clock.timeToLive(id);
     const header = member.header();
     if (left === undefined) return { header, id, ttl: -1n, grantedTTL: 0n, keys: [] };
@@ -124,10 +143,31 @@ class LeaseService {
   }
 
   async list(call: CallContext): Promise<etcdserverpb.LeaseLeasesResponse> {
-    const { member, leases } = this.#options;
+    const { member, reader } = this.#options;
     member.admit(call);
-    const ids = await leases(call);
+    const ids = await this.#read(call, (user) => reader.leases(user));
     return { header: member.header(), leases: ids.map((id) => ({ id })) };
+  }
+
+  /** Encodes a response in steps if its last field is a long list. */
+  encodeList<F extends string, R extends Record<F, readonly unknown[]>>(
+    type: IMessageType<R>,
+    response: R,
+    field: F,
+  ): Answer {
+    const list = response[field];
+    if (list.length <= LEASE_ITEMS_PER_PART) return type.toBinary(response);
+    function* encode(): Generator<Uint8Array> {
+      for (let at = 0; at < list.length; at += LEASE_ITEMS_PER_PART) {
+        const some = list.slice(at, at + LEASE_ITEMS_PER_PART);
+        yield type.toBinary({ ...(at === 0 ? response : type.create()), [field]: some });
+      }
+    }
+    return async () => {
+      const parts: Uint8Array[] = [];
+      for await (const part of this.#turns.parts(encode())) parts.push(part);
+      return { length: parts.reduce((sum, { length }) => sum + length, 0), parts: this.#turns.parts(parts) };
+    };
   }
 
   async keepAlive(call: StreamCall): Promise<void> {
@@ -140,6 +180,12 @@ class LeaseService {
     } catch (error) {
       throw asGrpcError(error);
     }
+  }
+
+  async #read<T>(call: CallContext, read: (user: RequestUser | undefined) => Iterator<void, T>): Promise<T> {
+    const { member, gate } = this.#options;
+    await member.caughtUp();
+    return await gate.asCaller(call, (user) => this.#turns.run(read(user), call.signal));
   }
 
   async #renewAll(call: StreamCall): Promise<void> {

@@ -24,6 +24,11 @@ export interface MemberPort {
    * Rejects like `propose`.
    */
   readBarrier(call?: CallContext): Promise<void>;
+  /**
+   * Resolves when the state includes all writes that this member has answered. A read without a barrier calls it.
+   * Returns undefined unless such a write waits behind a long request.
+   */
+  caughtUp(): Promise<void> | undefined;
   /** Default: the current revision of the keys. */
   header(revision?: number): etcdserverpb.ResponseHeader;
   /**

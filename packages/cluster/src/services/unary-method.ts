@@ -1,6 +1,13 @@
 /** Decodes and encodes the messages of an etcd method, and converts its errors for the gRPC server. */
 import { EtcdError } from "@lattice/etcd-proto";
-import { GrpcCode, GrpcError, type CallContext, type Method, type StreamCall } from "@lattice/grpc-front";
+import {
+  GrpcCode,
+  GrpcError,
+  type Answer,
+  type CallContext,
+  type Method,
+  type StreamCall,
+} from "@lattice/grpc-front";
 import { binaryExcess } from "@lattice/proto";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import { elementsMaxOf, refuseExcess } from "../wire/request-bounds.ts";
@@ -10,16 +17,18 @@ export interface UnaryMethodOptions<Q extends object, R extends object> {
   readonly response: IMessageType<R>;
   /** Rejects with an `EtcdError`. */
   readonly handle: (request: Q, call: CallContext) => Promise<R>;
+  /** Default: the whole response at once. */
+  readonly encode?: ((response: R) => Answer) | undefined;
 }
 
 export function unaryMethod<Q extends object, R extends object>(options: UnaryMethodOptions<Q, R>): Method {
-  const { request, response, handle } = options;
+  const { request, response, handle, encode = (each: R) => response.toBinary(each) } = options;
   return {
     kind: "unary",
     handle: async (bytes, call) => {
       const message = decodeMessage(request, bytes);
       try {
-        return response.toBinary(await handle(message, call));
+        return encode(await handle(message, call));
       } catch (error) {
         throw asGrpcError(error);
       }

@@ -17,6 +17,7 @@
  */
 import { etcdserverpb, EtcdError, GrpcCode } from "@lattice/etcd-proto";
 import { concatBytes, readSeqBe, sha256, u64be, utf8 } from "@lattice/model";
+import { isLongResponse } from "@lattice/mvcc";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { Storage, Table } from "@lattice/storage";
 import type { Outcome } from "../machine/outcome.ts";
@@ -155,8 +156,9 @@ export class Sessions {
 function recordedOf(outcome: Outcome, type: IMessageType<object>): RecordedOutcome {
   if (outcome instanceof EtcdError) return { kind: "refused", error: outcome };
   const { revision } = outcome;
-  const response = type.toBinary(outcome.response);
-  return response.length > ANSWER_BYTES_MAX
+  // A long response has more than `ANSWER_BYTES_MAX` of key-values.
+  const response = isLongResponse(outcome.response) ? undefined : type.toBinary(outcome.response);
+  return response === undefined || response.length > ANSWER_BYTES_MAX
     ? { kind: "forgotten", revision }
     : { kind: "done", revision, response };
 }

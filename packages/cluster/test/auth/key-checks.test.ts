@@ -21,7 +21,14 @@ const LEASES = new Map([
   [1n, ["own/x"]],
   [2n, ["own/x", "other"]],
 ]);
-const checker: KeyChecker = { auth: world.auth, leaseKeys: (id) => (LEASES.get(id) ?? []).map(utf8) };
+const checker: KeyChecker = {
+  auth: world.auth,
+  leaseKeys: (id, from) =>
+    (LEASES.get(id) ?? [])
+      .toSorted()
+      .map(utf8)
+      .filter((key) => Buffer.compare(key, from) >= 0),
+};
 
 /** May read and write "own/…", read "read", and write "write". */
 let ann: RequestUser;

@@ -187,6 +187,10 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     return this.#transactor.flush();
   }
 
+  holdCheckpoints(whole: Promise<void>): void {
+    this.#transactor.hold = whole;
+  }
+
   async defragment(): Promise<void> {
     assert(this.#isCheckpointed, "a storage that flushes is not defragmented");
     const done = Promise.withResolvers<void>();

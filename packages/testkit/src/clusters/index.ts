@@ -7,3 +7,4 @@ export { etcd, lattice, versionOf, type Seat, type ServerProgram } from "./serve
 export { TestCluster, type TestClusterOptions } from "./test-cluster.ts";
 export { authpb, etcdserverpb, mvccpb, v3electionpb, v3lockpb } from "@lattice/etcd-proto";
 export type { IMessageType, PartialMessage } from "@protobuf-ts/runtime";
+export { fillLarge, largeRequests, type LargeRequest } from "./large-requests.ts";

@@ -1,5 +1,5 @@
 /** Translates responses from protobuf to JSON: etcd's field names, 64-bit numbers as strings, and no default values. */
-import type { FieldInfo, IMessageType } from "@protobuf-ts/runtime";
+import { BinaryReader, WireType, type FieldInfo, type IMessageType } from "@protobuf-ts/runtime";
 
 type Message = Readonly<Record<string, unknown>>;
 
@@ -10,28 +10,84 @@ export function responseJson(type: IMessageType<object>, bytes: Uint8Array): str
   return JSON.stringify(messageJson(type, type.fromBinary(bytes) as Message));
 }
 
+/** A message whose JSON has begun. */
+interface OpenMessage {
+  readonly type: IMessageType<object>;
+  /** Its end, counted from the start of the response. */
+  readonly end: number;
+  /** The field that was written last. */
+  last?: { readonly name: string; readonly isList: boolean };
+}
+
 /**
- * Yields the same text for a message that is too large to hold. Each part must consist of whole fields, in their
- * order.
+ * Yields the same text for a message that is too large to hold. Fields must be in their order. A part must end
+ * between two fields, which may be those of a nested message.
  */
 export async function* longResponseJson(
   type: IMessageType<object>,
   parts: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): AsyncIterable<string> {
-  let separator = "";
-  let openList: string | undefined;
+  const open: OpenMessage[] = [{ type, end: Infinity }];
+  let start = 0;
   yield "{";
   for await (const part of parts) {
-    for (const [name, value] of Object.entries(messageJson(type, type.fromBinary(part) as Message))) {
-      const isList = Array.isArray(value);
-      const text = isList ? JSON.stringify(value).slice(0, -1) : JSON.stringify(value);
-      if (name === openList) yield `,${text.slice(1)}`;
-      else yield `${openList === undefined ? "" : "]"}${separator}"${name}":${text}`;
-      separator = ",";
-      openList = isList ? name : undefined;
-    }
+    yield partJson(open, part, start);
+    start += part.length;
   }
-  yield openList === undefined ? "}" : "]}";
+  yield endJson(open[0]!);
+}
+
+function partJson(open: OpenMessage[], part: Uint8Array, start: number): string {
+  const reader = new BinaryReader(part);
+  let text = "";
+  for (;;) {
+    const message = open.at(-1)!;
+    const from = reader.pos;
+    const { to, cut } = skipWholeFields(reader, Math.min(part.length, message.end - start));
+    const fields = messageJson(message.type, message.type.fromBinary(part.subarray(from, to)) as Message);
+    for (const [name, value] of Object.entries(fields)) {
+      const isList = Array.isArray(value);
+      text +=
+        nameJson(message, name, isList) +
+        JSON.stringify(value).slice(Number(isList), isList ? -1 : undefined);
+    }
+    if (cut !== undefined) {
+      const field = message.type.fields.find(({ no }) => no === cut.no) as FieldInfo & { kind: "message" };
+      text += `${nameJson(message, nameOf(field), Boolean(field.repeat))}{`;
+      open.push({ type: field.T(), end: start + reader.pos + cut.length });
+    } else if (start + to === message.end) text += endJson(open.pop()!);
+    else return text;
+  }
+}
+
+/** `to` is the end of the whole fields. If a field is cut off, the reader stops at the start of its content. */
+function skipWholeFields(
+  reader: BinaryReader,
+  end: number,
+): { to: number; cut?: { no: number; length: number } } {
+  for (let to = reader.pos; to < end; to = reader.pos) {
+    const [no, wireType] = reader.tag();
+    if (wireType !== WireType.LengthDelimited) {
+      reader.skip(wireType);
+      continue;
+    }
+    const length = reader.uint32();
+    if (reader.pos + length > end) return { to, cut: { no, length } };
+    reader.pos += length;
+  }
+  return { to: end };
+}
+
+/** Returns what comes before the next value of a field. */
+function nameJson(message: OpenMessage, name: string, isList: boolean): string {
+  const { last } = message;
+  if (last?.name === name) return ",";
+  message.last = { name, isList };
+  return `${last === undefined ? "" : last.isList ? "]," : ","}"${name}":${isList ? "[" : ""}`;
+}
+
+function endJson({ last }: OpenMessage): string {
+  return last?.isList === true ? "]}" : "}";
 }
 
 function messageJson(type: IMessageType<object>, message: Message): Message {
