@@ -82,6 +82,8 @@ export class MemoryStorage implements CheckpointedStorage {
     return this.checkpoint();
   }
 
+  async verify(): Promise<void> {}
+
   size(): StorageSize {
     let bytes = 0;
     for (const rows of this.#rows.values()) {

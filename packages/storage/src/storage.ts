@@ -83,8 +83,10 @@ export interface StorageView extends Disposable {
 /** Sizes in bytes. */
 export interface StorageSize {
   readonly file: number;
-  /** The part of the file with rows. The rest is reused before the file grows. */
+  /** The part of the file that rows take. */
   readonly used: number;
+  /** The size of the keys and values by table, if the storage knows it. Other names stand for rows of several tables. */
+  readonly tables?: ReadonlyMap<string, number>;
 }
 
 /**
@@ -102,6 +104,8 @@ export interface CheckpointedStorage extends Storage {
   /** The approximate memory of all writes since the last checkpoint. It tells when the next one is due. */
   bytesPending(): number;
   size(): StorageSize;
+  /** Checks all that is on disk, in small steps, while the storage is in use. Rejects with `corrupt`. It counts as a view. */
+  verify(): Promise<void>;
   /**
    * Makes a checkpoint and then rewrites the file without its unused parts. Rejects like `checkpoint`, or
    * with `in-use` if a view is open; nothing is lost then.

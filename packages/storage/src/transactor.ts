@@ -37,6 +37,7 @@ export class Transactor<C extends Change> {
   #asked = 0;
   /** The error for transactions that were rolled back before their writers called `flush` (invariant 2). */
   #untold: LatticeError | undefined;
+  #damage: LatticeError | undefined;
 
   constructor(options: TransactorOptions<C>) {
     this.#options = options;
@@ -46,10 +47,17 @@ export class Transactor<C extends Change> {
   /** Also throws while the storage is closing. */
   assertOpen(): void {
     if (this.#state !== "open") throw closedError();
+    this.assertReadable();
   }
 
   assertReadable(): void {
     if (this.#state === "closed") throw closedError();
+    if (this.#damage) throw this.#damage;
+  }
+
+  /** Refuses reads and transactions from now on. */
+  fail(damage: LatticeError): void {
+    this.#damage = damage;
   }
 
   assertWritable(): void {
@@ -68,6 +76,8 @@ export class Transactor<C extends Change> {
     try {
       const result = body();
       refusePromise(result);
+      // The body may have caught the error of a read.
+      this.assertReadable();
       return result;
     } catch (error) {
       this.#undo.rollBack(start);

@@ -14,7 +14,8 @@ import type { ClusterMemberOptions } from "./options.ts";
 export function openMachine(options: ClusterMemberOptions): EtcdMachine {
   return new EtcdMachine({
     directory: join(options.dataDirectory, "state"),
-    openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
+    openStorage: (path) =>
+      openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,

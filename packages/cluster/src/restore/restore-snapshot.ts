@@ -150,7 +150,7 @@ interface WrittenState {
 async function writeState(path: string, state: NewState): Promise<WrittenState> {
   const { snapshot, rows, membership, bumpRevision = 0, quotaBytes = QUOTA_BYTES_DEFAULT } = state;
   const open = (file: string) =>
-    openLmdbStorage({ path: file, tables: STATE_TABLES, durability: "checkpoint" });
+    openLmdbStorage({ path: file, tables: STATE_TABLES, durability: "checkpoint", checksums: true });
   const directory = new StateDirectory({
     directory: path,
     tables: STATE_TABLES,

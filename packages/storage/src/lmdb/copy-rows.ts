@@ -1,24 +1,21 @@
-import type { RootDatabase } from "lmdb";
-import type { Rows } from "./lmdb-table.ts";
+import { EVERYTHING, type LmdbRow, type PlainRows, type Root } from "./rows.ts";
 
 /** The size of a transaction. Uncommitted rows take memory. */
 const TRANSACTION_BYTES = 4 << 20;
 
-/** Copies all rows in order to an empty database of another file, which fills its pages completely. */
-export function copyRows(from: Rows, to: { root: RootDatabase<Uint8Array, Uint8Array>; rows: Rows }): void {
-  const rows = from.getRange({ start: undefined, end: undefined })[Symbol.iterator]();
-  try {
-    let next = rows.next();
-    while (!next.done) {
-      to.root.transactionSync(() => {
-        for (let bytes = 0; !next.done && bytes < TRANSACTION_BYTES; next = rows.next()) {
-          const { key, value } = next.value;
-          to.rows.putSync(key, value, { append: true });
-          bytes += key.length + value.length;
-        }
-      });
-    }
-  } finally {
-    rows.return?.();
+/** Calls `write` for each row in order, in as many write transactions of `root` as it takes. */
+export function copyRows(from: PlainRows, root: Root, write: (row: LmdbRow) => void): void {
+  for (let span = EVERYTHING; ;) {
+    const last = root.transactionSync(() => {
+      let bytes = 0;
+      for (const row of from.scan(span)) {
+        write(row);
+        bytes += row.key.length + row.value.length;
+        if (bytes >= TRANSACTION_BYTES) return row.key;
+      }
+      return undefined;
+    });
+    if (last === undefined) return;
+    span = { ...EVERYTHING, lower: { key: last, included: false } };
   }
 }

@@ -13,8 +13,9 @@ const REFUSED: ReadonlyMap<unknown, string> = new Map<unknown, string>([
 const NO_ACCESS = new Set<unknown>(["EACCES", "EPERM", "EROFS", 13, 1, 30]);
 const NO_DESCRIPTOR = new Set<unknown>(["EMFILE", 24]);
 const ENOMEM = 12;
-/** MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH, MDB_INVALID. */
-const DAMAGED = new Set<unknown>([-30797, -30796, -30794, -30793]);
+const MDB_CORRUPTED = -30796;
+/** The others are MDB_PAGE_NOTFOUND, MDB_VERSION_MISMATCH, MDB_INVALID, MDB_CURSOR_FULL and MDB_INCOMPATIBLE. */
+const DAMAGED = new Set<unknown>([MDB_CORRUPTED, -30797, -30794, -30793, -30787, -30784]);
 
 export interface Fault {
   readonly file: string;
@@ -34,6 +35,15 @@ export function toWriteError(error: unknown, fault: Fault): LatticeError {
     cause: error,
     details: { file: fault.file, system },
   });
+}
+
+/** Damage that this package finds, in the form of LMDB's errors. The caller knows the file, and adds it. */
+export function damage(what: string): Error {
+  return Object.assign(new Error(what), { code: MDB_CORRUPTED });
+}
+
+export function mismatch(): Error {
+  return damage("a row does not match its checksum");
 }
 
 export function noRoom(path: string, cause?: unknown): LatticeError {

@@ -1,9 +1,5 @@
 /**
- * One LMDB file: its tables, and two databases for this package.
- *
- *   @storage    decimal numbers: format, generation (of the last journal that is fully merged), and
- *               long/‹table› (see `LmdbTable.longCount`); salt: random bytes, created with the file
- *   @continued  the rest of keys that are too long for LMDB, see `LmdbTable`
+ * One LMDB file with its tables. It is closed and opened again as needed.
  *
  * All writes use `transactionSync`. The asynchronous writes of LMDB's binding corrupt the heap if the disk is
  * full, and a transaction whose body returns a promise blocks the process forever.
@@ -17,81 +13,39 @@
  *    pages in memory, with which later commits would crash the process or overwrite used pages. The file itself is still
  *    correct.
  * 2. An idle file is closed only while another file is opened, and never during a range.
+ * 3. Once a file with checksums has shown damage, nothing more is written to it.
  */
-import { closeSync, openSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
-import { randomBytes } from "node:crypto";
+import { rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
-import { assert, LatticeError, utf8 } from "@lattice/model";
-import { open, type RootDatabase, type Transaction } from "lmdb";
+import { assert, LatticeError } from "@lattice/model";
+import type { Transaction } from "lmdb";
+import { renameDurably, syncDirectory, syncFile } from "../durable-files.ts";
+import { SPARE_MAP_BYTES } from "../limits.ts";
+import type { StorageSize } from "../storage.ts";
+import { canMap } from "../system-calls.ts";
+import { addChecksums } from "./add-checksums.ts";
 import { copyRows } from "./copy-rows.ts";
+import { Databases, endOf, openOrClose, openRoot, statsOf, type RootOptions } from "./databases.ts";
 import { extendFile } from "./extend-file.ts";
 import { noAddressSpace, noRoom, toLatticeError, toWriteError, wasMoved } from "./fault.ts";
-import { canMap, unshareMap } from "../system-calls.ts";
-import { SPARE_MAP_BYTES } from "../limits.ts";
-import {
-  CONTINUED,
-  endRanges,
-  LmdbTable,
-  VALUE_ENCODER,
-  type LmdbRow,
-  type Rows,
-  type TableSource,
-} from "./lmdb-table.ts";
+import type { LmdbStorageOptions } from "./lmdb-storage-options.ts";
+import { CONTINUED, endRanges, LmdbTable, type TableSource } from "./lmdb-table.ts";
 import { nextUse, noteClosed, noteOpened, openWithinBounds, type IdleFile } from "./open-files.ts";
 import { hasRoomToOpen, prepareFile } from "./prepare-file.ts";
-import { renameDurably, syncDirectory, syncFile } from "../durable-files.ts";
+import { PlainRows, type LmdbRow, type Root, type Rows } from "./rows.ts";
+import { verifyFile } from "./verify-file.ts";
 
-const META = "@storage";
-const FORMAT = 1;
-const SALT_BYTES = 8;
 /** With this much extra space, the disk cannot fill up during a write. */
 const PLENTY_BYTES = 1 << 30;
 /** Extra space that a copy needs while it is written in many transactions. */
 const COPY_SLACK_BYTES = 1 << 20;
-const META_PAGES = 2;
 /** With less space than this, an unclear write error counts as a full disk. */
 const NEARLY_FULL_BYTES = 16 << 20;
 
-const ROW_OPTIONS = { encoding: "binary", keyEncoding: "binary", encoder: VALUE_ENCODER } as const;
-
-export interface LmdbFileOptions {
-  readonly path: string;
-  readonly tables: readonly string[];
-  /** Whether a write is on disk when it returns. */
-  readonly sync: boolean;
-  /** Set if another thread of this process has the file open and has already checked it. */
-  readonly isShared?: boolean;
-  /** Called after each opening of the file, before anything is read. If it throws, the file is closed. */
-  readonly onOpened?: () => void;
-  /** See `LmdbStorageOptions`. */
-  readonly spareMapBytes?: number;
+export interface LmdbFileOptions
+  extends RootOptions, Pick<LmdbStorageOptions, "checksums" | "verifiedBytesMax" | "onDamage"> {
   /** Set if the file may be closed while it is idle. It opens again at its next use. */
   readonly whenIdle?: { readonly mayClose: () => boolean; readonly onClosed: () => void } | undefined;
-}
-
-type Root = RootDatabase<Uint8Array, Uint8Array>;
-
-/** An open file with all its databases. */
-interface Handles {
-  readonly root: Root;
-  readonly databases: ReadonlyMap<string, Rows>;
-}
-
-interface TreeStats {
-  readonly treeBranchPageCount: number;
-  readonly treeLeafPageCount: number;
-  readonly overflowPages: number;
-}
-
-const EXT4 = 0xef53;
-
-/** These fields are missing in the binding's types. */
-interface LmdbStats extends TreeStats {
-  readonly pageSize: number;
-  readonly lastPageNumber: number;
-  readonly mapSize: number;
-  /** The list of free pages. */
-  readonly free: TreeStats;
 }
 
 export class LmdbFile implements TableSource, IdleFile {
@@ -101,29 +55,31 @@ export class LmdbFile implements TableSource, IdleFile {
   readonly #options: LmdbFileOptions;
   #inode: number;
   /** Undefined while the file is closed. */
-  #handles: Handles | undefined;
+  #databases: Databases | undefined;
   #hasEnded = false;
   #lastUse = 0;
   readonly #tables = new Map<string, LmdbTable>();
   readonly #ranges = new Set<Generator<LmdbRow>>();
   /** The error of the last write, until the file is reopened. */
   #fault: LatticeError | undefined;
+  #damage: LatticeError | undefined;
 
   private constructor(options: LmdbFileOptions) {
     this.path = options.path;
     this.#options = options;
     this.#inode = statSync(options.path).ino;
-    let salt: Uint8Array | undefined;
-    this.#open((root) => (salt = claim(root, options.path)));
-    this.salt = salt!;
+    const { salt, isChecked } = this.#open();
+    this.salt = salt;
+    if (options.checksums === true && !isChecked) this.#addChecksums();
     for (const name of options.tables)
       this.#tables.set(name, new LmdbTable({ name, source: this, ranges: this.#ranges }));
   }
 
   static open(options: LmdbFileOptions): LmdbFile {
-    const { path, isShared = false } = options;
+    const { path, isShared = false, checksums = false, verifiedBytesMax = Infinity } = options;
     try {
       const isNew = !isShared && prepareFile(path);
+      if (checksums && !isNew && statSync(path).size <= verifiedBytesMax) verifyFile(path);
       const file = new LmdbFile(options);
       if (isNew && options.sync) syncDirectory(dirname(path));
       return file;
@@ -132,12 +88,41 @@ export class LmdbFile implements TableSource, IdleFile {
     }
   }
 
+  /** If the disk is too full for them, the file is used without checksums until it is next opened. */
+  #addChecksums(): void {
+    const { bytes } = this;
+    if (this.bytesFree < this.bytesUsed + NEARLY_FULL_BYTES) return;
+    this.#reopen(() => {
+      try {
+        addChecksums(this.#options, bytes);
+      } catch (error) {
+        const fault = this.#writeFault(error);
+        if (fault.code !== "disk-full") throw fault;
+      }
+    });
+  }
+
+  /** The first damage that a file with checksums has shown. */
+  get damage(): LatticeError | undefined {
+    return this.#damage;
+  }
+
+  /** Converts the error of a read, and notes damage. */
+  faultOf(error: unknown, where?: string): LatticeError {
+    const fault = toLatticeError(error, { file: this.path, ...(where && { where }) });
+    if (fault.code === "corrupt" && this.#options.checksums === true && this.#damage === undefined) {
+      this.#damage = fault;
+      this.#options.onDamage?.(fault);
+    }
+    return fault;
+  }
+
   rows(name: string): Rows {
-    return this.#use().databases.get(name)!;
+    return this.#use().rows(name);
   }
 
   longCountOf(name: string): number {
-    return readNumber(this.rows(META), `long/${name}`);
+    return this.#use().notes.read(`long/${name}`);
   }
 
   get lastUse(): number {
@@ -173,8 +158,11 @@ export class LmdbFile implements TableSource, IdleFile {
       const root = openRoot({ path, tables: this.#options.tables, sync: false }, this.bytesUsed);
       try {
         if (!this.hasPlenty(this.bytesUsed)) extendFile(path, this.bytesUsed + COPY_SLACK_BYTES);
-        for (const [name, rows] of this.#use().databases)
-          copyRows(rows, { root, rows: openRows(root, name) });
+        // Checksums are copied as they are, so that damage stays visible.
+        for (const [name, rows] of this.#use().plain) {
+          const copy = new PlainRows(root, name);
+          copyRows(rows, root, ({ key, value }) => copy.append(key, value));
+        }
         truncateSync(path, endOf(root));
       } finally {
         void root.close();
@@ -201,10 +189,18 @@ export class LmdbFile implements TableSource, IdleFile {
 
   /** The size of the pages with rows and with LMDB's own data. */
   get bytesUsed(): number {
-    const root = statsOf(this.#root);
-    let pages = META_PAGES + pagesOf(root) + pagesOf(root.free);
-    for (const [, rows] of this.#use().databases) pages += pagesOf(statsOf(rows));
-    return pages * root.pageSize;
+    return this.#use().pageBytes;
+  }
+
+  get size(): StorageSize {
+    const databases = this.#use();
+    try {
+      const names = [CONTINUED, ...this.#tables.keys()];
+      const tables = new Map(names.map((name) => [name, databases.rowBytes(name)]));
+      return { file: this.bytes, used: databases.usedBytes, tables };
+    } catch (error) {
+      throw this.faultOf(error);
+    }
   }
 
   #reopen(between: () => void, after: () => void = () => {}): boolean {
@@ -220,12 +216,12 @@ export class LmdbFile implements TableSource, IdleFile {
     return this.#use().root;
   }
 
-  #use(): Handles {
+  #use(): Databases {
     this.#lastUse = nextUse();
-    return this.#handles ?? this.#openAgain();
+    return this.#databases ?? this.#openAgain();
   }
 
-  #openAgain(): Handles {
+  #openAgain(): Databases {
     const { path } = this;
     if (this.#hasEnded) throw new LatticeError("closed", `${path} is closed`);
     try {
@@ -233,29 +229,25 @@ export class LmdbFile implements TableSource, IdleFile {
       prepareFile(path);
       return this.#open();
     } catch (error) {
-      throw toLatticeError(error, { file: path });
+      throw this.faultOf(error);
     }
   }
 
-  #open(check: (root: Root) => void = () => {}): Handles {
-    const { tables, whenIdle } = this.#options;
+  #open(): Databases {
+    const { whenIdle } = this.#options;
     const connect = (): Root => openRoot(this.#options, this.bytes);
     const root = whenIdle ? openWithinBounds(connect) : connect();
-    const openAll = (): Handles["databases"] => {
-      check(root);
-      return new Map([META, CONTINUED, ...tables].map((name) => [name, openRows(root, name)]));
-    };
     // Otherwise each table is opened in a transaction of its own, a new one with a sync and with unused pages.
-    this.#handles = { root, databases: openOrClose(root, () => root.transactionSync(openAll)) };
+    this.#databases = openOrClose(root, () => root.transactionSync(() => new Databases(root, this.#options)));
     this.#lastUse = nextUse();
     if (whenIdle) noteOpened(this);
-    return this.#handles;
+    return this.#databases;
   }
 
   /** All writes are synchronous, so the file is closed when this returns. */
   #close(): void {
-    void this.#handles?.root.close();
-    this.#handles = undefined;
+    void this.#databases?.root.close();
+    this.#databases = undefined;
     noteClosed(this);
   }
 
@@ -265,7 +257,7 @@ export class LmdbFile implements TableSource, IdleFile {
 
   /** The generation of the last journal that is fully merged; 0 if there was none. */
   get generation(): number {
-    return readNumber(this.rows(META), "generation");
+    return this.#use().notes.read("generation");
   }
 
   /** Whether there is address space for a write of this size. */
@@ -301,7 +293,7 @@ export class LmdbFile implements TableSource, IdleFile {
    * syncs it. Returns the generation; undefined if the file cannot be reopened yet.
    */
   settle(): number | undefined {
-    if (!this.renewMap()) return undefined;
+    if (this.#damage !== undefined || !this.renewMap()) return undefined;
     this.sync();
     this.#fault = undefined;
     return this.generation;
@@ -309,22 +301,21 @@ export class LmdbFile implements TableSource, IdleFile {
 
   /** Must be called when another thread failed to write to the file. */
   noteFault(fault: LatticeError): void {
-    this.#fault = fault;
+    this.#fault = this.faultOf(fault);
   }
 
   /** Runs `body`, which writes to tables, in one transaction. */
   write(generation: number, body: () => void): void {
     if (this.#fault !== undefined) throw this.#fault;
     try {
-      this.#root.transactionSync(() => {
+      const databases = this.#use();
+      databases.write(generation, () => {
         for (const [name, table] of this.#tables) table.longCount = this.longCountOf(name);
         body();
-        const meta = this.rows(META);
-        writeNumber(meta, "generation", generation);
-        for (const [name, table] of this.#tables) writeNumber(meta, `long/${name}`, table.longCount);
+        for (const [name, table] of this.#tables) databases.notes.write(`long/${name}`, table.longCount);
       });
     } catch (error) {
-      this.#fault = this.#writeFault(error);
+      this.#fault = this.faultOf(this.#writeFault(error));
       throw this.#fault;
     }
   }
@@ -340,7 +331,7 @@ export class LmdbFile implements TableSource, IdleFile {
 
   /** Must be called after another thread wrote to the file, so that later reads see the changes. */
   refresh(): void {
-    this.#handles?.root.resetReadTxn();
+    this.#databases?.root.resetReadTxn();
   }
 
   /** Opens a transaction that reads the current content until `done` is called. */
@@ -383,92 +374,5 @@ export class LmdbFile implements TableSource, IdleFile {
     const isClear = fault.code !== "internal" && fault.details["system"] === undefined;
     if (isClear || this.bytesFree > NEARLY_FULL_BYTES) return fault;
     return noRoom(this.path, error);
-  }
-}
-
-/** Initializes a new file, or checks the format of an existing one. Returns the salt. Requires a write transaction. */
-function claim(root: Root, path: string): Uint8Array {
-  const meta = openRows(root, META);
-  if (meta.get(utf8("salt")) === undefined) {
-    meta.putSync(utf8("salt"), new Uint8Array(randomBytes(SALT_BYTES)));
-    writeNumber(meta, "format", FORMAT);
-  }
-  const format = readNumber(meta, "format");
-  if (format !== FORMAT) {
-    throw new LatticeError(
-      "failed-precondition",
-      `${path} has format ${format}, and this version reads format ${FORMAT}: update Lattice`,
-    );
-  }
-  return meta.get(utf8("salt"))!;
-}
-
-function readNumber(meta: Rows, name: string): number {
-  const text = meta.get(utf8(name));
-  return text === undefined ? 0 : Number(new TextDecoder().decode(text));
-}
-
-function writeNumber(meta: Rows, name: string, value: number): void {
-  meta.putSync(utf8(name), utf8(String(value)));
-}
-
-function openRoot(options: LmdbFileOptions, bytes: number): Root {
-  const { path, tables, sync, isShared = false, onOpened, spareMapBytes = SPARE_MAP_BYTES } = options;
-  const root = open<Uint8Array, Uint8Array>({
-    path,
-    noSubdir: true,
-    encoding: "binary",
-    keyEncoding: "binary",
-    overlappingSync: false,
-    noSync: !sync,
-    maxDbs: tables.length + 2,
-    mapSize: bytes + spareMapBytes,
-  });
-  openOrClose(root, () => {
-    if (!isShared) unshareLock(path);
-    onOpened?.();
-  });
-  return root;
-}
-
-/**
- * Maps LMDB's lock file privately. LMDB writes to it through memory, even to read. On a full disk with
- * copy-on-write, such as btrfs, that crashes the process. The file is only needed to coordinate with other
- * processes, and there are none. Finding the map takes a while, so this skips ext4, which writes in place.
- */
-function unshareLock(path: string): void {
-  if (statfsSync(path).type === EXT4) return;
-  const fd = openSync(`${path}-lock`, "r+");
-  try {
-    unshareMap(`${path}-lock`, fd);
-  } finally {
-    closeSync(fd);
-  }
-}
-
-function statsOf(database: { getStats(): object }): LmdbStats {
-  return database.getStats() as LmdbStats;
-}
-
-/** The size of all pages that were ever used. */
-function endOf(root: Root): number {
-  const { lastPageNumber, pageSize } = statsOf(root);
-  return (lastPageNumber + 1) * pageSize;
-}
-
-function pagesOf({ treeBranchPageCount, treeLeafPageCount, overflowPages }: TreeStats): number {
-  return treeBranchPageCount + treeLeafPageCount + overflowPages;
-}
-
-function openRows(root: Root, name: string): Rows {
-  return root.openDB<Uint8Array, Uint8Array>({ name, ...ROW_OPTIONS });
-}
-
-function openOrClose<T>(root: Root, body: () => T): T {
-  try {
-    return body();
-  } catch (error) {
-    void root.close();
-    throw error;
   }
 }

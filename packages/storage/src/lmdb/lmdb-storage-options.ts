@@ -1,3 +1,4 @@
+import type { LatticeError } from "@lattice/model";
 import type { Storage } from "../storage.ts";
 
 /** Options of `openLmdbStorage`. */
@@ -7,6 +8,15 @@ export interface LmdbStorageOptions {
   /** All tables. Names must not start with "@". */
   readonly tables: readonly string[];
   readonly durability: "journal" | "lazy" | "checkpoint";
+  /**
+   * Keeps a checksum of each row, and adds them to a file that has none. A read then throws `corrupt` instead of returning
+   * something wrong, and so does every use after it. Default: false.
+   */
+  readonly checksums?: boolean;
+  /** With checksums, opening verifies a file up to this size completely. Default: any size. */
+  readonly verifiedBytesMax?: number;
+  /** Called once if an open storage with checksums finds damage, just before the error is thrown. */
+  readonly onDamage?: (error: LatticeError) => void;
   /** The overlay is merged when it takes about this much memory. */
   readonly overlayBytesMax?: number;
   /** The overlay is also merged when the journal exceeds this size. */

@@ -35,7 +35,7 @@ import {
   SPARE_MAP_BYTES,
   VIEW_COUNT_MAX,
 } from "../limits.ts";
-import type { CheckpointedStorage, StorageSize, StorageView, Table, TableReader } from "../storage.ts";
+import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { copyInBackground } from "./background-merge.ts";
 import { noRoom } from "./fault.ts";
@@ -47,6 +47,7 @@ import { MERGE_BYTES_MIN, Merger } from "./merger.ts";
 import { OverlayTable } from "./overlay-table.ts";
 import { StorageLock } from "./storage-lock.ts";
 import { syncInBackground } from "./sync-in-background.ts";
+import { verifyInSteps } from "./verify-file.ts";
 
 /** A file is rewritten only if it has this much unused space. */
 const DEFRAGMENTED_BYTES_MIN = 64 << 10;
@@ -55,7 +56,7 @@ const DEFRAGMENTED_BYTES_MIN = 64 << 10;
 const openPaths = new Set<string>();
 
 /**
- * Opens a storage. Takes milliseconds at any size, because it reads only the journal. Throws `in-use`,
+ * Opens a storage. Unless it verifies the file, this takes milliseconds at any size, because it reads only the journal. Throws `in-use`,
  * `corrupt`, `permission-denied`, `disk-full` or `internal`, or `failed-precondition` if the path is not a
  * file or has an unknown format.
  */
@@ -102,6 +103,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   #merging: Promise<unknown> | undefined;
   readonly #views = new Set<LmdbView>();
   #defragments: PromiseWithResolvers<void>[] = [];
+  #verifying: Promise<void> | undefined;
   #bytesSinceRenewal = 0;
   /** Set if nobody knows whether a merge outside a flush is on disk. Later frames of the journal might not count then. */
   #idleFault: LatticeError | undefined;
@@ -113,6 +115,9 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       journalBytesMax: JOURNAL_BYTES_MAX,
       frameBytesMax: FRAME_BYTES_MAX,
       inPlaceBytesMax: IN_PLACE_BYTES_MAX,
+      checksums: false,
+      verifiedBytesMax: Infinity,
+      onDamage: () => undefined,
       spareMapBytes: SPARE_MAP_BYTES,
       closesIdleFile: false,
       residentTables: [],
@@ -198,10 +203,28 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   size(): StorageSize {
     this.#transactor.assertReadable();
-    return { file: this.#file.bytes, used: this.#file.bytesUsed };
+    return this.#file.size;
   }
 
-  view(): StorageView {
+  verify(): Promise<void> {
+    this.#verifying ??= this.#verify().finally(() => (this.#verifying = undefined));
+    return this.#verifying;
+  }
+
+  async #verify(): Promise<void> {
+    while (this.#merger.background) await this.#merger.background;
+    using view = this.view();
+    try {
+      for (const _ of verifyInSteps(this.#options.path)) {
+        await setImmediate();
+        view.assertOpen();
+      }
+    } catch (error) {
+      throw this.#file.faultOf(error);
+    }
+  }
+
+  view(): LmdbView {
     this.#transactor.assertReadable();
     if (this.#views.size >= VIEW_COUNT_MAX) {
       throw new LatticeError("resource-exhausted", `${this.#options.path} has ${VIEW_COUNT_MAX} views open`);
@@ -247,7 +270,11 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       const whenIdle = closesIdleFile
         ? { mayClose: () => this.#prepareIdle(), onClosed: onOpened }
         : undefined;
-      return LmdbFile.open({ ...this.#options, sync: durability !== "lazy", onOpened, whenIdle });
+      const onDamage = (error: LatticeError): void => {
+        this.#transactor.fail(error);
+        this.#options.onDamage(error);
+      };
+      return LmdbFile.open({ ...this.#options, sync: durability !== "lazy", onOpened, onDamage, whenIdle });
     } catch (error) {
       this.#lock?.release();
       throw error;
@@ -281,7 +308,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   #openTables(): void {
     const transactor = this.#transactor;
     for (const [name, base] of this.#file.tables) {
-      this.#tables.set(name, new OverlayTable({ name, file: this.#options.path, base, transactor }));
+      this.#tables.set(name, new OverlayTable({ name, file: this.#file, base, transactor }));
     }
   }
 
@@ -354,6 +381,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       await copyInBackground({ path, tables, to });
       // The unused part of the file may be reserved space, or smaller than what the copy needed.
       if (statSync(to).size >= this.#file.bytes) return;
+      await this.#verifying;
       while (this.#views.size === 0 && !this.#file.replaceBy(to)) await setImmediate();
       if (this.#views.size > 0) throw new LatticeError("in-use", `${path} is being read by a view`);
     } finally {
@@ -362,6 +390,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   async #writeCheckpoint(): Promise<void> {
+    this.#transactor.assertReadable();
     const bytes = this.bytesPending();
     if (bytes === 0) return;
     await this.#merger.checkpoint();
@@ -376,7 +405,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   async #mergeOrDrop(): Promise<void> {
     const merger = this.#merger;
-    if (!merger.isDue || this.#merging) return;
+    if (!merger.isDue || this.#merging || this.#file.damage) return;
     if (merger.prefersBackground) {
       this.#merging = merger
         .tryMergeInBackground(undefined)
@@ -405,7 +434,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   async #mergeLast(): Promise<void> {
-    if (this.#isCheckpointed) return;
+    if (this.#isCheckpointed || this.#file.damage) return;
     try {
       if (this.#merger.prefersBackground)
         await (this.#merging = this.#merger.tryMergeInBackground(this.#journal));

@@ -15,43 +15,17 @@
  * Invariants, whenever no transaction is open:
  * 1. A mark exists if and only if there is a row or a mark below it.
  */
-import { compareBytes, concatBytes, copyBytes, equalBytes, prefixEnd, sha256, utf8 } from "@lattice/model";
-import type { Database, Transaction } from "lmdb";
+import { concatBytes, equalBytes, prefixEnd, sha256, utf8 } from "@lattice/model";
+import type { Transaction } from "lmdb";
 import { KEY_PART_BYTES } from "../limits.ts";
 import type { Range } from "../storage.ts";
-
-/** A database with binary keys and values. It must only be written in `transactionSync`. */
-export interface Rows extends Database<Uint8Array, Uint8Array> {
-  /** The second parameter is missing in the binding's types. */
-  getBinaryFast(id: Uint8Array, reading?: Reading): Buffer | undefined;
-}
-
-export interface LmdbRow {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-interface Bound {
-  readonly key: Uint8Array;
-  readonly included: boolean;
-}
-
-/** Options for reads in LMDB. */
-interface Reading {
-  readonly transaction?: Transaction;
-}
+import type { Bound, LmdbRow, Reading, Rows, Span } from "./rows.ts";
 
 /** One level of a scan: the rows whose keys begin with `id`, which stands for `path`. */
 interface Level {
   readonly rows: Rows;
   readonly id: Uint8Array;
   readonly path: Uint8Array;
-}
-
-interface Span {
-  readonly lower: Bound | undefined;
-  readonly upper: Bound | undefined;
-  readonly reverse: boolean;
 }
 
 /** The database that all tables share. */
@@ -95,31 +69,31 @@ export class LmdbTable {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    if (key.length <= KEY_PART_BYTES) return getOwn(this.#rows, key, this.#reading);
-    return getOwn(this.#continued, this.#lastPart(key), this.#reading);
+    if (key.length <= KEY_PART_BYTES) return this.#rows.get(key, this.#reading);
+    return this.#continued.get(this.#lastPart(key), this.#reading);
   }
 
   has(key: Uint8Array): boolean {
-    if (key.length <= KEY_PART_BYTES) return key.length > 0 && isPresent(this.#rows, key, this.#reading);
-    return isPresent(this.#continued, this.#lastPart(key), this.#reading);
+    if (key.length <= KEY_PART_BYTES) return this.#rows.has(key, this.#reading);
+    return this.#continued.has(this.#lastPart(key), this.#reading);
   }
 
   /** Requires a write transaction. */
   put(key: Uint8Array, value: Uint8Array): void {
-    if (key.length <= KEY_PART_BYTES) this.#rows.putSync(key, value);
+    if (key.length <= KEY_PART_BYTES) this.#rows.put(key, value);
     else this.#putLong(key, value);
   }
 
   /** Requires a write transaction. */
   remove(key: Uint8Array): void {
-    if (key.length <= KEY_PART_BYTES) this.#rows.removeSync(key);
+    if (key.length <= KEY_PART_BYTES) this.#rows.remove(key);
     else this.#removeLong(key);
   }
 
   /** Does not scan the table. */
   count(): number {
     const { name, source } = this.#options;
-    return (this.#rows.getStats() as { entryCount: number }).entryCount + source.longCountOf(name);
+    return this.#rows.count() + source.longCountOf(name);
   }
 
   *range(range: Range): Generator<LmdbRow> {
@@ -175,29 +149,29 @@ export class LmdbTable {
 
   #putLong(key: Uint8Array, value: Uint8Array): void {
     const last = this.#lastPart(key);
-    if (!isPresent(this.#continued, last, this.#reading)) {
+    if (!this.#continued.has(last, this.#reading)) {
       this.longCount += 1;
       for (let cut = KEY_PART_BYTES; cut < key.length; cut += KEY_PART_BYTES) this.#addMark(key, cut);
     }
-    this.#continued.putSync(last, value);
+    this.#continued.put(last, value);
   }
 
   #removeLong(key: Uint8Array): void {
     const last = this.#lastPart(key);
-    if (!isPresent(this.#continued, last, this.#reading)) return;
+    if (!this.#continued.has(last, this.#reading)) return;
     this.longCount -= 1;
-    this.#continued.removeSync(last);
+    this.#continued.remove(last);
     for (let cut = lastCut(key); cut > 0 && this.#isEmpty(key.subarray(0, cut)); cut -= KEY_PART_BYTES) {
       const { rows, mark } = this.#mark(key, cut);
-      rows.removeSync(mark);
+      rows.remove(mark);
       if (cut === KEY_PART_BYTES) this.longCount += 1;
     }
   }
 
   #addMark(key: Uint8Array, cut: number): void {
     const { rows, mark } = this.#mark(key, cut);
-    if (isPresent(rows, mark, this.#reading)) return;
-    rows.putSync(mark, NOTHING);
+    if (rows.has(mark, this.#reading)) return;
+    rows.put(mark, NOTHING);
     if (cut === KEY_PART_BYTES) this.longCount -= 1;
   }
 
@@ -210,7 +184,7 @@ export class LmdbTable {
   #isEmpty(path: Uint8Array): boolean {
     const { rows, id } = this.#level(path);
     const span = { lower: { key: id, included: true }, upper: endOf(id), reverse: false };
-    const all = scan(rows, span, this.#reading);
+    const all = rows.scan(span, this.#reading);
     const first = all.next();
     all.return(undefined);
     return first.done === true;
@@ -225,7 +199,7 @@ export class LmdbTable {
       upper: upper ? { key: concatBytes(id, upper.key), included: upper.included } : endOf(id),
       reverse: span.reverse,
     };
-    for (const row of scan(level.rows, within, this.#reading)) {
+    for (const row of level.rows.scan(within, this.#reading)) {
       const isMark = row.key.length > id.length + KEY_PART_BYTES;
       if (!isMark && id.length === 0) yield row;
       else if (!isMark) yield { key: concatBytes(path, row.key.subarray(id.length)), value: row.value };
@@ -270,60 +244,4 @@ function beginOf(id: Uint8Array): Bound | undefined {
 function endOf(id: Uint8Array): Bound | undefined {
   const end = prefixEnd(id);
   return end && { key: end, included: false };
-}
-
-/**
- * Yields the rows of one LMDB database in order. Missing bounds are passed as `undefined`. If they were
- * omitted, the binding would use the key 00 as a bound, and exclude it in reverse.
- */
-function* scan(rows: Rows, span: Span, reading: Reading): Generator<LmdbRow> {
-  const from = span.reverse ? span.upper : span.lower;
-  const to = span.reverse ? span.lower : span.upper;
-  if (span.upper?.key.length === 0) return;
-  const cursor = rows
-    .getRange({
-      start: orNone(from),
-      end: orNone(to),
-      inclusiveEnd: to?.included === true,
-      reverse: span.reverse,
-      ...reading,
-    })
-    [Symbol.iterator]();
-  try {
-    let at = cursor.next();
-    if (!at.done && from && !from.included && compareBytes(at.value.key, from.key) === 0) at = cursor.next();
-    for (; !at.done; at = cursor.next()) yield { key: copyOf(at.value.key), value: at.value.value };
-  } finally {
-    cursor.return?.();
-  }
-}
-
-function orNone(bound: Bound | undefined): Uint8Array | undefined {
-  return bound && bound.key.length > 0 ? bound.key : undefined;
-}
-
-function isPresent(rows: Rows, key: Uint8Array, reading: Reading): boolean {
-  return rows.getBinaryFast(key, reading) !== undefined;
-}
-
-function getOwn(rows: Rows, key: Uint8Array, reading: Reading): Uint8Array | undefined {
-  if (key.length === 0) return undefined;
-  // This is a view of a buffer that the next read overwrites.
-  const shared = rows.getBinaryFast(key, reading);
-  return shared && copyOf(shared);
-}
-
-/** Makes ranges yield plain arrays. The binding would allocate a Buffer for each value, whose `slice` does not copy. */
-export const VALUE_ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: copyOf };
-
-/** Up to this size, a loop is faster than a native copy. */
-const LOOP_BYTES = 64;
-
-/** Copies a value by its `length`, which the binding overrides and the copy constructor would ignore. */
-function copyOf(shared: Uint8Array): Uint8Array {
-  const { length } = shared;
-  if (length > LOOP_BYTES) return copyBytes(new Uint8Array(shared.buffer, shared.byteOffset, length));
-  const copy = new Uint8Array(length);
-  for (let at = 0; at < length; at++) copy[at] = shared[at]!;
-  return copy;
 }

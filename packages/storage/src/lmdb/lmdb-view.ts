@@ -8,9 +8,9 @@ import { LatticeError, toHex } from "@lattice/model";
 import type { Transaction } from "lmdb";
 import { checkBounds } from "../key-bounds.ts";
 import type { Range, Row, StorageView, TableReader } from "../storage.ts";
-import { toLatticeError } from "./fault.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
-import { endRanges, type LmdbRow, type LmdbTable } from "./lmdb-table.ts";
+import { endRanges, type LmdbTable } from "./lmdb-table.ts";
+import type { LmdbRow } from "./rows.ts";
 
 export interface LmdbViewOptions {
   readonly file: LmdbFile;
@@ -30,8 +30,13 @@ export class LmdbView implements StorageView {
     const { file } = options;
     this.#transaction = file.read();
     const reading = { transaction: this.#transaction, ranges: this.#ranges };
-    for (const [name, table] of file.tables)
-      this.#tables.set(name, new ViewTable({ view: this, file: file.path, name, table: table.in(reading) }));
+    try {
+      for (const [name, table] of file.tables)
+        this.#tables.set(name, new ViewTable({ view: this, file, name, table: table.in(reading) }));
+    } catch (error) {
+      this.#transaction.done();
+      throw file.faultOf(error);
+    }
   }
 
   table(name: string): TableReader {
@@ -56,12 +61,14 @@ export class LmdbView implements StorageView {
 
   assertOpen(): void {
     if (this.#isClosed) throw new LatticeError("closed", "the view of the storage is closed");
+    const { damage } = this.#options.file;
+    if (damage !== undefined) throw damage;
   }
 }
 
 interface ViewTableOptions {
   readonly view: LmdbView;
-  readonly file: string;
+  readonly file: LmdbFile;
   readonly name: string;
   readonly table: LmdbTable;
 }
@@ -121,6 +128,6 @@ class ViewTable implements TableReader {
   #fault(error: unknown, key: Uint8Array | undefined): Error {
     const { file, name } = this.#options;
     const where = `table ${name}${key ? `, at key ${toHex(key.subarray(0, 64))}` : ""}`;
-    return toLatticeError(error, { file, where });
+    return file.faultOf(error, where);
   }
 }

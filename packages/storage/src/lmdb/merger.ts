@@ -9,7 +9,7 @@ import type { Journal } from "./journal.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
 import type { OverlayTable } from "./overlay-table.ts";
 
-/** To estimate the size of a merge: a row changes a leaf and a branch, and LMDB writes data of its own. */
+/** To estimate the size of a merge: a row changes a leaf and a branch or a leaf of checksums, and LMDB writes data of its own. */
 const PAGES_PER_ROW = 2;
 export const MERGE_BYTES_MIN = 128 << 10;
 
@@ -29,6 +29,7 @@ export class Merger {
   /** Infinite once the other thread has failed, which may be missing in a bundled program. */
   #inPlaceBytesLeft: number;
   #fault: LatticeError | undefined;
+  #background: Promise<unknown> | undefined;
 
   constructor(options: MergerOptions) {
     this.#options = options;
@@ -39,6 +40,11 @@ export class Merger {
   /** The error of the last merge. */
   get fault(): LatticeError | undefined {
     return this.#fault;
+  }
+
+  /** Resolves when the other thread has ended its merge; undefined if there is none. */
+  get background(): Promise<unknown> | undefined {
+    return this.#background;
   }
 
   get bytesPending(): number {
@@ -54,7 +60,7 @@ export class Merger {
     if (this.#fault !== undefined || this.bytesPending <= this.#inPlaceBytesLeft) return false;
     const { file } = this.#options;
     const bytes = this.#mergeBytesMax();
-    return file.isAtPath && file.hasPlenty(bytes) && file.canGrowBy(bytes);
+    return file.damage === undefined && file.isAtPath && file.hasPlenty(bytes) && file.canGrowBy(bytes);
   }
 
   /**
@@ -108,11 +114,14 @@ export class Merger {
     const { file, tables } = this.#options;
     const changes = new Map(tables.flatMap((table) => table.freeze()));
     try {
-      await mergeInBackground({ path: file.path, generation: journal?.generation, changes });
+      const merged = mergeInBackground({ path: file.path, generation: journal?.generation, changes });
+      this.#background = merged.catch(() => {});
+      await merged;
     } catch (error) {
       file.noteFault(LatticeError.from(error));
       throw error;
     } finally {
+      this.#background = undefined;
       file.refresh();
     }
   }
@@ -133,6 +142,7 @@ export class Merger {
 
   #prepare(): void {
     const { file, hasViews } = this.#options;
+    if (file.damage !== undefined) throw file.damage;
     file.reserve(this.#mergeBytesMax());
     file.recover({ hasViews: hasViews() });
   }

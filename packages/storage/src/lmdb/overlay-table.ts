@@ -14,22 +14,23 @@ import { checkRow } from "../row-bounds.ts";
 import type { Range, Row, Table } from "../storage.ts";
 import type { Transactor } from "../transactor.ts";
 import { NONE } from "./change-buffer.ts";
-import { toLatticeError } from "./fault.ts";
 import type { JournalRow } from "./journal-frame.ts";
-import type { LmdbRow, LmdbTable } from "./lmdb-table.ts";
+import type { LmdbFile } from "./lmdb-file.ts";
+import type { LmdbTable } from "./lmdb-table.ts";
 import { Memtable } from "./memtable.ts";
+import type { LmdbRow } from "./rows.ts";
 import { TableCopy } from "./table-copy.ts";
 
 export interface OverlayTableOptions {
   readonly name: string;
-  readonly file: string;
+  readonly file: Pick<LmdbFile, "faultOf">;
   readonly base: LmdbTable;
   readonly transactor: Transactor<OverlayTable>;
 }
 
 export class OverlayTable implements Table {
   readonly name: string;
-  readonly #file: string;
+  readonly #file: Pick<LmdbFile, "faultOf">;
   readonly #base: LmdbTable;
   #stored: LmdbTable | TableCopy;
   readonly #transactor: Transactor<OverlayTable>;
@@ -146,7 +147,7 @@ export class OverlayTable implements Table {
 
   /** Until the next merge, reads do not need the file. There must be no merge in progress. */
   keepInMemory(): void {
-    if (this.#stored === this.#base) this.#stored = new TableCopy(this.#base);
+    if (this.#stored === this.#base) this.#stored = new TableCopy(this.#guarded(this.#base.range({})));
   }
 
   /** Writes both layers to LMDB. Requires a write transaction. */
@@ -217,7 +218,12 @@ export class OverlayTable implements Table {
 
   #counted(): number {
     const frozen = this.#frozen?.rows().filter(({ key }) => this.#written.find(key) === NONE) ?? [];
-    let count = this.#stored.count();
+    let count: number;
+    try {
+      count = this.#stored.count();
+    } catch (error) {
+      throw this.#fault(error, undefined);
+    }
     for (const { key, value } of [...frozen, ...this.#written.rows()])
       count += Number(value !== undefined) - Number(this.#isInBase(key));
     return count;
@@ -239,7 +245,7 @@ export class OverlayTable implements Table {
   #fault(error: unknown, key: Uint8Array | undefined): Error {
     this.#base.renewView();
     const where = `table ${this.name}${key ? `, at key ${toHex(key.subarray(0, 64))}` : ""}`;
-    return toLatticeError(error, { file: this.#file, where });
+    return this.#file.faultOf(error, where);
   }
 }
 

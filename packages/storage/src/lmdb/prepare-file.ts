@@ -2,19 +2,12 @@
  * Checks a database file before LMDB opens it. LMDB's binding crashes the process if LMDB refuses a file
  * (SIGSEGV) or if a mapped page is missing (SIGBUS). So this finds such problems first, and reports them as
  * errors.
- *
- * This is the layout of LMDB 1.0 as built by lmdb-js: two meta pages, each with a header of 24 bytes and
- *
- *   magic u32 | version u32 | 16 bytes | page size u32, … | … | last page u64 (at 120) | transaction u64
- *
- * in native byte order, which is little-endian on all machines that Node supports.
  */
 import {
   closeSync,
   fstatSync,
   ftruncateSync,
   openSync,
-  readSync,
   statfsSync,
   rmSync,
   statSync,
@@ -24,16 +17,7 @@ import {
 import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError } from "@lattice/model";
 import { makeDirectory } from "../durable-files.ts";
-
-const HEADER_BYTES = 24;
-const META_BYTES = 160;
-const MAGIC = 0xbeefc0de;
-const VERSION = 2;
-const IS_META = 0x08;
-const META_COUNT = 2;
-/** LMDB's limits for the size of a page. */
-const PAGE_BYTES_MIN = 256;
-const PAGE_BYTES_MAX = 64 << 10;
+import { readMetas } from "./pages/meta-pages.ts";
 
 /**
  * LMDB may never write pages at the end of the file that were freed in the transaction that created them. It
@@ -47,12 +31,6 @@ const LOCK_BYTES = 16 << 10;
 const COPYING_DISKS = new Set([0x9123683e, 0x2fc12fc1, 0xca451a4e]);
 /** The size of a new file with empty tables. */
 const NEW_FILE_BYTES = 512 << 10;
-
-interface Meta {
-  readonly pageBytes: number;
-  readonly lastPage: number;
-  readonly transaction: number;
-}
 
 /** Returns whether the file is new. */
 export function prepareFile(path: string): boolean {
@@ -79,9 +57,8 @@ function checkFile(path: string): void {
   // LMDB needs write access too.
   const fd = openSync(path, "r+");
   try {
-    const metas = readMetas(fd);
-    if (!metas) throw notOurs("corrupt", path, "is not a database of Lattice, or its start is damaged");
-    const newest = metas.reduce((a, b) => (b.transaction > a.transaction ? b : a));
+    const [newest] = readMetas(fd) ?? [];
+    if (!newest) throw notOurs("corrupt", path, "is not a database of Lattice, or its start is damaged");
     const expected = (newest.lastPage + 1) * newest.pageBytes;
     const { size } = fstatSync(fd);
     if (size < expected - UNWRITTEN_BYTES_MAX) {
@@ -92,37 +69,6 @@ function checkFile(path: string): void {
   } finally {
     closeSync(fd);
   }
-}
-
-function readMetas(fd: number): Meta[] | undefined {
-  const metas: Meta[] = [];
-  for (let index = 0, at = 0; index < META_COUNT; index++) {
-    const bytes = Buffer.alloc(HEADER_BYTES + META_BYTES);
-    if (readSync(fd, bytes, 0, bytes.length, at) < bytes.length) return undefined;
-    const meta = decodeMeta(bytes);
-    if (!meta) return undefined;
-    metas.push(meta);
-    at += meta.pageBytes;
-  }
-  return metas;
-}
-
-function decodeMeta(bytes: Buffer): Meta | undefined {
-  const meta = bytes.subarray(HEADER_BYTES);
-  const isMeta = (bytes.readUInt16LE(18) & IS_META) !== 0;
-  if (!isMeta || meta.readUInt32LE(0) !== MAGIC || (meta.readUInt32LE(4) & 0xffff) !== VERSION)
-    return undefined;
-  const pageBytes = meta.readUInt32LE(24);
-  if (!isPageSize(pageBytes)) return undefined;
-  return {
-    pageBytes,
-    lastPage: Number(meta.readBigUInt64LE(120)),
-    transaction: Number(meta.readBigUInt64LE(128)),
-  };
-}
-
-function isPageSize(bytes: number): boolean {
-  return bytes >= PAGE_BYTES_MIN && bytes <= PAGE_BYTES_MAX && (bytes & (bytes - 1)) === 0;
 }
 
 function prepareLock(path: string): void {

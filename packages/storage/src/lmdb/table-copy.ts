@@ -1,14 +1,14 @@
 /** The rows that a table has in LMDB, in memory, so that they can be read while the file is closed. */
 import type { Range } from "../storage.ts";
 import { NONE } from "./change-buffer.ts";
-import type { LmdbRow, LmdbTable } from "./lmdb-table.ts";
 import { Memtable } from "./memtable.ts";
+import type { LmdbRow } from "./rows.ts";
 
 export class TableCopy {
   readonly #rows = new Memtable();
 
-  constructor(table: LmdbTable) {
-    for (const { key, value } of table.range({})) this.#rows.set(key, value);
+  constructor(rows: Iterable<LmdbRow>) {
+    for (const { key, value } of rows) this.#rows.set(key, value);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
