@@ -16,7 +16,14 @@ import {
   type Change,
 } from "./history-block.ts";
 import { KEY_VALUE_EXTRA_BYTES, writeKeyValue, type KeyValue } from "./key-value.ts";
-import { BLOCK_BYTES, BLOCK_REVISIONS_MAX } from "./limits.ts";
+import {
+  BLOCK_BYTES,
+  BLOCK_REVISIONS_MAX,
+  BLOCK_WASTE_MAX,
+  PACKED_BLOCK_BYTES_MAX,
+  PAGE_BYTES,
+  PAGE_HEADER_BYTES,
+} from "./limits.ts";
 import type { Place } from "./place.ts";
 
 export interface BlockId {
@@ -88,6 +95,8 @@ export class HistoryWriter extends History {
   #tail: Tail | undefined;
   #tailId: BlockId;
   #isTailNew = false;
+  /** See `KeySpaceWriter.packBlocks`. */
+  isPacking = false;
 
   constructor(table: Table, tailId: BlockId, memory: TailMemory) {
     super(table);
@@ -164,12 +173,21 @@ export class HistoryWriter extends History {
   #tailWithRoom(bytesMax: number, next: BlockId): Tail {
     const tail = (this.#tail ??= this.#loadTail());
     // The size of the buffer does not count: it depends on when the block was loaded.
-    const hasRoom = tail !== undefined && tail.length + bytesMax <= BLOCK_BYTES;
-    if (hasRoom && next.main - tail.id.main <= BLOCK_REVISIONS_MAX) return tail;
+    if (tail && this.#hasRoom(tail.length, bytesMax) && next.main - tail.id.main <= BLOCK_REVISIONS_MAX) {
+      if (tail.length + bytesMax > tail.bytes.length) tail.bytes = grown(tail, tail.length + bytesMax);
+      return tail;
+    }
     this.settle();
     this.#tailId = { main: next.main, sub: next.sub };
     this.#tail = { id: this.#tailId, bytes: new Uint8Array(Math.max(BLOCK_BYTES, bytesMax)), length: 0 };
     return this.#tail;
+  }
+
+  #hasRoom(length: number, bytes: number): boolean {
+    if (length + bytes <= BLOCK_BYTES) return true;
+    if (!this.isPacking || length + bytes > PACKED_BLOCK_BYTES_MAX) return false;
+    const room = roomOfPages(length);
+    return length + bytes <= room || room - length > room * BLOCK_WASTE_MAX;
   }
 
   #loadTail(): Tail | undefined {
@@ -184,6 +202,18 @@ export class HistoryWriter extends History {
     bytes.set(stored);
     return { id, bytes, length: stored.length };
   }
+}
+
+/** The largest block that takes as many pages as one of this length. */
+function roomOfPages(length: number): number {
+  return Math.ceil((length + PAGE_HEADER_BYTES) / PAGE_BYTES) * PAGE_BYTES - PAGE_HEADER_BYTES;
+}
+
+/** Views of the old buffer stay valid. */
+function grown({ bytes, length }: Tail, lengthMin: number): Uint8Array {
+  const larger = new Uint8Array(roomOfPages(lengthMin));
+  larger.set(bytes.subarray(0, length));
+  return larger;
 }
 
 export function* changesFrom(

@@ -10,6 +10,6 @@ export type { RangeResult } from "./range.ts";
 export { keyOf } from "./key-value.ts";
 export { verifyChange, type StoredChange } from "./stored-change.ts";
 export { CHANGE_BYTES_MAX, KEY_BYTES_MAX, REVISION_MAX } from "./limits.ts";
-export { MVCC_TABLES } from "./tables.ts";
+export { MVCC_INDEX_TABLES, MVCC_TABLES } from "./tables.ts";
 export { varintBytes, writeVarint, writeVarint64, VARINT64_BYTES_MAX } from "./varint.ts";
 export { dumpTables, TableRestore } from "./dump.ts";

@@ -5,11 +5,17 @@ export const KEY_BYTES_MAX = 4_096;
 /** For key and value. It allows a request of 1.5 MiB, and must fit a row of the storage. */
 export const CHANGE_BYTES_MAX = (2 << 20) - 4_096;
 /**
- * The size of a block of the history, which fits a 4 KiB page of LMDB. A larger change gets its own block.
+ * The size of a block of the history, which fits a 4 KiB page of LMDB.
  * Measured: doubling it makes writes 10% cheaper and reads of single values 33% more expensive; halving it
  * makes both more expensive.
  */
 export const BLOCK_BYTES = 4_080;
+/** LMDB gives a large row whole pages, of which the first has a header. */
+export const PAGE_BYTES = 4_096;
+export const PAGE_HEADER_BYTES = 24;
+/** A packed block takes more changes while more than this part of its pages is empty, up to a size. */
+export const BLOCK_WASTE_MAX = 1 / 8;
+export const PACKED_BLOCK_BYTES_MAX = 64 << 10;
 /** A block stores revisions relative to its first, in 32 bits. Restored histories can have larger gaps. */
 export const BLOCK_REVISIONS_MAX = 0xffff_ffff;
 

@@ -27,6 +27,9 @@ export const MVCC_TABLES: readonly string[] = [
   LEASE_KEYS_TABLE,
 ];
 
+/** These only repeat what the history says. */
+export const MVCC_INDEX_TABLES: readonly string[] = [KEYS_TABLE, LEASE_KEYS_TABLE];
+
 /** The tables of a storage, view or transaction. */
 export type Tables = (name: string) => TableReader;
 export type WritableTables = (name: string) => Table;

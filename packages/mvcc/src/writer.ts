@@ -82,6 +82,14 @@ export class KeySpaceWriter {
     return this.#state.compactRevision;
   }
 
+  /**
+   * From here on, changes that would leave much of a page empty share larger blocks. All members must begin at the same
+   * point, because it changes what is stored. Every release can read these blocks.
+   */
+  packBlocks(): void {
+    this.#history.isPacking = true;
+  }
+
   /** Writes what is buffered. */
   end(): void {
     this.#history.settle();

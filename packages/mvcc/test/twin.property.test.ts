@@ -37,6 +37,8 @@ class World {
 }
 
 function perform(writer: KeySpaceWriter, command: Command): unknown {
+  // As in a cluster whose version rises.
+  if (writer.revision >= 8) writer.packBlocks();
   switch (command.kind) {
     case "put":
       return writer.put(command.request);

@@ -25,7 +25,7 @@ const HINTS: ReadonlyMap<string, string> = new Map([
   [EtcdErrors.noLeader[1], MAJORITY],
   [EtcdErrors.timeout[1], `the request may or may not have succeeded; ${MAJORITY}`],
   [EtcdErrors.timeoutDueToLeaderFail[1], "the request may or may not have succeeded"],
-  [EtcdErrors.noSpace[1], "compact, then: cluster alarm --disarm"],
+  [EtcdErrors.noSpace[1], "delete keys and compact, or free some disk space"],
   [EtcdErrors.userEmpty[1], "this cluster has users; log in with --user"],
 ]);
 

@@ -29,7 +29,7 @@ import { keepMembers, MEMBERS_TABLE, mergeMember } from "./member-rows.ts";
 import { META_TABLE, readMembership, writeMembership } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
 import { decodeRequest, RequestKind, type ClusterRequest } from "./request.ts";
-import { raiseVersion, versionIn } from "./version-row.ts";
+import { PACKING_VERSION, raiseVersion, versionIn } from "./version-row.ts";
 
 export interface BatchParts {
   readonly table: (name: string) => Table;
@@ -70,6 +70,7 @@ export class BatchChanges {
   /** An import has begun or ended. */
   isImportNew = false;
   hasCompacted = false;
+  hasSwept = false;
 }
 
 const { NOSPACE, CORRUPT } = etcdserverpb.AlarmType;
@@ -92,13 +93,13 @@ export class Batch {
   #hasSpace = true;
   #isSound = true;
   /** The cluster version in force. Newer behavior applies only from its version on. */
-  #version: number;
+  #version = 0;
 
   constructor(parts: BatchParts) {
     this.#parts = parts;
     const { keys, auth, alarms } = parts;
     this.#checker = { auth, leaseKeys: (id) => keys.leaseKeys(id) };
-    this.#version = parts.version;
+    this.#useVersion(parts.version);
     this.#heed(alarms);
   }
 
@@ -164,6 +165,7 @@ export class Batch {
         return keys.compact(command.message);
       case RequestKind.SWEEP:
         keys.sweep(SWEPT_CHANGES_MAX);
+        this.#parts.changes.hasSwept = true;
         return NOTHING;
       case RequestKind.LEASE_GRANT:
         return this.#grantLease(command.message);
@@ -216,11 +218,16 @@ export class Batch {
     return applyStoreRequest({ table, types, changes: changes.stores, version: this.#version }, request);
   }
 
+  #useVersion(version: number): void {
+    this.#version = Math.max(version, this.#version);
+    if (this.#version >= PACKING_VERSION) this.#parts.keys.packBlocks();
+  }
+
   #raiseVersion(version: number): object {
     const { table, supportedVersion: supported, changes } = this.#parts;
     if (version > supported) throw tooOld({ inForce: version, supported });
     raiseVersion(table(STORES_TABLE), version);
-    this.#version = Math.max(version, this.#version);
+    this.#useVersion(version);
     changes.isVersionNew = true;
     return NOTHING;
   }

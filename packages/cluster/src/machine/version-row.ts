@@ -22,6 +22,7 @@ import { decodeRequest, encodeRequest, RequestKind } from "./request.ts";
  */
 export const LATEST_VERSION = 3;
 export const FIRST_VERSION = 1;
+export const PACKING_VERSION = 3;
 
 /** Longer than a store name may be, so that no store can have it. */
 const NAME = "This Lattice is too old for the cluster. Update Lattice, then start the member again.";

@@ -73,7 +73,7 @@ export class LocalMember {
     // Permissions come first, so that no watch shows keys that its user may no longer read.
     machine.auth.announceChanges();
     hub.publish(changes.events, changes.revision);
-    space.size.grown();
+    space.applied(changes);
     this.parts.counts.applied(changes);
     leases.applied(changes);
     if (changes.stores.length > 0) stores.applied(changes.stores);

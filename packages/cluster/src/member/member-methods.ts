@@ -49,7 +49,7 @@ export function memberMethods(
   const term = (): number => leadership.term;
   const checkRoom = (bytes: number): void => space.check(bytes);
   const reader = new AuthorizedReader(machine, gate);
-  const swept = (): Promise<void> => sweeper.finished();
+  const swept = (): Promise<void> => sweeper.finished().then(() => space.swept());
   const wasDone = (session: RequestSession): boolean => machine.sessions.has(session);
   add(
     kvService({ member, gate, reader, header, term, checkRoom, wasDone, swept, requestBytesMax, txnOpsMax }),

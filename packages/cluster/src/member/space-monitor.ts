@@ -2,8 +2,7 @@
  * Raises etcd's NOSPACE alarm if this member's disk is nearly full or its state reaches the quota. The
  * cluster then refuses writes.
  *
- * The monitor disarms an alarm that it raised for the disk once there is space again. An alarm for the quota
- * stays until an administrator disarms it, as in etcd.
+ * The monitor disarms its alarm once there is space again. One that an administrator has raised stays.
  */
 import { statfs } from "node:fs/promises";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
@@ -18,7 +17,7 @@ import { StateSize } from "./state-size.ts";
 export interface SpaceMonitorOptions {
   readonly self: MemberId;
   readonly directory: string;
-  readonly machine: Pick<EtcdMachine, "alarms" | "storage">;
+  readonly machine: Pick<EtcdMachine, "alarms" | "storage" | "checkpoint" | "keys">;
   readonly quotaBytes: number;
   readonly port: Pick<RaftMemberPort, "proposeOwn">;
   readonly log: Log;
@@ -32,22 +31,27 @@ const { ACTIVATE, DEACTIVATE } = etcdserverpb.AlarmRequest_AlarmAction;
 
 /** The alarm is disarmed only when this many times the reserve is free, so that it does not flap. */
 const DISARM_FACTOR = 2;
+/** Likewise, the state must have shrunk to this part of its quota. */
+const DISARM_PART = 0.9;
 
 export class SpaceMonitor {
   readonly size: StateSize;
   readonly #options: SpaceMonitorOptions;
   readonly #reserveBytes: number;
   readonly #timer: NodeJS.Timeout;
-  /** Whether the alarm was raised for the disk only, as far as this member knows. */
-  #isDiskShort: boolean;
+  /** Why this member has raised its alarm; for the quota, at which size. */
+  #cause: "disk" | number | undefined;
   #isProposing = false;
+  #isClosed = false;
+  /** Those after compactions, one after another. */
+  #looks: Promise<void> = Promise.resolve();
 
   constructor(options: SpaceMonitorOptions) {
     this.#options = options;
     this.size = new StateSize(options);
     this.#reserveBytes = options.reserveBytes ?? DISK_RESERVE_BYTES;
     // The reason for an alarm is not stored. If the quota is not exceeded after a restart, it was the disk.
-    this.#isDiskShort = this.#isRaised && !this.size.isExceeded;
+    if (this.#isRaised) this.#cause = this.size.isExceeded ? this.size.countedBytes : "disk";
     this.#timer = setInterval(() => void this.look(), DISK_WATCH_MS);
     this.#timer.unref();
   }
@@ -56,36 +60,58 @@ export class SpaceMonitor {
   check(bytes: number): void {
     if (this.#options.machine.alarms.some(({ alarm }) => alarm === NOSPACE)) throw EtcdError.of("noSpace");
     if (this.size.hasRoomFor(bytes)) return;
-    this.#isDiskShort = false;
-    void this.#turn(true, "the state has reached its quota: compact, then defragment, then disarm the alarm");
+    const { countedBytes } = this.size;
+    this.#cause = countedBytes;
+    const state = `the state has ${countedBytes} of the ${this.#options.quotaBytes} bytes of its quota`;
+    void this.#turn(true, `${state}: delete keys and compact, or raise --quota-backend-bytes`);
     throw EtcdError.of("noSpace");
+  }
+
+  /** To be called after requests were applied. */
+  applied(changes: { readonly hasSwept: boolean }): void {
+    this.size.applied(changes);
+    if (changes.hasSwept && !this.#options.machine.keys.isSweeping) void this.swept();
+  }
+
+  /** Resolves when the space that a compaction has freed counts, which takes a checkpoint. */
+  swept(): Promise<void> {
+    this.#looks = this.#looks.then(async () => {
+      if (this.#isClosed) return;
+      // The Raft node meets the same error in its own checkpoint.
+      await this.#options.machine.checkpoint().catch(() => {});
+      await this.look();
+    });
+    return this.#looks;
   }
 
   /** Measures disk and state, and raises or disarms the alarm. */
   async look(): Promise<void> {
     const { directory } = this.#options;
     this.size.measure();
-    const free = await freeBytes(directory);
-    if (free === undefined) return;
-    if (!this.#isRaised) this.#isDiskShort = false;
-    if (free < this.#reserveBytes) {
-      if (this.#isRaised) return;
-      this.#isDiskShort = true;
-      await this.#turn(
-        true,
-        `the disk of ${directory} has ${free} bytes left: writes are refused until there is space`,
-      );
-      return;
+    const free = (await freeBytes(directory)) ?? Infinity;
+    if (this.#isProposing) return;
+    if (this.#isRaised) {
+      if (this.#cause === "disk" && this.size.isExceeded) this.#cause = this.size.countedBytes;
+      if (free <= DISARM_FACTOR * this.#reserveBytes || !this.#hasRoomAgain) return;
+      const what = this.#cause === "disk" ? `the disk of ${directory}` : "the quota";
+      return await this.#turn(false, `${what} has space again`);
     }
-    const mayEnd =
-      this.#isRaised &&
-      this.#isDiskShort &&
-      !this.size.isExceeded &&
-      free > DISARM_FACTOR * this.#reserveBytes;
-    if (mayEnd) await this.#turn(false, `the disk of ${directory} has space again`);
+    this.#cause = free < this.#reserveBytes ? "disk" : undefined;
+    if (this.#cause === undefined) return;
+    await this.#turn(
+      true,
+      `the disk of ${directory} has ${free} bytes left: writes are refused until there is space`,
+    );
+  }
+
+  get #hasRoomAgain(): boolean {
+    const [cause, { countedBytes }] = [this.#cause, this.size];
+    if (typeof cause !== "number") return cause === "disk";
+    return countedBytes < cause && countedBytes <= DISARM_PART * this.#options.quotaBytes;
   }
 
   close(): void {
+    this.#isClosed = true;
     clearInterval(this.#timer);
   }
 

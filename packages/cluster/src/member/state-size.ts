@@ -1,9 +1,7 @@
-/**
- * Measures the state against its quota. Only used space counts: compaction frees it at once, although the
- * file shrinks only when it is defragmented.
- */
+/** Measures the state, and compares it with its quota. */
 import { LatticeError } from "@lattice/model";
 import type { StorageSize } from "@lattice/storage";
+import { countedBytesOf } from "../machine/counted-bytes.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 
 export interface StateSizeOptions {
@@ -14,8 +12,11 @@ export interface StateSizeOptions {
 export class StateSize {
   readonly #options: StateSizeOptions;
   #size: StorageSize = { file: 0, used: 0 };
+  #countedBytes = 0;
   /** Applied, but not yet written to the file. */
   #pendingBytes = 0;
+  /** The part of these that only rewrites rows without compacted changes. */
+  #sweptBytes = 0;
 
   constructor(options: StateSizeOptions) {
     this.#options = options;
@@ -23,39 +24,51 @@ export class StateSize {
   }
 
   get fileBytes(): number {
-    return this.#size.file + this.#pendingBytes;
+    return this.#size.file + this.#addedBytes;
   }
 
   get usedBytes(): number {
-    return this.#size.used + this.#pendingBytes;
+    return this.#size.used + this.#addedBytes;
+  }
+
+  /** What counts against the quota. */
+  get countedBytes(): number {
+    return this.#countedBytes + this.#addedBytes;
   }
 
   get isExceeded(): boolean {
-    return this.usedBytes > this.#options.quotaBytes;
+    return !this.hasRoomFor(0);
   }
 
   /** To be called after requests were applied. */
-  grown(): void {
+  applied({ hasSwept }: { readonly hasSwept: boolean }): void {
     const pendingBytes = this.#options.machine.storage.bytesPending();
     // Some of it has been written to the file.
     if (pendingBytes < this.#pendingBytes) this.measure();
+    else if (hasSwept) this.#sweptBytes += pendingBytes - this.#pendingBytes;
     this.#pendingBytes = pendingBytes;
   }
 
-  /**
-   * Keeps the last size while the state is closed, which happens when a snapshot from the leader replaces it.
-   */
+  /** Keeps the last size while the state is closed or damaged. A snapshot from the leader then replaces it. */
   measure(): void {
     const { storage } = this.#options.machine;
     try {
       this.#size = storage.size();
-      this.#pendingBytes = storage.bytesPending();
     } catch (error) {
-      if (LatticeError.from(error).code !== "closed") throw error;
+      if (["closed", "corrupt"].includes(LatticeError.from(error).code)) return;
+      throw error;
     }
+    this.#countedBytes = countedBytesOf(this.#size);
+    const pendingBytes = storage.bytesPending();
+    if (pendingBytes < this.#pendingBytes) this.#sweptBytes = 0;
+    this.#pendingBytes = pendingBytes;
   }
 
   hasRoomFor(bytes: number): boolean {
-    return this.usedBytes + bytes <= this.#options.quotaBytes;
+    return this.countedBytes + bytes <= this.#options.quotaBytes;
+  }
+
+  get #addedBytes(): number {
+    return this.#pendingBytes - this.#sweptBytes;
   }
 }

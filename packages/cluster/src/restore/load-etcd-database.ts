@@ -4,6 +4,7 @@ import { keyOf, KeySpace, type KeySpaceWriter, type StoredChange } from "@lattic
 import type { CheckpointedStorage } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../auth/auth-rows.ts";
 import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
+import { countedBytesOf } from "../machine/counted-bytes.ts";
 import type { EtcdDatabase, OwnRow } from "./etcd-database.ts";
 import { RESTORED_BYTES_PER_STEP } from "./limits.ts";
 import { portions } from "./portions.ts";
@@ -18,10 +19,13 @@ export async function loadEtcdDatabase(
     ({ keyValue }) => keyValue.length,
     RESTORED_BYTES_PER_STEP,
   )) {
-    writeKeys(storage, (keys) => changes.forEach((change) => keys.replay(change)));
-    const mayExceed = storage.size().used + storage.bytesPending() > quotaBytes;
+    writeKeys(storage, (keys) => {
+      keys.packBlocks();
+      for (const change of changes) keys.replay(change);
+    });
+    const mayExceed = countedBytesOf(storage.size()) + storage.bytesPending() > quotaBytes;
     await (mayExceed ? storage.checkpoint() : checkpointIfDue(storage));
-    if (storage.size().used > quotaBytes) throw overQuota(changes.at(-1)!, quotaBytes);
+    if (countedBytesOf(storage.size()) > quotaBytes) throw overQuota(changes.at(-1)!, quotaBytes);
   }
   writeKeys(storage, (keys) => {
     keys.skipTo(database.revision);

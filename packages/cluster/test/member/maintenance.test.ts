@@ -101,7 +101,7 @@ test("alarms can be raised, listed and disarmed, and NOSPACE permits only reads 
   await put(seat, "k", "3");
 });
 
-test("a state over its quota refuses writes and raises an alarm, until it is compacted and the alarm disarmed", async () => {
+test("a state over its quota refuses writes and raises an alarm, until it is compacted", async () => {
   const value = "x".repeat(100_000);
   const full = await until(async () => {
     const text = await put(seat, "big", value).then(
@@ -127,7 +127,6 @@ test("a state over its quota refuses writes and raises an alarm, until it is com
   const after = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
   expect(after.dbSize).toBeLessThan(before.dbSize / 2n);
   expect(after.dbSizeInUse).toBeLessThanOrEqual(after.dbSize);
-  await askMaintenance(seat, "Alarm", { action: DEACTIVATE, ...alarms[0] });
   await put(seat, "big", value);
 });
 

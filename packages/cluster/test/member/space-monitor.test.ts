@@ -58,7 +58,7 @@ test("an alarm that an administrator raised stays until it is disarmed", async (
   monitor.close();
 });
 
-test("a write over the quota is refused and raises the alarm, which stays until it is disarmed", async () => {
+test("a write over the quota is refused and raises the alarm, which stays until the state has shrunk", async () => {
   const world = new World();
   const monitor = world.monitor(1);
   monitor.check(1_000);
@@ -70,6 +70,11 @@ test("a write over the quota is refused and raises the alarm, which stays until 
   world.used = 2_000;
   const restarted = world.monitor(1);
   await restarted.look();
+  world.used = 950;
+  await restarted.look();
   expect(world.turned).toEqual([true]);
+  world.used = 900;
+  await restarted.look();
+  expect(world.turned).toEqual([true, false]);
   restarted.close();
 });

@@ -19,7 +19,7 @@ it("the size stays the same while a snapshot replaces the state", async () => {
   expect(fileBytes).toBeGreaterThan(0);
   await machine.storage.close();
   size.measure();
-  size.grown();
+  size.applied({ hasSwept: false });
   expect(size).toMatchObject({ fileBytes, usedBytes });
   machine.storage = open();
   machine.storage.transaction((tx) => tx("rows").put(new Uint8Array([1]), new Uint8Array(99_999)));
