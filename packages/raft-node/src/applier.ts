@@ -64,11 +64,6 @@ export class Applier<Result> {
     this.#options = options;
   }
 
-  /** The last entry in the queue. The machine has previewed all that it has not applied. */
-  get queuedIndex(): LogIndex {
-    return this.#queue.at(-1)?.entry.index ?? NO_INDEX;
-  }
-
   /** Runs the first step at once if the queue is empty. Throws if that fails. */
   add(entries: readonly Entry[]): void {
     const isIdle = this.#queue.length === 0;
@@ -160,7 +155,8 @@ export class Applier<Result> {
 
   #preview(from: Place): void {
     const { machine, proposals } = this.#options;
-    for (let index = Math.max(from.index, this.#previewed + 1); index <= this.queuedIndex; index++) {
+    const last = this.#queue.at(-1)!.entry.index;
+    for (let index = Math.max(from.index, this.#previewed + 1); index <= last; index++) {
       const { groups, committed } = this.#at(index)!;
       const requests = requestsIn(committed);
       for (let at = index === from.index ? from.at : 0; at < requests.length; at++) {
@@ -168,7 +164,7 @@ export class Applier<Result> {
         if (result !== undefined) proposals.answerEarly(groups, at, result);
       }
     }
-    this.#previewed = this.queuedIndex;
+    this.#previewed = last;
   }
 
   #foresee(): void {

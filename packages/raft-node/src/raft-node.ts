@@ -237,19 +237,11 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   /**
-   * Like `readBarrier`, but does not wait for long requests: the state machine has either applied or previewed
-   * every request that any member had answered before this call.
+   * Waits until the state machine includes every request that this member has answered. Returns undefined unless one
+   * was answered early and waits behind a long request.
    */
-  previewBarrier(): Promise<void> {
-    return this.#reads.add(undefined, true);
-  }
-
-  /**
-   * Waits until the state machine has applied an entry that it has previewed. Default: all requests that this member
-   * has answered, which a read without a barrier may have to wait for. Returns undefined if there is no need to wait.
-   */
-  caughtUp(index: number = this.#applier.answeredIndex): Promise<void> | undefined {
-    return this.#applier.until(index);
+  caughtUp(): Promise<void> | undefined {
+    return this.#applier.until(this.#applier.answeredIndex);
   }
 
   /**
@@ -392,7 +384,6 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   #look(driver: Driver): void {
     const { raft } = driver;
-    this.#reads.queued(this.#applier.queuedIndex);
     this.#transfers.look(raft);
     this.#compaction.look(driver);
     this.#sender.look(driver);

@@ -17,8 +17,6 @@ export interface ReadBarriersOptions {
 
 interface Barrier {
   readonly sinceMs: number;
-  /** Whether it is enough that the entries are queued for the state machine. */
-  readonly isEarly: boolean;
   readonly resolve: () => void;
   readonly reject: (error: LatticeError) => void;
   isSettled: boolean;
@@ -30,7 +28,7 @@ export class ReadBarriers {
   /** Waiting for the leader, by request number. */
   readonly #asked = new TransientMap<number, readonly Barrier[]>();
   /** Waiting until an index is applied. */
-  #known: { readonly index: LogIndex; readonly barriers: readonly Barrier[]; isQueued?: true }[] = [];
+  #known: { readonly index: LogIndex; readonly barriers: readonly Barrier[] }[] = [];
   #waitingCount = 0;
   #leader: MemberId = NOBODY;
   #leaderLostAtMs = -Infinity;
@@ -41,7 +39,7 @@ export class ReadBarriers {
     this.#options = options;
   }
 
-  add(signal: AbortSignal | undefined, isEarly = false): Promise<void> {
+  add(signal: AbortSignal | undefined): Promise<void> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     if (this.#waitingCount >= WAITING_READS_MAX) return Promise.reject(failure("too-many-requests"));
     return new Promise((resolve, reject) => {
@@ -53,7 +51,6 @@ export class ReadBarriers {
       };
       const barrier: Barrier = {
         sinceMs: this.#options.nowMs(),
-        isEarly,
         isSettled: false,
         resolve: () => {
           settle();
@@ -105,15 +102,6 @@ export class ReadBarriers {
     this.#known = this.#known.filter((each) => each.index > index);
     for (const { barriers } of ready) {
       for (const barrier of barriers) if (!barrier.isSettled) barrier.resolve();
-    }
-  }
-
-  /** The entries up to `index` wait for the state machine. */
-  queued(index: LogIndex): void {
-    for (const known of this.#known) {
-      if (known.isQueued === true || known.index > index) continue;
-      known.isQueued = true;
-      for (const barrier of known.barriers) if (barrier.isEarly && !barrier.isSettled) barrier.resolve();
     }
   }
 

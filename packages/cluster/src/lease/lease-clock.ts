@@ -10,8 +10,8 @@ export interface LeaderLeaseClockPorts {
   readonly lessor: Lessor;
   readonly leaderCalls: LeaderCalls;
   readonly nowMs: () => number;
-  /** Resolves if this member was the leader when this was called, and knows if the lease exists. Rejects with an `EtcdError`. */
-  readonly confirmLead: (id: bigint) => Promise<void>;
+  /** Resolves if this member was the leader when this was called. Rejects with an `EtcdError`. */
+  readonly confirmLead: () => Promise<void>;
   /** The TTL with which a lease was granted. Undefined if the lease does not exist. */
   readonly grantedSeconds: (id: bigint) => number | undefined;
   /** Resolves when this member learns of another leader, or after a short wait. */
@@ -69,7 +69,7 @@ export class LeaderLeaseClock implements LeaseClock {
   async #serveRenew(id: bigint): Promise<Uint8Array> {
     const { lessor, nowMs, confirmLead } = this.#ports;
     const fromMs = nowMs();
-    await confirmLead(id);
+    await confirmLead();
     const renewed = await lessor.renew(id, fromMs);
     if (renewed === "moved") throw EtcdError.of("notLeader");
     return packed((writer) => writer.uint(renewed === "gone" ? 0 : renewed));
@@ -77,7 +77,7 @@ export class LeaderLeaseClock implements LeaseClock {
 
   async #serveTimeToLive(id: bigint): Promise<Uint8Array> {
     const { lessor, confirmLead, grantedSeconds } = this.#ports;
-    await confirmLead(id);
+    await confirmLead();
     if (!lessor.isPrimary) throw EtcdError.of("notLeader");
     const leftMs = lessor.remainingMs(id);
     const granted = grantedSeconds(id);

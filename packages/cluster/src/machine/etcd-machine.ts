@@ -35,7 +35,7 @@ import { makeIndexes } from "../store/make-indexes.ts";
 import { STORES_TABLE, STORE_TABLES } from "../store/store-rows.ts";
 import { ALARMS_TABLE, readAlarms } from "./alarm-rows.ts";
 import { Batch, BatchChanges, type BatchParts } from "./batch.ts";
-import { resultForecast, WaitingLeases } from "./foresight.ts";
+import { previewOf, resultForecast } from "./foresight.ts";
 import { MEMBERS_TABLE, readMembers, type MemberRow } from "./member-rows.ts";
 import { META_TABLE, readApplied, readMembership, writeApplied } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
@@ -91,7 +91,6 @@ export class EtcdMachine implements StateMachine<Outcome> {
   readonly sessions: Sessions;
   readonly storeTypes: StoreTypes;
   readonly versions: MachineVersions;
-  readonly waitingLeases = new WaitingLeases();
   readonly #directory: StateDirectory;
   readonly #keysPerStep: number | undefined;
   #storage: CheckpointedStorage;
@@ -197,13 +196,12 @@ export class EtcdMachine implements StateMachine<Outcome> {
       yield { results, forecast: () => this.#forecast(pause) };
     }
     this.#applied = last;
-    this.waitingLeases.applied(last.index);
     this.#announce(changes);
     return results;
   }
 
   preview(request: Uint8Array, entry: EntryId): Outcome | undefined {
-    return this.waitingLeases.preview(request, entry);
+    return previewOf(request, entry);
   }
 
   /**

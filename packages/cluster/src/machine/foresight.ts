@@ -22,12 +22,6 @@ const SKIPPED: ReadonlySet<number | undefined> = new Set([
   RequestKind.SWEEP,
   RequestKind.STORE,
 ]);
-const OF_LEASES: ReadonlySet<number | undefined> = new Set([
-  RequestKind.LEASE_GRANT,
-  RequestKind.LEASE_REVOKE,
-  RequestKind.LEASE_EXPIRE,
-  RequestKind.LEASE_CHECKPOINT,
-]);
 
 /**
  * `batch` must write to the forecast. All other requests end it, so users, alarms and imports stay as they are
@@ -44,37 +38,9 @@ export function resultForecast(forecast: Forecast, batch: Batch): ResultForecast
   };
 }
 
-/** Lets leases be renewed during a long request, unless a waiting request grants or revokes them. */
-export class WaitingLeases {
-  /** In the order of the log. */
-  readonly #indexByLease = new Map<bigint, number>();
-
-  /** The last entry that grants or revokes the lease, or 0 if none is waiting. */
-  indexOf(lease: bigint): number {
-    return this.#indexByLease.get(lease) ?? 0;
-  }
-
-  /** See `StateMachine.preview`. A renewal may wait for a checkpoint, and needs only to know that it is in the log. */
-  preview(bytes: Uint8Array, { index, term }: EntryId): Outcome | undefined {
-    const command = OF_LEASES.has(bytes[0]) ? commandOf(decodeRequest(bytes)) : undefined;
-    switch (command?.kind) {
-      case RequestKind.LEASE_CHECKPOINT:
-        return command.message.term === term ? { revision: 0, response: {} } : EtcdError.of("notLeader");
-      case RequestKind.LEASE_GRANT:
-      case RequestKind.LEASE_REVOKE:
-      case RequestKind.LEASE_EXPIRE:
-        this.#indexByLease.delete(command.message.id);
-        this.#indexByLease.set(command.message.id, index);
-        return undefined;
-      default:
-        return undefined;
-    }
-  }
-
-  applied(appliedIndex: number): void {
-    for (const [lease, index] of this.#indexByLease) {
-      if (index > appliedIndex) return;
-      this.#indexByLease.delete(lease);
-    }
-  }
+/** See `StateMachine.preview`. A renewal may wait for a checkpoint of its lease, and needs only to know that it counts. */
+export function previewOf(bytes: Uint8Array, { term }: EntryId): Outcome | undefined {
+  const command = bytes[0] === RequestKind.LEASE_CHECKPOINT ? commandOf(decodeRequest(bytes)) : undefined;
+  if (command?.kind !== RequestKind.LEASE_CHECKPOINT) return undefined;
+  return command.message.term === term ? { revision: 0, response: {} } : EtcdError.of("notLeader");
 }

@@ -11,8 +11,8 @@ const CHANGE_WAIT_MS = 100;
 
 export interface LeadershipOptions {
   readonly self: MemberId;
-  readonly node: Pick<RaftNode<Outcome>, "readBarrier" | "previewBarrier" | "caughtUp" | "transfer">;
-  readonly machine: Pick<EtcdMachine, "membership" | "waitingLeases">;
+  readonly node: Pick<RaftNode<Outcome>, "readBarrier" | "transfer">;
+  readonly machine: Pick<EtcdMachine, "membership">;
   readonly clock: MonotonicClock;
 }
 
@@ -66,15 +66,6 @@ export class Leadership {
   async confirm(): Promise<void> {
     if (!this.isOwn) throw EtcdError.of("notLeader");
     await this.#options.node.readBarrier().catch(throwEtcdError);
-    if (!this.isOwn) throw EtcdError.of("notLeader");
-  }
-
-  /** Like `confirm`, but waits for a long request only if the lease is granted or revoked by it or behind it. */
-  async confirmFor(lease: bigint): Promise<void> {
-    const { node, machine } = this.#options;
-    if (!this.isOwn) throw EtcdError.of("notLeader");
-    await node.previewBarrier().catch(throwEtcdError);
-    await node.caughtUp(machine.waitingLeases.indexOf(lease))?.catch(throwEtcdError);
     if (!this.isOwn) throw EtcdError.of("notLeader");
   }
 

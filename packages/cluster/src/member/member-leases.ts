@@ -56,7 +56,7 @@ export class MemberLeases {
       lessor: this.#lessor,
       leaderCalls,
       nowMs: () => clock.nowMs(),
-      confirmLead: (lease) => leadership.confirmFor(lease),
+      confirmLead: () => leadership.confirm(),
       grantedSeconds: (lease) => machine.keys.lease(lease)?.ttlSeconds,
       leaderChange: () => leadership.nextChange(),
       timeoutMs,

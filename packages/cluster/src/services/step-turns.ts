@@ -8,10 +8,16 @@ import { asGrpcError } from "./unary-method.ts";
 export class StepTurns {
   #last: Promise<void> = Promise.resolve();
 
+  /** Resolves when the caller may take its next step. */
+  next(): Promise<void> {
+    this.#last = this.#last.then(() => nextTurn());
+    return this.#last;
+  }
+
   /** Runs the steps of a read, unless the signal ends it. */
   async run<T>(steps: Iterator<void, T>, signal: AbortSignal): Promise<T> {
     for (;;) {
-      await this.#next();
+      await this.next();
       signal.throwIfAborted();
       const { done, value } = steps.next();
       if (done === true) return value;
@@ -23,15 +29,11 @@ export class StepTurns {
     try {
       for (const part of parts) {
         yield part;
-        await this.#next();
+        await this.next();
       }
     } catch (error) {
       throw asGrpcError(error);
     }
   }
 
-  #next(): Promise<void> {
-    this.#last = this.#last.then(() => nextTurn());
-    return this.#last;
-  }
 }
