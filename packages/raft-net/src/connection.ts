@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import { LatticeError } from "@lattice/model";
 import { PackWriter, type MemberId } from "@lattice/raft";
 import { FrameReader, HEADER_BYTES, sealFrame } from "./frame.ts";
-import { FRAME_BYTES_MAX, PING_AFTER_MS, QUEUED_BYTES_MAX, SILENT_MS_MAX } from "./limits.ts";
+import { ARRIVING_MS, FRAME_BYTES_MAX, PING_AFTER_MS, QUEUED_BYTES_MAX, SILENT_MS_MAX } from "./limits.ts";
 import { readPacket, writePacket, type Packet } from "./packet.ts";
 
 export interface ConnectionOptions {
@@ -17,6 +17,8 @@ export interface ConnectionOptions {
   readonly bytesMax: () => number;
   /** Not called for pings and pongs. If it throws, the connection closes. */
   readonly received: (packet: Packet) => void;
+  /** Called now and then while a packet takes long to arrive. */
+  readonly arriving?: () => void;
   /** Called once. `error` is undefined after a normal end. */
   readonly closed: (error: Error | undefined) => void;
 }
@@ -28,6 +30,8 @@ export class Connection {
   readonly #in: FrameReader;
   #flushing: NodeJS.Immediate | undefined;
   #heardAtMs = performance.now();
+  /** The last call of `received` or `arriving`. */
+  #reportedAtMs = this.#heardAtMs;
   #isClosed = false;
   #error: Error | undefined;
 
@@ -101,9 +105,13 @@ export class Connection {
     this.#heardAtMs = performance.now();
     try {
       for (const payload of this.#in.read(piece)) {
+        this.#reportedAtMs = this.#heardAtMs;
         this.#received(readPacket(payload, this.#options.between()));
         if (this.#isClosed) return;
       }
+      if (this.#heardAtMs - this.#reportedAtMs < ARRIVING_MS) return;
+      this.#reportedAtMs = this.#heardAtMs;
+      this.#options.arriving?.();
     } catch (error) {
       this.destroy(LatticeError.from(error));
     }

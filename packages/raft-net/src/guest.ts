@@ -27,6 +27,7 @@ export interface Household {
   /** Returns undefined to accept the connection. */
   readonly judge: (hello: Hello, guest: Guest) => RefusalNote | undefined;
   readonly received: (message: Message) => void;
+  readonly arriving: (from: MemberId) => void;
   readonly left: (guest: Guest) => void;
 }
 
@@ -44,6 +45,9 @@ export class Guest {
       between: () => ({ from: this.member, to: house.id }),
       bytesMax: () => (this.isStranger ? HELLO_BYTES_MAX : FRAME_BYTES_MAX),
       received: (packet) => this.#received(packet),
+      arriving: () => {
+        if (this.lane === Lane.STREAM) house.arriving(this.member);
+      },
       closed: () => {
         clearTimeout(this.#guard);
         house.left(this);

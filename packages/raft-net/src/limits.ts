@@ -11,6 +11,9 @@ export const OPEN_CALLS_MAX = 10_000;
 /** Connections before the hello, and from non-members. */
 export const STRANGERS_MAX = 256;
 
+/** While a long frame arrives, that is reported at most this often. It is well below a heartbeat interval. */
+export const ARRIVING_MS = 20;
+
 /** Timeout for a connection and its handshake. */
 export const HELLO_MS_MAX = 5000;
 /** How long a non-member can stay connected. */

@@ -61,6 +61,8 @@ export interface PeerEvents extends RaftTransportEvents {
   readonly refused: (by: MemberId, because: RefusedBecause, text: string) => void;
   /** Either member connected to the other, which may have restarted since the last time. */
   readonly connected?: ((member: MemberId) => void) | undefined;
+  /** A long message or call is arriving from a member, and its heartbeats or replies wait behind it. */
+  readonly arriving?: ((member: MemberId) => void) | undefined;
 }
 
 export interface PeerNetwork extends RaftTransport {

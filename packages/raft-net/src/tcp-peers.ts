@@ -74,6 +74,7 @@ export class TcpPeers implements PeerNetwork {
       methods: this.#methods,
       judge: (hello, guest) => this.#judge(hello, guest),
       received: (message) => options.events.received(message),
+      arriving: (from) => options.events.arriving?.(from),
       left: (guest) => this.#guests.delete(guest),
     };
     this.#beat = setInterval(() => this.#lookAfter(), BEAT_MS);

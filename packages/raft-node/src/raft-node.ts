@@ -96,6 +96,7 @@ export class RaftNode<Result> implements AsyncDisposable {
       const network = await options.connect({
         received: (message) => node && RaftNode.#received(node, message),
         connected: (member) => node && node.#version.connected(member),
+        arriving: (member) => node && RaftNode.#arriving(node, member),
         lost: (member) => node && RaftNode.#lost(node, member),
         refused: (_by, because, text) => node && RaftNode.#refused(node, because, text),
       });
@@ -113,6 +114,10 @@ export class RaftNode<Result> implements AsyncDisposable {
       node.#leaseGuard.heard(raft, message.from);
       raft.step(message);
     });
+  }
+
+  static #arriving<Result>(node: RaftNode<Result>, member: MemberId): void {
+    if (node.#version.admits(member)) node.#supervisor.input((raft) => raft.peerSending(member));
   }
 
   static #lost<Result>(node: RaftNode<Result>, member: MemberId): void {

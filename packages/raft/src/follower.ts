@@ -1,7 +1,7 @@
 /**
  * Accepts entries from the leader, and starts an election if the leader is silent (Raft §5.2, §5.3).
  */
-import { maxIndex, minIndex, NOBODY, plus, type LogIndex, type MemberId } from "./ids.ts";
+import { maxIndex, minIndex, NO_INDEX, NOBODY, plus, type LogIndex, type MemberId } from "./ids.ts";
 import type { MemberState } from "./member-state.ts";
 import type { Append, Message, ReadId, SnapshotChunk } from "./message.ts";
 import type { Role, Transitions } from "./role.ts";
@@ -77,6 +77,14 @@ export class Follower implements Role {
     state.leaderHeardAtMs = -Infinity;
     state.hurries = 0;
     state.electionAtMs = Math.min(state.electionAtMs, state.nowMs + from + turn * (to - from));
+  }
+
+  /** Waits for a long message of the leader, and tells it that this member is there. */
+  awaitLeader(): void {
+    const state = this.#state;
+    state.hearLeader(state.leader);
+    // This reply is about no snapshot, so it has no other effect. That to a heartbeat could make the leader send again.
+    state.send({ type: "snapshot-reply", to: state.leader, index: NO_INDEX, offset: 0, round: 0 });
   }
 
   /** Asks the leader for the read index. */

@@ -159,6 +159,15 @@ export class Raft {
   }
 
   /**
+   * A long message is arriving from a member, and holds up its heartbeats or replies. This only prevents elections: it
+   * confirms no read and no lease.
+   */
+  peerSending(id: MemberId): void {
+    if (this.#role instanceof Leader) this.#role.replicator.heard(id, 0);
+    else if (this.#role instanceof Follower && id === this.#state.leader) this.#role.awaitLeader();
+  }
+
+  /**
    * Must be called before a message of a member that may vote for another leader within an election timeout. No lease
    * then rests on that message.
    */
