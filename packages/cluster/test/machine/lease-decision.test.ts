@@ -1,11 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import { logIndex, term } from "@lattice/raft";
-import { openLmdbStorage } from "@lattice/storage";
-import { expect, onTestFinished, test } from "vitest";
-import { EtcdMachine, STATE_TABLES } from "../../src/machine/etcd-machine.ts";
+import { expect, test } from "vitest";
+import type { EtcdMachine } from "../../src/machine/etcd-machine.ts";
 import {
   decodeLeaseCheckpoints,
   decodeLeaseExpiry,
@@ -14,20 +10,7 @@ import {
 } from "../../src/machine/lease-decision.ts";
 import type { Outcome } from "../../src/machine/outcome.ts";
 import { encodeRequest, RequestKind } from "../../src/machine/request.ts";
-
-function openMachine(): EtcdMachine {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-"));
-  const machine = new EtcdMachine({
-    directory,
-    openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
-    nowMs: () => 0,
-  });
-  onTestFinished(async () => {
-    await machine.close();
-    rmSync(directory, { recursive: true });
-  });
-  return machine;
-}
+import { openMachine } from "./open-machine.ts";
 
 let index = 0;
 

@@ -1,0 +1,47 @@
+/** A member whose state machine takes long for one request. */
+import { expect, it } from "vitest";
+import type { ApplyPause, Committed, ResultForecast, StateMachine } from "../src/index.ts";
+import { bytes, Cluster, until } from "./harness/cluster.ts";
+import type { TextMachine } from "./harness/text-machine.ts";
+
+const textOf = (request: Uint8Array): string => Buffer.from(request).toString();
+
+/** Pauses at a request "long=…" until `isDone`. It foresees requests "soon=…", and previews "any=…". */
+function slowDown(
+  machine: TextMachine & StateMachine<string>,
+  gate: { isDone: boolean; pauses: number },
+): void {
+  const foresee: ResultForecast<string> = (request) =>
+    textOf(request).startsWith("soon") ? { result: "foreseen" } : "unknown";
+  machine.preview = (request) => (textOf(request).startsWith("any") ? "previewed" : undefined);
+  machine.applyInSteps = function* (
+    committed: readonly Committed[],
+  ): Generator<ApplyPause<string>, string[][]> {
+    const [first] = committed;
+    const isLong = first?.kind === "requests" && textOf(first.requests[0]!).startsWith("long");
+    for (; isLong && !gate.isDone; gate.pauses++) yield { results: [[]], forecast: () => foresee };
+    return machine.apply(committed);
+  };
+}
+
+it("during a long request, entries are committed, and foreseen results come before they are applied", async () => {
+  await using cluster = await Cluster.start(3);
+  const { node, machine } = await cluster.leader();
+  const follower = await cluster.follower();
+  await node.propose(bytes("a=1"));
+  const gate = { isDone: false, pauses: 0 };
+  using _ = { [Symbol.dispose]: () => void (gate.isDone = true) };
+  slowDown(machine, gate);
+  const long = node.propose(bytes("long=1"));
+  await until(() => gate.pauses > 0);
+  expect(node.caughtUp()).toBeUndefined();
+  expect(await node.propose(bytes("soon=1"))).toBe("foreseen");
+  const waiting = [node.propose(bytes("late=1")), node.propose(bytes("soon=2"))];
+  const reads = [node.readBarrier(), node.caughtUp()!].map((each) => each.then(() => machine.get("soon")));
+  expect(await node.propose(bytes("any=1"))).toBe("previewed");
+  expect(await follower.node.propose(bytes("b=1"))).toBe("8: b is 1");
+  expect(machine.get("long")).toBeUndefined();
+  gate.isDone = true;
+  expect(await Promise.all([long, ...waiting])).toEqual(["3: long is 1", "5: late is 1", "6: soon is 2"]);
+  expect(await Promise.all(reads)).toEqual(["2", "2"]);
+});
