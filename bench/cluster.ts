@@ -42,7 +42,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
   const names =
     values.of?.split(",") ??
     (values.front === "native" ? ["lattice-native", "lattice"] : ["etcd", "lattice"]);
-  if (!mayRun(names)) return;
+  if (!mayRun(names, values.only)) return;
   const extent = values.quick ? QUICK : FULL;
   console.log(
     `\ncluster: ${names[1]} compared with ${names[0]}, medians of ${extent.rounds} alternating rounds`,
@@ -72,7 +72,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
 
 type Pair = readonly [Contestant, Contestant];
 
-function mayRun(names: readonly string[]): boolean {
+function mayRun(names: readonly string[], only: string | undefined): boolean {
   const unknown = names.find((name) => !isContestant(name));
   if (unknown !== undefined || names.length !== 2) {
     console.error(
@@ -82,7 +82,9 @@ function mayRun(names: readonly string[]): boolean {
     return false;
   }
   const missing = [
-    ...(versionOf("h2load", "--version") === undefined ? ["h2load (Debian: nghttp2-client)"] : []),
+    ...(only !== "large" && versionOf("h2load", "--version") === undefined
+      ? ["h2load (Debian: nghttp2-client)"]
+      : []),
     ...(names.includes("etcd") && versionOf("etcd", "--version") === undefined
       ? ["etcd (Debian: etcd-server)"]
       : []),

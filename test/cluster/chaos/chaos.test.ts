@@ -19,7 +19,8 @@ it("a cluster under load that is killed, stopped and cut off keeps its promises"
     size: 3,
     seconds: SECONDS,
     seed,
-    faults: allFaults,
+    // Huge requests take too long, and an overloaded machine has elections without them.
+    faults: allFaults.filter(({ name }) => !name.startsWith("huge")),
     directory,
     clients: 4,
     tell: (line) => account.push(line),

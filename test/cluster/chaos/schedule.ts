@@ -30,8 +30,10 @@ export async function runSchedule(
     if (deck.length === 0) deck.push(...shuffled(faults, below));
     const fault = deck.pop()!;
     const draw = newDraw(below);
+    if (fault.isAlone === true) await Promise.all(under);
     const done: Promise<void> = runFault(world, fault, draw).finally(() => under.delete(done));
     under.add(done);
+    if (fault.isAlone === true) await done;
   }
   await Promise.all(under);
 }

@@ -3,12 +3,23 @@
  * last checkpoint in a crash.
  */
 import { etcdserverpb, type EtcdError } from "@lattice/etcd-proto";
-import { dumpTables, KeySpace, MVCC_TABLES, TableRestore, type KeySpaceWriter } from "@lattice/mvcc";
+import {
+  dumpTables,
+  finish,
+  KeySpace,
+  MVCC_TABLES,
+  TableRestore,
+  type Forecast,
+  type KeySpaceWriter,
+  type Steps,
+} from "@lattice/mvcc";
 import { logIndex, NO_INDEX, NO_TERM, PackReader, PackWriter, term, type EntryId } from "@lattice/raft";
 import {
   tooOld,
+  type ApplyPause,
   type Committed,
   type MachineVersions,
+  type ResultForecast,
   type StateMachine,
   type StateView,
 } from "@lattice/raft-node";
@@ -30,6 +41,12 @@ export interface KeyAnswer {
 
 /** Called after an entry was applied, with the result of each of its requests. */
 export type OnApplied = (entry: Committed, answers: readonly KeyAnswer[]) => void;
+
+/** Short steps make ordinary requests long. */
+export interface Stepping {
+  readonly keysPerStep: number | undefined;
+  readonly paused: () => void;
+}
 
 /** Keeps a server's state while its process restarts. */
 export class MachineDisk {
@@ -58,6 +75,7 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
   readonly #onApplied: OnApplied;
   readonly #supportedVersion: number;
   #applied: EntryId;
+  stepping: Stepping = { keysPerStep: undefined, paused: () => {} };
 
   /** Throws if this release does not support the version of the state. */
   constructor(disk: MachineDisk, supportedVersion: number, onApplied: OnApplied) {
@@ -87,16 +105,23 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
   }
 
   apply(committed: readonly Committed[]): readonly (readonly KeyAnswer[])[] {
+    return finish(this.applyInSteps(committed));
+  }
+
+  *applyInSteps(
+    committed: readonly Committed[],
+  ): Generator<ApplyPause<KeyAnswer>, readonly (readonly KeyAnswer[])[]> {
     const last = committed.at(-1)!.id;
-    const answers = this.#disk.storage.transaction((table) => {
-      table(META_TABLE).put(APPLIED_KEY, encodeId(last));
-      const meta = table(META_TABLE);
-      return this.keys.write(table, (writer) =>
-        committed.map((entry) =>
-          entry.kind === "requests" ? entry.requests.map((bytes) => this.#answer(writer, meta, bytes)) : [],
-        ),
-      );
-    });
+    const answers: KeyAnswer[][] = [];
+    const pauses = this.keys.writeInSteps(
+      this.#disk.storage,
+      (writer, table) => this.#answerAll({ writer, meta: table(META_TABLE) }, committed, answers),
+      this.stepping,
+    );
+    for (const pause of pauses) {
+      this.stepping.paused();
+      yield { results: answers, forecast: () => this.#forecast(pause.forecast()) };
+    }
     this.#applied = last;
     for (const [at, entry] of committed.entries()) this.#onApplied(entry, answers[at]!);
     return answers;
@@ -151,14 +176,37 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
   /** The `MachineDisk` outlives the process, so there is nothing to close. */
   async close(): Promise<void> {}
 
-  #answer(writer: KeySpaceWriter, meta: Table, bytes: Uint8Array): KeyAnswer {
+  *#answerAll(writing: Writing, committed: readonly Committed[], answers: KeyAnswer[][]): Steps<void> {
+    writing.meta.put(APPLIED_KEY, encodeId(committed.at(-1)!.id));
+    for (const entry of committed) {
+      answers.push([]);
+      for (const bytes of entry.kind === "requests" ? entry.requests : [])
+        answers.at(-1)!.push(yield* this.#answer(writing, bytes));
+    }
+  }
+
+  #forecast(forecast: Forecast | undefined): ResultForecast<KeyAnswer> | undefined {
+    if (forecast === undefined) return undefined;
+    const { inForce: version } = this.versions;
+    return (bytes) => {
+      if (versionRaisedBy(bytes) !== undefined) return "unknown";
+      const { writer } = forecast;
+      const response = forecast.run(writer.txnInSteps(etcdserverpb.TxnRequest.fromBinary(bytes), Infinity));
+      return response === undefined
+        ? "unknown"
+        : { result: { revision: writer.revision, version, response } };
+    };
+  }
+
+  *#answer({ writer, meta }: Writing, bytes: Uint8Array): Steps<KeyAnswer> {
     const raised = versionRaisedBy(bytes);
     if (raised !== undefined) {
       this.#requireSupport(raised);
       meta.put(VERSION_KEY, Uint8Array.of(Math.max(raised, readVersion(meta))));
     }
     const request = raised === undefined ? etcdserverpb.TxnRequest.fromBinary(bytes) : NO_REQUEST;
-    const response = writer.txn(request);
+    writer.pace.spend(1);
+    const response = yield* writer.txnInSteps(request, Infinity);
     return { revision: writer.revision, version: readVersion(meta), response };
   }
 
@@ -166,6 +214,11 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     const supported = this.#supportedVersion;
     if (version > supported) throw tooOld({ inForce: version, supported });
   }
+}
+
+interface Writing {
+  readonly writer: KeySpaceWriter;
+  readonly meta: Table;
 }
 
 const NO_REQUEST = etcdserverpb.TxnRequest.create();

@@ -78,6 +78,7 @@ export class ServerClock implements MonotonicClock {
   readonly #process: Process;
   readonly #rate: ClockRate;
   readonly #label: string;
+  #turnMs = 0;
 
   constructor(options: { scheduler: Scheduler; process: Process; rate: ClockRate; label: string }) {
     this.#scheduler = options.scheduler;
@@ -90,9 +91,16 @@ export class ServerClock implements MonotonicClock {
     return this.#rate.shownMs(this.#scheduler.nowMs);
   }
 
+  /** Delays the next callback for the next turn of the event loop, as if the current step took that long. */
+  delayTurn(ms: number): void {
+    this.#turnMs = ms;
+  }
+
   after(ms: number, callback: () => void): () => void {
     let isCancelled = false;
-    this.#scheduler.after(ms / this.#rate.rate, this.#label, () => {
+    const waitMs = ms || this.#turnMs;
+    if (ms === 0) this.#turnMs = 0;
+    this.#scheduler.after(waitMs / this.#rate.rate, this.#label, () => {
       this.#process.run(this.#label, () => {
         if (!isCancelled) callback();
       });

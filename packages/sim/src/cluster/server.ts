@@ -9,7 +9,7 @@ import type { Prng } from "../prng.ts";
 import type { RaftSettings } from "../raft/action.ts";
 import type { Scheduler } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
-import { KeyMachine, MachineDisk, type KeyAnswer } from "./key-machine.ts";
+import { KeyMachine, MachineDisk, type KeyAnswer, type Stepping } from "./key-machine.ts";
 import { SUPPORTED_VERSIONS, VERSION_METHOD, type Release } from "./releases.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 
@@ -41,6 +41,9 @@ export interface RunningServer {
   readonly machine: KeyMachine;
   readonly node: RaftNode<KeyAnswer>;
 }
+
+const KEYS_PER_STEP = [1, 3, undefined];
+const LONG_STEP_CHANCE = 0.05;
 
 export class Server {
   readonly id: MemberId;
@@ -111,6 +114,7 @@ export class Server {
       const machine = new KeyMachine(this.#machineDisk, SUPPORTED_VERSIONS[this.#release], (entry, answers) =>
         applied(this.id, entry, answers),
       );
+      machine.stepping = this.#stepping(clock);
       const node = await RaftNode.start<KeyAnswer>({
         id: this.id,
         machine,
@@ -169,6 +173,16 @@ export class Server {
 
   run(label: string, task: () => void): void {
     this.#process?.run(label, task);
+  }
+
+  /** Some processes pause within every request, now and then for longer than an election timeout. */
+  #stepping(clock: ServerClock): Stepping {
+    const { electionTimeoutMs } = this.#world.settings;
+    const paused = (): void => {
+      if (this.#random.chance(LONG_STEP_CHANCE))
+        clock.delayTurn(2 * electionTimeoutMs * this.#random.unit() ** 4);
+    };
+    return { keysPerStep: this.#random.pick(KEYS_PER_STEP), paused };
   }
 
   #openLog(): MemoryRaftStorage {

@@ -2,6 +2,7 @@ import { compact, moveLeader, replaceMember } from "./administration.ts";
 import { bridge, clientsAway, isolate, oneWay, reset } from "./connections.ts";
 import { fullDisk } from "./disks.ts";
 import type { Fault } from "./fault.ts";
+import { huge, hugeAlone } from "./huge-requests.ts";
 import { kill, killAll, pause, stop } from "./processes.ts";
 
 export const allFaults: readonly Fault[] = [
@@ -17,5 +18,7 @@ export const allFaults: readonly Fault[] = [
   fullDisk,
   moveLeader,
   compact,
+  huge,
+  hugeAlone,
   replaceMember,
 ];

@@ -4,6 +4,8 @@ export interface Fault {
   readonly name: string;
   /** Relative frequency. */
   readonly weight: number;
+  /** Whether it waits until all other faults are undone, and keeps new ones away. */
+  readonly isAlone?: boolean;
   /** Logs the fault and returns how to undo it. Undefined if it is not possible now. */
   begin(world: ChaosWorld, draw: Draw): Promise<Undo | undefined>;
 }
