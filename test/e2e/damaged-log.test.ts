@@ -35,7 +35,8 @@ function damage(file: string, text: string): void {
     found += 1;
   }
   expect(found, `${text} in ${file}`).toBeGreaterThan(0);
-  writeFileSync(file, bytes);
+  // A running node has the file mapped, so it must keep its size.
+  writeFileSync(file, bytes, { flag: "r+" });
 }
 
 /** Returns the id of the only root store. */
@@ -153,4 +154,29 @@ it("a damaged state database is rebuilt automatically", async () => {
   await expectAll(node);
   await expectVerified(node);
   expect(await digestOf(node)).toBe(digest);
+});
+
+it("a changed value in the state is never shown, and the node repairs it, stopped or running", async () => {
+  const { node, store } = await startWritten();
+  const state = join(node.dataDirectory, "stores", store, "state", "state.db");
+  await node.stop();
+  damage(state, "key-77 has this value");
+  await node.start();
+  await expectAll(node);
+
+  const damageRunning = async (): Promise<void> => {
+    await node.stop();
+    await node.start();
+    damage(state, "key-78 has this value");
+  };
+  await damageRunning();
+  expect(await node.answer("get", "key-78")).toBe(valueOf("key-78").trim());
+  await damageRunning();
+  await expectAll(node);
+  await damageRunning();
+  expectRefusal(
+    await node.run(["store", "verify"]),
+    /state\.db .* is damaged: .* it is rebuilt from the log/,
+  );
+  await expectVerified(node);
 });

@@ -12,13 +12,15 @@ import {
 } from "@lattice/storage";
 import { SYSTEM_TABLES } from "@lattice/systemstore";
 import { bootId } from "./boot-id.ts";
-import type { DraftState, StorePlace } from "./place.ts";
+import type { DraftState, StateOptions, StorePlace } from "./place.ts";
 import { LOG_TABLES } from "./tables.ts";
 
 /** Keys of the state arrive in random order, so larger merges touch fewer pages. */
 const STATE_OVERLAY_BYTES = 3 << 20;
 /** A node often reads names, members, invites, tips and progress in all its stores, which must not open their files. */
 const WHEN_IDLE = { closesIdleFile: true, residentTables: [...SYSTEM_TABLES, "tips", "meta"] };
+/** Checking a larger state would delay the opening. Its rows are checked as they are read. */
+const VERIFIED_BYTES_MAX = 2 << 20;
 const DRAFT_PREFIX = "draft-";
 /** Smaller files are freed at once. */
 const LARGE_FILE_BYTES = 16 << 20;
@@ -65,7 +67,7 @@ export function directoryPlace(
     name: paths.log,
     exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
     openLog: () => openLog(paths.log),
-    openState: (tables) => openState(paths.state, tables),
+    openState: (tables, given) => openState(paths.state, tables, given),
     removeState: () => remove(paths.state),
     bootId: () => bootId(random),
     openNewLog: () => {
@@ -103,6 +105,7 @@ function openDraftState(state: string, tables: readonly string[]): DraftState {
     path,
     tables,
     durability: "lazy",
+    checksums: true,
     overlayBytesMax: STATE_OVERLAY_BYTES,
     syncsOnClose: false,
   });
@@ -135,12 +138,19 @@ function freeInBackground(path: string, unlink: () => void): void {
   }
 }
 
-function openState(path: string, tables: readonly string[]): Storage {
+function openState(path: string, tables: readonly string[], options?: StateOptions): Storage {
   const open = () =>
     openLmdbStorage({
       path,
       tables: [...tables],
       durability: "lazy",
+      checksums: true,
+      verifiedBytesMax: options?.hasCrashed === true ? Infinity : VERIFIED_BYTES_MAX,
+      remedy: "it is rebuilt from the log when the store opens again",
+      onDamage: (error) => {
+        rmSync(path, { force: true });
+        options?.onDamage(error);
+      },
       overlayBytesMax: STATE_OVERLAY_BYTES,
       ...WHEN_IDLE,
     });

@@ -85,6 +85,13 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
   if (mustExist && !place.exists()) throw notThere(place, "is gone");
   const log = place.openLog();
   let state: Storage | undefined;
+  let store: Store<Client> | undefined;
+  let isDamaged = false;
+  const onDamage = (error: LatticeError): void => {
+    isDamaged = true;
+    // The read that found it ends first.
+    queueMicrotask(() => store?.fail(error));
+  };
   try {
     if (isEmpty(log)) {
       if (mustExist) throw notThere(place, "is empty");
@@ -107,15 +114,16 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
       });
       await log.flush();
     }
-    state = place.openState(stateTables(type));
+    const openState = () => place.openState(stateTables(type), { hasCrashed: before.boot !== "", onDamage });
+    state = openState();
     if (!new Projection({ storage: state, log: new WitnessLog(log), type }).belongsToLog()) {
       // Removing the file is much faster than removing its rows.
       await state.close().catch(() => undefined);
       place.removeState();
-      state = place.openState(stateTables(type));
+      state = openState();
     }
     const onStateClosed = () => log.transaction((table) => noteOpening(table("meta"), { boot: "" }));
-    const store = new Store({
+    store = new Store({
       log,
       state,
       type,
@@ -133,6 +141,7 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
   } catch (error) {
     await state?.close().catch(() => undefined);
     await log.close().catch(() => undefined);
+    if (isDamaged) return await openStoreAt(options);
     throw error;
   }
 }

@@ -2,6 +2,7 @@
  * Where one store keeps its log, which is the source of truth, and its state, which can be rebuilt from the
  * log: a directory (`directoryPlace`), or the disk of a simulation.
  */
+import type { LatticeError } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 
 /** The storage of one store. */
@@ -13,7 +14,7 @@ export interface StorePlace {
   /** Opens the log with the tables `LOG_TABLES`, or creates it. Throws `corrupt` or `in-use`. */
   openLog(): Storage;
   /** Opens the state. If it is damaged, replaces it with an empty one, since it can be rebuilt. */
-  openState(tables: readonly string[]): Storage;
+  openState(tables: readonly string[], options?: StateOptions): Storage;
   removeState(): void;
   /** Changes each time the machine starts. Unsynced data may then be lost. */
   bootId(): string;
@@ -31,6 +32,14 @@ export interface StorePlace {
   remove?(): void;
   /** Removes the new log and the drafts that a dead process left. Requires that the log is open. */
   removeLeftovers?(): void;
+}
+
+/** Options of `StorePlace.openState`. */
+export interface StateOptions {
+  /** Whether the store was not closed. Damage may have crashed the process, so the whole state is checked first. */
+  readonly hasCrashed: boolean;
+  /** Called if the open state turns out to be damaged. It is removed, so the error has `details.remedy`. */
+  readonly onDamage: (error: LatticeError) => void;
 }
 
 /** A second state, which a verification or a rebuild projects. */

@@ -118,7 +118,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
       disk: this.#disk,
       onTakenBack: () => this.#changes.publish({ kind: "gap", position: this.#methods.position() }),
       onBehind: () => this.rebuildInBackground(),
-      fail: (error) => this.#fail(error),
+      fail: (error) => this.fail(error),
     });
     this.methods = this.#methods.bound;
   }
@@ -241,7 +241,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     const { code } = LatticeError.from(error);
     if (code === "closed" || this.#failure !== undefined) return false;
     if (code === "disk-full") this.#disk.noteFailure(error);
-    else this.#fail(LatticeError.from(error));
+    else this.fail(LatticeError.from(error));
     return code === "disk-full";
   }
 
@@ -514,18 +514,17 @@ export class Store<Client = unknown> implements AsyncDisposable {
       return body();
     } catch (error) {
       const wrapped = LatticeError.from(error);
-      if (wrapped.code === "internal" || wrapped.code === "corrupt") this.#fail(wrapped);
+      if (wrapped.code === "internal" || wrapped.code === "corrupt") this.fail(wrapped);
       throw wrapped;
     }
   }
 
-  #fail(error: LatticeError): LatticeError {
-    if (this.#failure === undefined) {
-      this.#failure = error;
-      this.#changes.close();
-      this.presence.close();
-      this.#announcer.failed(error);
-    }
-    return error;
+  /** Refuses all further calls with this error, and tells the listeners. */
+  fail(error: LatticeError): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = error;
+    this.#changes.close();
+    this.presence.close();
+    this.#announcer.failed(error);
   }
 }

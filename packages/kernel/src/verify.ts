@@ -210,8 +210,9 @@ class Verifier {
     try {
       await check;
     } catch (error) {
-      const { code, message } = LatticeError.from(error);
-      if (code !== "corrupt") throw error;
+      const { code, message, details } = LatticeError.from(error);
+      // Damage with a remedy has closed the store.
+      if (code !== "corrupt" || details["remedy"]) throw error;
       if (!this.#problems.includes(message)) this.#problems.push(message);
     }
   }

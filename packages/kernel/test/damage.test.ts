@@ -387,6 +387,45 @@ describe("state.db", () => {
     await store.close();
   });
 
+  describe("with a changed value", () => {
+    const [key, value] = [utf8("colour"), utf8("a very particular blue")];
+
+    /** A large state is not checked at opening. */
+    async function changed({ isLarge }: { isLarge: boolean }): Promise<string> {
+      const directory = temporary();
+      const store = await open(directory);
+      await store.methods.put({ key, value });
+      for (let at = 0; isLarge && at < 5; at++)
+        await store.methods.put({ key: u64be(at), value: new Uint8Array(500_000) });
+      await store.close();
+      const { state } = storePaths(directory);
+      writeFileSync(state, readFileSync(state, "latin1").replaceAll("particular", "particulas"), "latin1");
+      return directory;
+    }
+
+    it("is rebuilt at opening if it is small, or if the process has crashed", async () => {
+      const [small, large] = [await changed({ isLarge: false }), await changed({ isLarge: true })];
+      const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+      await editLog(large, (table) => table("meta").put(utf8("opened-on-boot"), utf8(boot)));
+      for (const directory of [small, large]) {
+        await using store = await open(directory);
+        expect((await store.methods.get({ key })).value).toEqual(value);
+      }
+    });
+
+    it("otherwise stops the store at the first read of it, and is rebuilt at the next opening", async () => {
+      const directory = await changed({ isLarge: true });
+      const store = await open(directory);
+      await expect(store.methods.get({ key })).rejects.toThrow(
+        /state\.db .* is damaged: .*; it is rebuilt from the log when the store opens again$/,
+      );
+      expect(store.isOpen).toBe(false);
+      await store.close();
+      await using again = await open(directory);
+      expect((await again.methods.get({ key })).value).toEqual(value);
+    });
+  });
+
   const strange = utf8("strange");
   const editState = (directory: string, change: Edit) =>
     edit(storePaths(directory).state, stateTables(kvstore), change);

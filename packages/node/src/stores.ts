@@ -79,7 +79,7 @@ export class Stores {
   readonly #inventory: Inventory;
   readonly #catalog: StoreCatalog;
   readonly #beginning = new Map<string, Promise<Entry>>();
-  readonly #rebuilding = new Map<string, Promise<RebuiltLog>>();
+  readonly #rebuilding = new Map<string, Promise<unknown>>();
   /** Stores that a rebuild has closed for a moment. */
   readonly #switching = new Map<string, Promise<void>>();
   /** Stores that failed to open for a temporary reason, such as a full disk. */
@@ -203,9 +203,7 @@ export class Stores {
     this.#assertOpen();
     if (this.#rebuilding.has(key))
       throw new LatticeError("failed-precondition", "the store is being rebuilt");
-    const rebuilding = this.#rebuild(row.id, options).finally(() => this.#rebuilding.delete(key));
-    this.#rebuilding.set(key, rebuilding);
-    const log = await rebuilding;
+    const log = await this.#noteRebuild(key, this.#rebuild(row.id, options));
     return { entry: this.#catalog.get(row.id)!, log };
   }
 
@@ -243,14 +241,19 @@ export class Stores {
     }
   }
 
-  /** Closes a store that failed. It stays listed with the error. */
+  /** Closes a store that failed. It stays listed with the error, unless opening it again repairs it. */
   async fail(store: Store, error: LatticeError): Promise<void> {
     const entry = this.#catalog.entryOf(store);
     if (entry?.store !== store) return;
-    this.#catalog.put({ row: entry.row, store: undefined, problem: error.message });
+    const { row } = entry;
+    const key = bytesKey(row.id);
+    this.#catalog.put({ row, store: undefined, problem: error.message });
     this.#options.emit("store-failed", error.message, { storeId: store.id });
-    await this.#options.letGo(store);
-    await store.close();
+    const closed = this.#options.letGo(store).then(() => store.close());
+    if (!error.details["remedy"] || this.#rebuilding.has(key)) return await closed;
+    const endSwitch = this.#beginSwitch(row.id);
+    const reopen = () => (this.#isClosed ? undefined : this.#reopen(row));
+    await this.#noteRebuild(key, closed.then(reopen, reopen).finally(endSwitch));
   }
 
   /** Stops creating, opening and rebuilding stores. */
@@ -388,6 +391,12 @@ export class Stores {
       if (store === undefined || endSwitch !== undefined) await this.#reopen(this.#catalog.get(id)!.row);
       endSwitch?.();
     }
+  }
+
+  #noteRebuild<T>(key: string, work: Promise<T>): Promise<T> {
+    const rebuilding = work.finally(() => this.#rebuilding.delete(key));
+    this.#rebuilding.set(key, rebuilding);
+    return rebuilding;
   }
 
   #markRebuilding(id: StoreId): void {

@@ -32,20 +32,37 @@ export function dynamicStoreService(node: Node): ServiceHandlers<DynamicStoreSer
         explains: type.explain !== undefined,
       };
     },
-    call: async ({ store, method: name, message, stale }, { signal }) => {
-      const opened = node.open(store);
-      const { info, kind } = methodOf(opened, name);
-      await node.noticeClock();
-      const reply = await opened.call(info.localName, decodeStoreRequest(info.I, message, name), {
-        signal,
-        stale,
-      });
-      // Otherwise, the reply could include a warning that no longer applies a moment later.
-      if (kind === "command") await node.settleTimes(opened).catch(() => undefined);
-      return { message: info.O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
-    },
+    call: (request, { signal }) => call(node, request, signal),
     subscribe: (request, { signal }) => subscribe(node, request, signal),
   });
+}
+
+async function call(
+  node: Node,
+  request: daemon.CallRequest,
+  signal: AbortSignal,
+): Promise<Partial<daemon.CallReply>> {
+  const { store, method: name, message, stale } = request;
+  const opened = node.open(store);
+  const { info, kind } = methodOf(opened, name);
+  await node.noticeClock();
+  let reply: object;
+  try {
+    reply = await opened.call(info.localName, decodeStoreRequest(info.I, message, name), { signal, stale });
+  } catch (error) {
+    const switched = isRepaired(LatticeError.from(error), kind) && node.whenSwitched(store);
+    if (!switched) throw error;
+    await switched;
+    return await call(node, request, signal);
+  }
+  // Otherwise, the reply could include a warning that no longer applies a moment later.
+  if (kind === "command") await node.settleTimes(opened).catch(() => undefined);
+  return { message: info.O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
+}
+
+/** Whether a call has met a damaged state, and can run again on the new one. A command may have written already. */
+export function isRepaired({ details }: LatticeError, kind: StoreMethod["kind"]): boolean {
+  return kind === "query" && "remedy" in details;
 }
 
 async function* subscribe(

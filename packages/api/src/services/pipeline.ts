@@ -4,7 +4,7 @@ import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { decodeStoreRequest } from "../decoding.ts";
 import { PIPELINE_REPLY_BYTES } from "../limits.ts";
-import { methodOf } from "./dynamic-service.ts";
+import { isRepaired, methodOf } from "./dynamic-service.ts";
 
 export async function pipeline(
   node: Node,
@@ -14,7 +14,11 @@ export async function pipeline(
   const opened = node.open(store);
   await node.noticeClock();
   const { replies, error } = await opened.pipeline(decodeCalls(opened, calls), { signal, stale });
-  const switched = error?.code === "closed" ? node.whenSwitched(store) : undefined;
+  const failed = calls[replies.length];
+  const isRepeated =
+    error?.code === "closed" ||
+    (error?.code === "corrupt" && isRepaired(error, methodOf(opened, failed!.method).kind));
+  const switched = isRepeated ? node.whenSwitched(store) : undefined;
   if (switched !== undefined) {
     // A rebuild has closed the store between two calls, so the others run on the new one.
     await switched;

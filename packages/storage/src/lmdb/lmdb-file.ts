@@ -43,7 +43,7 @@ const COPY_SLACK_BYTES = 1 << 20;
 const NEARLY_FULL_BYTES = 16 << 20;
 
 export interface LmdbFileOptions
-  extends RootOptions, Pick<LmdbStorageOptions, "checksums" | "verifiedBytesMax" | "onDamage"> {
+  extends RootOptions, Pick<LmdbStorageOptions, "checksums" | "verifiedBytesMax" | "onDamage" | "remedy"> {
   /** Set if the file may be closed while it is idle. It opens again at its next use. */
   readonly whenIdle?: { readonly mayClose: () => boolean; readonly onClosed: () => void } | undefined;
 }
@@ -110,11 +110,18 @@ export class LmdbFile implements TableSource, IdleFile {
   /** Converts the error of a read, and notes damage. */
   faultOf(error: unknown, where?: string): LatticeError {
     const fault = toLatticeError(error, { file: this.path, ...(where && { where }) });
-    if (fault.code === "corrupt" && this.#options.checksums === true && this.#damage === undefined) {
-      this.#damage = fault;
-      this.#options.onDamage?.(fault);
-    }
-    return fault;
+    const { checksums, remedy, onDamage } = this.#options;
+    if (fault.code !== "corrupt" || checksums !== true) return fault;
+    if (this.#damage !== undefined) return this.#damage;
+    const { message, details } = fault;
+    this.#damage = remedy
+      ? new LatticeError("corrupt", `${message}; ${remedy}`, {
+          cause: fault,
+          details: { ...details, remedy },
+        })
+      : fault;
+    onDamage?.(this.#damage);
+    return this.#damage;
   }
 
   rows(name: string): Rows {

@@ -17,6 +17,8 @@ export interface LmdbStorageOptions {
   readonly verifiedBytesMax?: number;
   /** Called once if an open storage with checksums finds damage, just before the error is thrown. */
   readonly onDamage?: (error: LatticeError) => void;
+  /** What the owner does about such damage. It ends the message, and is `details.remedy`. */
+  readonly remedy?: string;
   /** The overlay is merged when it takes about this much memory. */
   readonly overlayBytesMax?: number;
   /** The overlay is also merged when the journal exceeds this size. */

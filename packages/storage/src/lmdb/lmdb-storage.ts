@@ -118,6 +118,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       checksums: false,
       verifiedBytesMax: Infinity,
       onDamage: () => undefined,
+      remedy: "",
       spareMapBytes: SPARE_MAP_BYTES,
       closesIdleFile: false,
       residentTables: [],
