@@ -119,13 +119,16 @@ interface RangeReadOptions {
   readonly heldBytesMax: number;
 }
 
+/** `value` is set for a sort by it. */
+type Sortable = Version & { readonly value?: Uint8Array };
+
 class RangeRead {
   readonly #options: RangeReadOptions;
   readonly #request: RangeRequest;
   readonly #limit: number;
   readonly #found: FoundKeyValues;
   /** Versions to be sorted. */
-  readonly #versions: Version[] = [];
+  readonly #versions: Sortable[] = [];
   #reading: Reading;
   readonly #currentRevision: number;
   #count = 0;
@@ -179,7 +182,9 @@ class RangeRead {
     else if (!isLimitedAtOnce(request) || this.#versions.length <= this.#limit) {
       const keyValue =
         request.sortTarget === SortTarget.VALUE ? this.#reading.keyValueOf(version) : undefined;
-      this.#versions.push(keyValue === undefined ? version : { ...version, keyValue });
+      this.#versions.push(
+        keyValue === undefined ? version : { ...version, keyValue, value: decodeKeyValue(keyValue).value },
+      );
     }
   }
 
@@ -238,20 +243,16 @@ function isWithinBounds({ modRevision, createRevision }: Version, request: Range
 }
 
 /** `versions` are in the order of their keys. */
-function* sorted(versions: Version[], { sortOrder, sortTarget }: RangeRequest): Generator<void, Version[]> {
+function* sorted(versions: Sortable[], { sortOrder, sortTarget }: RangeRequest): Generator<void, Version[]> {
   if (sortTarget === SortTarget.KEY) return sortOrder === SortOrder.DESCEND ? versions.reverse() : versions;
   const compare = comparisons[sortTarget];
   if (compare === undefined) return versions;
   return yield* sortInSteps(versions, sortOrder === SortOrder.DESCEND ? (a, b) => compare(b, a) : compare);
 }
 
-const comparisons: Readonly<Partial<Record<number, (a: Version, b: Version) => number>>> = {
+const comparisons: Readonly<Partial<Record<number, (a: Sortable, b: Sortable) => number>>> = {
   [SortTarget.VERSION]: (a, b) => a.version - b.version,
   [SortTarget.CREATE]: (a, b) => a.createRevision - b.createRevision,
   [SortTarget.MOD]: (a, b) => a.modRevision - b.modRevision,
-  [SortTarget.VALUE]: (a, b) => compareBytes(valueOf(a), valueOf(b)),
+  [SortTarget.VALUE]: (a, b) => compareBytes(a.value!, b.value!),
 };
-
-function valueOf({ keyValue }: Version): Uint8Array {
-  return decodeKeyValue(keyValue!).value;
-}

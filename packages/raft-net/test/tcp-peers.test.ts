@@ -294,6 +294,22 @@ it("an address that is in use is refused", async () => {
 });
 
 /** A generous timeout, because machines can be slow. */
+it("a message that arrives slowly is reported before it is complete", async () => {
+  await using network = new TcpNetwork();
+  const arriving: MemberId[] = [];
+  const bobs = { ...inbox(), arriving: (member: MemberId) => arriving.push(member) };
+  const bob = await network.join(BOB, bobs);
+  await (await network.join(ANN, inbox())).close();
+  const socket = connect(bob.addresses[0]!.port, "127.0.0.1").resume();
+  const hello = { version: VERSION, cluster: CLUSTER, from: ANN, to: BOB, lane: Lane.STREAM };
+  socket.write(packetBytes({ kind: "hello", hello }));
+  const call = packetBytes({ kind: "call", number: 1, method: "long", request: new Uint8Array(100_000) });
+  let sent = 0;
+  await until(() => socket.write(call.subarray(sent, ++sent)) && arriving.length > 0);
+  socket.destroy();
+  expect(arriving[0]).toBe(ANN);
+});
+
 function until(isSo: () => boolean): Promise<unknown> {
   return vi.waitUntil(isSo, { timeout: 60_000, interval: 5 });
 }

@@ -932,3 +932,23 @@ describe("flow control", () => {
     expect(sizes).toEqual([2, 1, 1, 1]);
   });
 });
+
+describe("a message that takes longer than an election timeout to arrive", () => {
+  it("keeps the follower from campaigning, and the leader from stepping down", () => {
+    const [leader, follower] = [alone({ id: 2 }), alone()];
+    leader.campaign();
+    const exchange = (from: Raft, to: Raft): void => {
+      for (const message of settled(from).messages) if (message.to === to.status().id) to.step(message);
+    };
+    for (let round = 0; round < 4; round++) {
+      exchange(leader, follower);
+      exchange(follower, leader);
+    }
+    for (let nowMs = 100; nowMs < 10_000; nowMs += 100) {
+      for (const each of [leader, follower]) each.tick(nowMs);
+      follower.peerSending(memberId(2));
+      exchange(follower, leader);
+    }
+    expect([leader.role, follower.role, follower.leader]).toEqual(["leader", "follower", 2]);
+  });
+});

@@ -3,9 +3,8 @@
  * They throw an `EtcdError`.
  */
 import { etcdserverpb, EtcdError, type EtcdErrorName } from "@lattice/etcd-proto";
-import { bytesKey } from "@lattice/model";
-import { isInRange, keyRange, type KeyRange } from "@lattice/mvcc";
 import { TXN_OPS_MAX } from "../limits.ts";
+import { mayPutTwice } from "./put-twice.ts";
 
 type TxnRequest = etcdserverpb.TxnRequest;
 type RequestOp = etcdserverpb.RequestOp;
@@ -34,8 +33,7 @@ export function checkDeleteRange({ key }: etcdserverpb.DeleteRangeRequest): void
 
 export function checkTxn(request: TxnRequest, opsMax: number = TXN_OPS_MAX): void {
   checkShape(request, opsMax, 0);
-  checkPutOnce(request.success);
-  checkPutOnce(request.failure);
+  if (mayPutTwice(request)) refuse("duplicateKey");
 }
 
 /** Whether the transaction changes nothing, so that it need not go through the log. */
@@ -99,57 +97,6 @@ function checkOp({ request }: RequestOp, opsLeft: number, depth: number): void {
       // etcd's error for an empty operation.
       refuse("keyNotFound");
   }
-}
-
-/**
- * The keys that a list of operations puts and deletes. For a nested transaction, this includes both branches.
- */
-interface Touched {
-  readonly puts: Map<string, Uint8Array>;
-  readonly deletes: KeyRange[];
-}
-
-/**
- * Throws `duplicateKey` if one execution could put a key twice, or put and delete it: both changes would have
- * the same revision. etcd misses two such cases: a nested put before a nested delete, and a put into a
- * deleted range without an upper bound.
- */
-function checkPutOnce(ops: readonly RequestOp[]): Touched {
-  const puts = new Map<string, Uint8Array>();
-  const deletes = ops.flatMap(deletedBy);
-  for (const { request } of ops) {
-    if (request.oneofKind !== "requestTxn") continue;
-    const branches = [checkPutOnce(request.requestTxn.success), checkPutOnce(request.requestTxn.failure)];
-    // Only one of the two branches runs, so they cannot conflict with each other.
-    for (const branch of branches) checkApart({ puts, deletes }, branch);
-    for (const branch of branches) {
-      for (const [name, key] of branch.puts) puts.set(name, key);
-      for (const range of branch.deletes) deletes.push(range);
-    }
-  }
-  for (const { request } of ops) {
-    if (request.oneofKind !== "requestPut") continue;
-    const { key } = request.requestPut;
-    const name = bytesKey(key);
-    if (puts.has(name) || isDeleted(key, deletes)) refuse("duplicateKey");
-    puts.set(name, key);
-  }
-  return { puts, deletes };
-}
-
-function checkApart(one: Touched, other: Touched): void {
-  for (const [name, key] of other.puts)
-    if (one.puts.has(name) || isDeleted(key, one.deletes)) refuse("duplicateKey");
-  if (other.deletes.length === 0) return;
-  for (const key of one.puts.values()) if (isDeleted(key, other.deletes)) refuse("duplicateKey");
-}
-
-function deletedBy({ request }: RequestOp): KeyRange[] {
-  return request.oneofKind === "requestDeleteRange" ? [keyRange(request.requestDeleteRange)] : [];
-}
-
-function isDeleted(key: Uint8Array, ranges: readonly KeyRange[]): boolean {
-  return ranges.some((range) => isInRange(range, key));
 }
 
 function isWithin(value: number, max: number): boolean {
