@@ -7,7 +7,7 @@ import { utf8, writeU64be } from "@lattice/model";
 import { crc32c } from "./crc32c.ts";
 import { changesOf, type Change } from "./history-block.ts";
 import { keyOf } from "./key-value.ts";
-import { BLOCKS_PER_STEP } from "./limits.ts";
+import { BLOCKS_PER_STEP, KEYS_PER_PAUSE } from "./limits.ts";
 import type { Reading } from "./reading.ts";
 
 export interface KeySpaceHash {
@@ -32,7 +32,7 @@ export function hash(reading: Reading, revision: number): KeySpaceHash | EtcdErr
 }
 
 /**
- * Runs in steps of at most BLOCKS_PER_STEP blocks, with writes possible in between; a compaction restarts it.
+ * Runs in steps of a few milliseconds, with writes possible in between; a compaction restarts it.
  * `wanted` 0 is the current revision. Refuses future revisions with `futureRev`, and revisions before
  * the compacted one with `compacted`.
  */
@@ -61,16 +61,18 @@ function* hashUpTo(open: () => Reading, span: Span): Generator<void, number | un
     const reading = open();
     if (reading.compactRevision !== span.compactRevision) return undefined;
     let blocksLeft = BLOCKS_PER_STEP;
+    let changesLeft = KEYS_PER_PAUSE;
     let isDone = true;
     for (const { id, bytes } of reading.history.blocksFrom(from)) {
       if (id.main > span.revision) break;
-      if (blocksLeft-- === 0) {
+      if (blocksLeft-- === 0 || changesLeft <= 0) {
         isDone = false;
         break;
       }
       for (const change of changesOf(bytes, id.main)) {
         if (change.main < from.main || (change.main === from.main && change.sub < from.sub)) continue;
         if (change.main <= span.revision) sums.add(reading, change);
+        changesLeft -= 1;
         from = { main: change.main, sub: change.sub + 1 };
       }
     }

@@ -68,9 +68,7 @@ export class KeySpace {
   /** Runs `body` within a transaction of the storage. Until it returns, read only through the writer. */
   write<T>(tables: WritableTables, body: (writer: KeySpaceWriter) => T, options: WriteOptions = {}): T {
     const writer = this.#newWriter(tables, options);
-    const result = body(writer);
-    writer.end();
-    return result;
+    return this.#withWriter(writer, () => body(writer));
   }
 
   /**
@@ -86,10 +84,8 @@ export class KeySpace {
     let writer: KeySpaceWriter | undefined;
     let steps: Steps<T> | undefined;
     const runStep = (tables: WritableTables): IteratorResult<void, T> => {
-      writer ??= this.#newWriter(tables, options);
-      const step = (steps ??= body(writer, tables)).next();
-      writer.end();
-      return step;
+      const own = (writer ??= this.#newWriter(tables, options));
+      return this.#withWriter(own, () => (steps ??= body(own, tables)).next());
     };
     let step = storage.transaction(runStep);
     if (step.done === true) return step.value;
@@ -202,6 +198,13 @@ export class KeySpace {
   /** In steps of one or two milliseconds, with writes possible in between. */
   hashInSteps(revision: number): Generator<void, KeySpaceHash | EtcdError> {
     return hashInSteps(() => this.#readings.current(), revision);
+  }
+
+  /** Runs the part of a write that belongs to one transaction. */
+  #withWriter<T>(writer: KeySpaceWriter, body: () => T): T {
+    const result = body();
+    writer.end();
+    return result;
   }
 
   #newWriter(tables: WritableTables, { onEvent, keysPerStep }: WriteOptions): KeySpaceWriter {

@@ -1,4 +1,5 @@
 /** The largest requests that clients can make on many keys, for benchmarks and faults. */
+import { setTimeout as delay } from "node:timers/promises";
 import { etcdserverpb as pb } from "@lattice/etcd-proto";
 import type { PartialMessage } from "@protobuf-ts/runtime";
 import { calls, type EtcdClient, type Rpc } from "./etcd-client.ts";
@@ -16,6 +17,7 @@ const LEASE_TTL_S = 3_600n;
 const ALL = { key: Buffer.from("large/"), rangeEnd: Buffer.from("large0") };
 const KEYS_PER_TXN = 125;
 const TXNS_AT_ONCE = 8;
+const RETRY_MS = 100;
 
 const range = (more: PartialMessage<pb.RangeRequest> = {}): pb.RequestOp => ({
   request: { oneofKind: "requestRange", requestRange: pb.RangeRequest.create({ ...ALL, ...more }) },
@@ -55,10 +57,21 @@ export async function fillLarge(
   const fill = async (): Promise<void> => {
     for (let left = keyCount - next; left > 0; left = keyCount - next) {
       const success = Array.from({ length: Math.min(KEYS_PER_TXN, left) }, putNext);
-      await client.call(calls.txn, { success }, { deadlineMs });
+      await persist(() => client.call(calls.txn, { success }, { deadlineMs }), deadlineMs);
     }
   };
   await Promise.all(Array.from({ length: TXNS_AT_ONCE }, fill));
+}
+
+/** An overloaded cluster may be without a leader for a moment. */
+async function persist(attempt: () => Promise<unknown>, forMs: number): Promise<unknown> {
+  for (const untilMs = performance.now() + forMs; ; await delay(RETRY_MS)) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (performance.now() > untilMs) throw error;
+    }
+  }
 }
 
 function large<Q extends object>(
