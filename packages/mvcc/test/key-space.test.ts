@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { BYTES_PER_STEP, KEPT_BYTES_MAX, KEYS_PER_DELETE, KEYS_PER_STEP } from "../src/limits.ts";
+import { BYTES_PER_STEP, KEPT_BYTES_MAX, KEYS_PER_PAUSE, KEYS_PER_STEP } from "../src/limits.ts";
 import { refused, World } from "./world.ts";
 
 const { DeleteRangeRequest, PutRequest, RangeRequest, RangeResponse } = etcdserverpb;
@@ -127,7 +127,7 @@ describe("a long history of one key", () => {
 
 describe("a delete", () => {
   it("removes more keys than fit in memory, in a single revision", () => {
-    const count = 2 * KEYS_PER_DELETE + 1;
+    const count = 2 * KEYS_PER_PAUSE + 1;
     const world = filled(count);
     const request = DeleteRangeRequest.create({ key: utf8("key/"), rangeEnd: utf8("key0"), prevKv: true });
     const response = world.write((writer) => writer.deleteRange(request));

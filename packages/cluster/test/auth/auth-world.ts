@@ -48,6 +48,7 @@ export class AuthWorld {
     readBarrier: async () => undefined,
     header: () => HEADER,
     admit: () => undefined,
+    caughtUp: () => undefined,
   };
   readonly methods: ReadonlyMap<string, Method> = new Map(
     authService({

@@ -24,8 +24,8 @@ beforeAll(async () => {
 
 afterAll(() => members[Symbol.asyncDispose]());
 
-const txn = (json: JsonObject): Promise<pb.TxnResponse> =>
-  seat.client.ask(pb.KV, "Txn", pb.TxnRequest.fromJson(json));
+const txn = (json: object): Promise<pb.TxnResponse> =>
+  seat.client.ask(pb.KV, "Txn", pb.TxnRequest.fromJson(json as JsonObject));
 const fill = () =>
   txn({ success: keys.map((key) => ({ request_put: { key: btoa(key), value: btoa(VALUE), lease: "7" } })) });
 
