@@ -54,6 +54,9 @@ export abstract class GrpcCall implements StreamCall {
   #reader: MessageReader | undefined;
   /** The request of a unary call. */
   #request: Uint8Array | undefined;
+  /** The same until the call ends, for `counts`. */
+  #handedRequest: Uint8Array | undefined;
+  readonly #startedAtMs = performance.now();
   /** The requests of a streaming call. */
   #queue: RequestQueue | undefined;
   /** Received bytes for which the client has not been allowed to send more yet. */
@@ -73,7 +76,7 @@ export abstract class GrpcCall implements StreamCall {
   constructor({ method, path, metadata, timeoutMs, requestBytesMax, isPlain, isGzip }: GrpcCallOptions) {
     this.path = path;
     this.metadata = metadata;
-    this.deadlineMs = timeoutMs === undefined ? undefined : performance.now() + timeoutMs;
+    this.deadlineMs = timeoutMs === undefined ? undefined : this.#startedAtMs + timeoutMs;
     this.isPlain = isPlain;
     this.counts = method.counts;
     this.#method = method;
@@ -264,6 +267,7 @@ export abstract class GrpcCall implements StreamCall {
   #handleUnary(handle: UnaryHandler, request: Uint8Array): void {
     this.#isHandling = true;
     this.#request = undefined;
+    this.#handedRequest = request;
     let answer: Answer | Promise<Answer>;
     try {
       answer = handle(request, this);
@@ -346,7 +350,11 @@ export abstract class GrpcCall implements StreamCall {
   }
 
   #countEnd({ code }: Status): void {
-    if (this.counts !== undefined) this.counts.handled[code]! += 1;
+    const request = this.#handedRequest;
+    this.#handedRequest = undefined;
+    if (this.counts === undefined) return;
+    this.counts.handled[code]! += 1;
+    this.counts.ended?.(this, performance.now() - this.#startedAtMs, request);
   }
 
   #dropUnread(why: Status): void {

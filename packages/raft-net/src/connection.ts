@@ -8,6 +8,7 @@ import { PackWriter, type MemberId } from "@lattice/raft";
 import { FrameReader, HEADER_BYTES, sealFrame } from "./frame.ts";
 import { FRAME_BYTES_MAX, PING_AFTER_MS, QUEUED_BYTES_MAX, SILENT_MS_MAX } from "./limits.ts";
 import { readPacket, writePacket, type Packet } from "./packet.ts";
+import type { PeerTraffic } from "./peer-traffic.ts";
 
 export interface ConnectionOptions {
   readonly socket: Socket;
@@ -19,15 +20,21 @@ export interface ConnectionOptions {
   readonly received: (packet: Packet) => void;
   /** Called once. `error` is undefined after a normal end. */
   readonly closed: (error: Error | undefined) => void;
+  /** If it is given, each `beat` measures a round trip. */
+  readonly roundTrip?: ((durationMs: number) => void) | undefined;
 }
 
 export class Connection {
+  /** Where bytes are counted, once the other member is known. */
+  traffic: PeerTraffic | undefined;
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;
   readonly #out = new PackWriter();
   readonly #in: FrameReader;
   #flushing: NodeJS.Immediate | undefined;
   #heardAtMs = performance.now();
+  /** When the ping was sent that measures a round trip, until its pong arrives. */
+  #pingedAtMs: number | undefined;
   #isClosed = false;
   #error: Error | undefined;
 
@@ -70,6 +77,7 @@ export class Connection {
     clearImmediate(this.#flushing);
     this.#flushing = undefined;
     if (this.#isClosed) return;
+    if (this.traffic !== undefined) this.traffic.sentBytes += this.#out.length;
     // Copied, because the socket may keep the buffer.
     this.#socket.write(Buffer.from(this.#out.written));
     this.#out.clear();
@@ -80,6 +88,7 @@ export class Connection {
     const silentMs = nowMs - this.#heardAtMs;
     if (silentMs > SILENT_MS_MAX)
       this.destroy(new LatticeError("timeout", "the other member stopped responding"));
+    else if (this.#options.roundTrip !== undefined) this.#measure(nowMs);
     else if (silentMs > PING_AFTER_MS) this.send({ kind: "ping" });
   }
 
@@ -97,7 +106,15 @@ export class Connection {
     this.#close();
   }
 
+  /** Pongs have no numbers, so only one ping is under way. The other side drops its pong if its queue is full. */
+  #measure(nowMs: number): void {
+    if (this.#pingedAtMs !== undefined && nowMs - this.#pingedAtMs < SILENT_MS_MAX) return;
+    this.#pingedAtMs = this.send({ kind: "ping" }) ? nowMs : undefined;
+    this.flush();
+  }
+
   #read(piece: Buffer): void {
+    if (this.traffic !== undefined) this.traffic.receivedBytes += piece.length;
     this.#heardAtMs = performance.now();
     try {
       for (const payload of this.#in.read(piece)) {
@@ -112,6 +129,10 @@ export class Connection {
   #received(packet: Packet): void {
     if (packet.kind === "ping") this.send({ kind: "pong" });
     else if (packet.kind !== "pong") this.#options.received(packet);
+    else if (this.#pingedAtMs !== undefined) {
+      this.#options.roundTrip?.(this.#heardAtMs - this.#pingedAtMs);
+      this.#pingedAtMs = undefined;
+    }
   }
 
   #close(): void {

@@ -14,6 +14,7 @@ import {
 } from "./limits.ts";
 import type { Packet } from "./packet.ts";
 import type { CallHandler, ClusterId, HandleOptions } from "./peer-network.ts";
+import type { PeerTraffic } from "./peer-traffic.ts";
 
 export interface Method extends HandleOptions {
   readonly handler: CallHandler;
@@ -24,6 +25,7 @@ export interface Household {
   readonly cluster: ClusterId;
   readonly id: MemberId;
   readonly methods: ReadonlyMap<string, Method>;
+  readonly traffic: ReadonlyMap<MemberId, PeerTraffic>;
   /** Returns undefined to accept the connection. */
   readonly judge: (hello: Hello, guest: Guest) => RefusalNote | undefined;
   readonly received: (message: Message) => void;
@@ -44,7 +46,9 @@ export class Guest {
       between: () => ({ from: this.member, to: house.id }),
       bytesMax: () => (this.isStranger ? HELLO_BYTES_MAX : FRAME_BYTES_MAX),
       received: (packet) => this.#received(packet),
-      closed: () => {
+      closed: (error) => {
+        const { traffic } = this.#connection;
+        if (error !== undefined && traffic !== undefined) traffic.receiveFailures += 1;
         clearTimeout(this.#guard);
         house.left(this);
       },
@@ -99,6 +103,7 @@ export class Guest {
     this.#hello = hello;
     clearTimeout(this.#guard);
     if (this.isStranger) this.#endIn(INTRODUCTION_MS_MAX);
+    else this.#connection.traffic = this.#house.traffic.get(hello.from);
     const { cluster, id: member } = this.#house;
     this.#connection.send({ kind: "welcome", welcome: { version: VERSION, cluster, member } });
     this.#connection.flush();

@@ -17,6 +17,7 @@ import { BULK_IDLE_MS, BULK_WAITING_MAX, FRAME_BYTES_MAX, HELLO_MS_MAX, RETRY_MS
 import { OpenCalls, type CallRequest } from "./open-calls.ts";
 import type { Packet } from "./packet.ts";
 import type { ClusterId, PeerAddress } from "./peer-network.ts";
+import type { PeerTraffic } from "./peer-traffic.ts";
 import { dial, type PeerCredentials } from "./tls.ts";
 
 export interface LinkOptions {
@@ -26,6 +27,8 @@ export interface LinkOptions {
   readonly lane: Lane;
   readonly addresses: readonly PeerAddress[];
   readonly credentials: PeerCredentials | undefined;
+  readonly traffic: PeerTraffic;
+  readonly roundTrip?: ((durationMs: number) => void) | undefined;
   readonly connected: () => void;
   /** An established connection was lost. */
   readonly lost: () => void;
@@ -45,6 +48,8 @@ export class Link {
    */
   #isGivenUp = false;
   #tries = 0;
+  /** Why the current connection or attempt is ending. */
+  #trouble: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** Packets that wait for the bulk lane, which connects on demand. */
   #waiting: Packet[] = [];
@@ -84,11 +89,11 @@ export class Link {
   /** Drops the packet if it cannot be sent. */
   send(packet: Packet): void {
     this.#usedAtMs = performance.now();
-    if (this.#isUp) this.#connection!.send(packet);
-    else if (this.#options.lane === Lane.BULK && this.#waiting.length < BULK_WAITING_MAX) {
+    if (this.#isUp && this.#connection!.send(packet)) return;
+    if (!this.#isUp && this.#options.lane === Lane.BULK && this.#waiting.length < BULK_WAITING_MAX) {
       this.#waiting.push(packet);
       if (this.#socket === undefined && this.#timer === undefined) this.#dial();
-    }
+    } else this.#options.traffic.sendFailures += 1;
   }
 
   call(request: CallRequest): Promise<Uint8Array> {
@@ -105,7 +110,7 @@ export class Link {
   beat(nowMs: number): void {
     const isIdle = this.#options.lane === Lane.BULK && nowMs - this.#usedAtMs > BULK_IDLE_MS;
     if (isIdle && this.#isUp) this.#leave();
-    else this.#connection?.beat(nowMs);
+    else if (this.#isUp) this.#connection!.beat(nowMs);
   }
 
   close(): void {
@@ -131,19 +136,23 @@ export class Link {
     if (this.#isClosed || address === undefined) return;
     this.#tries += 1;
     this.#isGivenUp = false;
+    this.#trouble = undefined;
     const { socket, isConnectedBy } = dial(address, this.#options.credentials);
     this.#socket = socket;
-    const guard = setTimeout(() => socket.destroy(), HELLO_MS_MAX);
+    const guard = setTimeout(() => socket.destroy(new Error("it did not answer in time")), HELLO_MS_MAX);
     socket.once("close", () => {
       clearTimeout(guard);
       this.#over(socket);
     });
-    socket.once("error", () => socket.destroy());
+    socket.once("error", (error: NodeJS.ErrnoException) => {
+      this.#trouble ??= error.message || error.code;
+      socket.destroy();
+    });
     socket.once(isConnectedBy, () => this.#greet(socket, guard));
   }
 
   #greet(socket: Socket, guard: NodeJS.Timeout): void {
-    const { cluster, from, to, lane } = this.#options;
+    const { cluster, from, to, lane, traffic, roundTrip } = this.#options;
     const connection = new Connection({
       socket,
       between: () => ({ from: to, to: from }),
@@ -152,8 +161,10 @@ export class Link {
         if (packet.kind === "welcome") clearTimeout(guard);
         this.#received(connection, packet);
       },
-      closed: () => {},
+      closed: (error) => (this.#trouble ??= error?.message),
+      roundTrip,
     });
+    connection.traffic = traffic;
     this.#connection = connection;
     connection.send({ kind: "hello", hello: { version: VERSION, cluster, from, to, lane } });
     connection.flush();
@@ -168,6 +179,7 @@ export class Link {
         else connection.destroy();
         return;
       case "refusal":
+        this.#trouble = `it refused the connection: ${packet.refusal.text}`;
         this.#isGivenUp = true;
         // Other causes last longer, so retry at the longest interval.
         if (packet.refusal.why !== Why.NOT_A_MEMBER && packet.refusal.why !== Why.BUSY) this.#tries += 8;
@@ -183,6 +195,7 @@ export class Link {
     this.#isUp = true;
     this.#tries = 0;
     this.#usedAtMs = performance.now();
+    if (this.#options.lane === Lane.STREAM) this.#options.traffic.isUp = true;
     this.#options.connected();
     for (const packet of this.#waiting.splice(0)) connection.send(packet);
     connection.flush();
@@ -197,8 +210,18 @@ export class Link {
     this.#waiting = [];
     this.#calls.fail("the connection was lost");
     if (this.#isClosed) return;
+    this.#countEnd(wasUp);
     if (this.#options.lane === Lane.STREAM || !wasUp) this.#retryLater();
     if (wasUp && !this.#isGivenUp) this.#options.lost();
+  }
+
+  #countEnd(wasUp: boolean): void {
+    const { traffic, lane } = this.#options;
+    if (!wasUp) traffic.sendFailures += 1;
+    if (lane !== Lane.STREAM) return;
+    if (wasUp) traffic.losses += 1;
+    traffic.isUp = false;
+    traffic.trouble = this.#trouble ?? "the connection was closed";
   }
 
   #retryLater(): void {

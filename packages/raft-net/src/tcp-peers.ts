@@ -22,6 +22,7 @@ import type {
   PeerNetwork,
   RefusedBecause,
 } from "./peer-network.ts";
+import { PeerTraffic } from "./peer-traffic.ts";
 import { createTlsServer, type PeerCredentials } from "./tls.ts";
 
 export interface TcpPeersOptions {
@@ -32,6 +33,8 @@ export interface TcpPeersOptions {
   /** Required to listen with TLS, and used to connect. */
   readonly credentials?: PeerCredentials | undefined;
   readonly events: PeerEvents;
+  /** Called about once a second for each connected member. */
+  readonly roundTrip?: ((member: MemberId, durationMs: number) => void) | undefined;
 }
 
 /** Newer than any log entry, so the refusal is final. */
@@ -59,6 +62,7 @@ export class TcpPeers implements PeerNetwork {
   readonly #servers: Server[] = [];
   readonly #methods = new Map<string, Method>();
   readonly #ways = new Map<MemberId, Way>();
+  readonly #traffic = new Map<MemberId, PeerTraffic>();
   readonly #guests = new Set<Guest>();
   readonly #house: Household;
   readonly #beat: NodeJS.Timeout;
@@ -72,6 +76,7 @@ export class TcpPeers implements PeerNetwork {
       cluster: options.cluster,
       id: options.id,
       methods: this.#methods,
+      traffic: this.#traffic,
       judge: (hello, guest) => this.#judge(hello, guest),
       received: (message) => options.events.received(message),
       left: (guest) => this.#guests.delete(guest),
@@ -93,6 +98,11 @@ export class TcpPeers implements PeerNetwork {
     return [...this.#ways].filter(([, { stream }]) => stream.isUp).map(([id]) => id);
   }
 
+  /** For all other members, connected or not. */
+  get traffic(): ReadonlyMap<MemberId, Readonly<PeerTraffic>> {
+    return this.#traffic;
+  }
+
   async listen(address: PeerAddress): Promise<void> {
     const server = this.#serverFor(address);
     this.#servers.push(server);
@@ -111,6 +121,7 @@ export class TcpPeers implements PeerNetwork {
     for (const [id, way] of this.#ways) {
       if (peers.has(id)) continue;
       this.#ways.delete(id);
+      this.#traffic.delete(id);
       way.stream.close();
       way.bulk.close();
     }
@@ -226,12 +237,15 @@ export class TcpPeers implements PeerNetwork {
   }
 
   #wayTo(to: MemberId, addresses: readonly PeerAddress[]): Way {
-    const { cluster, id: from, credentials, events } = this.#options;
-    const common = { cluster, from, to, addresses, credentials };
+    const { cluster, id: from, credentials, events, roundTrip } = this.#options;
+    const traffic = new PeerTraffic();
+    this.#traffic.set(to, traffic);
+    const common = { cluster, from, to, addresses, credentials, traffic };
     const refused = (note: RefusalNote) => this.#refused(note);
     const stream = new Link({
       ...common,
       lane: Lane.STREAM,
+      roundTrip: roundTrip && ((durationMs) => roundTrip(to, durationMs)),
       connected: () => events.connected?.(to),
       lost: () => events.lost(to),
       refused,

@@ -1,11 +1,12 @@
 /** Everything that a member serves beside gRPC: health, version, metrics and the JSON gateway. */
-import { CallCounts, type HttpExchange, type HttpHandler, type Method } from "@lattice/grpc-front";
+import type { HttpExchange, HttpHandler, Method } from "@lattice/grpc-front";
 import { formatMetrics, METRICS_TYPE } from "@lattice/http/metrics";
 import type { MemberParts } from "../member/member-parts.ts";
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../services/etcd-version.ts";
 import { refuseAccess, withCors, type HttpAccess } from "./access.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { HealthChecks } from "./health-checks.ts";
+import { measureCalls } from "./metrics/call-metrics.ts";
 import { MemberMetrics } from "./metrics/member-metrics.ts";
 import { JSON_HEADERS, reply, TEXT_HEADERS, textReply, type Reply } from "./reply.ts";
 
@@ -41,7 +42,7 @@ export class MemberHttp {
   constructor(options: MemberHttpOptions) {
     this.#options = options;
     const { parts, requestBytesMax, txnOpsMax } = options;
-    const methods = new Map(Array.from(options.methods, ([path, method]) => [path, counted(method)]));
+    const methods = measureCalls(options.methods, parts.slowRequests);
     const health = new HealthChecks(parts);
     const metrics = new MemberMetrics({ parts, methods, health });
     this.methods = methods;
@@ -69,10 +70,6 @@ export class MemberHttp {
 
   /** Serves only health and metrics, for an address that must not give access to data. */
   readonly serveMonitoring: HttpHandler = (exchange) => servePage(exchange, this.#monitoringPages);
-}
-
-function counted(method: Method): Method {
-  return { ...method, counts: new CallCounts() };
 }
 
 async function servePage(exchange: HttpExchange, pages: ReadonlyMap<string, Page>): Promise<void> {

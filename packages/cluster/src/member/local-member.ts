@@ -66,6 +66,7 @@ export class LocalMember {
     const { id, log } = this.parts;
     if (leader === id) log("info", `is the leader in term ${term}`);
     else if (leader !== NOBODY) log("info", `follows ${leader.toString(16)} in term ${term}`);
+    else log("info", `has no leader in term ${term}`);
   }
 
   #applied(changes: BatchChanges): void {

@@ -1,6 +1,7 @@
 /** Puts the parts of a member together, on a Raft node that has just started. */
 import { Health } from "@lattice/api/supervision";
 import type { MemberId } from "@lattice/raft";
+import type { PeerTraffic } from "@lattice/raft-net";
 import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import { AuthGate } from "../auth/auth-gate.ts";
 import type { JwtTokens } from "../auth/jwt-tokens.ts";
@@ -10,6 +11,7 @@ import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { LeaderWatch } from "../services/leader-watch.ts";
 import type { StoreHost } from "../store/store-host.ts";
+import type { SlowRequests } from "../warnings/slow-requests.ts";
 import { KeyHistory } from "../watch/key-history.ts";
 import { WatchHub } from "../watch/watch-hub.ts";
 import { HeaderWriter } from "../wire/header-writer.ts";
@@ -38,6 +40,8 @@ export interface MemberPartsOptions {
   readonly node: RaftNode<Outcome>;
   /** The members that this one is connected to. */
   readonly connected: () => readonly MemberId[];
+  readonly traffic: ReadonlyMap<MemberId, Readonly<PeerTraffic>>;
+  readonly slowRequests: SlowRequests;
   readonly clock: MonotonicClock;
   readonly electionTimeoutMs: number;
   readonly requestTimeoutMs: number;

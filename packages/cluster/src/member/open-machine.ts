@@ -4,15 +4,16 @@ import { LatticeError } from "@lattice/model";
 import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
 import { openLmdbStorage } from "@lattice/storage";
-import { EtcdMachine, STATE_TABLES } from "../machine/etcd-machine.ts";
+import { STATE_TABLES, type EtcdMachine } from "../machine/etcd-machine.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { assertTableNames } from "../store/store-rows.ts";
 import type { Seat } from "./claim-directory.ts";
 import { idText } from "./identity.ts";
 import type { ClusterMemberOptions } from "./options.ts";
+import { TimedMachine } from "./timed-machine.ts";
 
-export function openMachine(options: ClusterMemberOptions): EtcdMachine {
-  return new EtcdMachine({
+export function openMachine(options: ClusterMemberOptions): TimedMachine {
+  return new TimedMachine({
     directory: join(options.dataDirectory, "state"),
     openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
     nowMs: () => systemMonotonicClock.nowMs(),

@@ -107,5 +107,9 @@ export interface ClusterMemberOptions {
   readonly httpAccess?: HttpAccess | undefined;
   /** The gRPC server: our own, or one based on `node:http2` (`native`). Default: `own`. */
   readonly frontKind?: "own" | "native" | undefined;
+  /** Applying or reading keys for longer than this causes a warning. Default: 100 ms. */
+  readonly slowApplyMs?: number | undefined;
+  /** A unary call that takes longer causes a warning. Default: 300 ms. */
+  readonly slowRequestMs?: number | undefined;
   readonly log?: Log | undefined;
 }

@@ -1,7 +1,8 @@
 /** Runs a member on an opened state: its Raft node with log and network, its parts, and the gRPC server for clients. */
 import { join } from "node:path";
+import type { MemberId } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
-import { listenTcpPeers, type PeerEvents, type TcpPeers } from "@lattice/raft-net";
+import { listenTcpPeers, type TcpPeers, type TcpPeersOptions } from "@lattice/raft-net";
 import {
   hasRoomOn,
   RaftNode,
@@ -13,10 +14,12 @@ import type { ClaimedDirectory } from "@lattice/storage";
 import { JwtTokens } from "../auth/jwt-tokens.ts";
 import { MemberCounts } from "../http/metrics/member-counts.ts";
 import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
-import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind } from "../machine/request.ts";
 import { encodeKnownTypes } from "../store/known-types.ts";
+import { SlowRequests } from "../warnings/slow-requests.ts";
+import { warnOfBlocks } from "../warnings/warn-of-blocks.ts";
+import { warnOfLostPeers } from "../warnings/warn-of-lost-peers.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
@@ -28,6 +31,7 @@ import type { ClientEndpoint, ClusterMemberOptions, Log } from "./options.ts";
 import { peerAddressesOf } from "./peer-url.ts";
 import { publishMember } from "./publish-member.ts";
 import { RunningMember, type ClusterMember, type Ended } from "./running-member.ts";
+import type { TimedMachine } from "./timed-machine.ts";
 import type { Timing } from "./timing.ts";
 
 export interface RunMemberOptions {
@@ -35,13 +39,14 @@ export interface RunMemberOptions {
   readonly seat: Seat;
   readonly lock: ClaimedDirectory;
   /** Closed if this rejects, and when the member ends. */
-  readonly machine: EtcdMachine;
+  readonly machine: TimedMachine;
 }
 
 interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
+  readonly roundTrip: (member: MemberId, durationMs: number) => void;
   /** Called if the member must end by itself. */
   readonly over: (ended: Ended) => void;
 }
@@ -61,6 +66,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
+    roundTrip: (other, durationMs) => counts.roundTripsTo(other).observeMs(durationMs),
     over: over.resolve,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
@@ -69,6 +75,8 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   try {
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
+    warnOfBlocks({ ...member.parts, heartbeatMs: options.heartbeatMs });
+    warnOfLostPeers(member.parts);
     const clientUrls = options.client.advertise ?? [urlOf(options.client, front.port)];
     return new RunningMember({
       member,
@@ -107,7 +115,8 @@ async function startNode(
         }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
-      connect: async (events) => (peers = await listenToPeers(options, seat, events)),
+      connect: async (events) =>
+        (peers = await listenToPeers(options, seat, { events, roundTrip: hooks.roundTrip })),
       hasRoom: () => hasRoomOn(dataDirectory),
       prepareReplacement: async ({ note }) => void (await hooks.proposeMember(note)),
       isReplacement: known.rows.some((row) => row.id === id && !row.isLearner),
@@ -151,6 +160,9 @@ function createMember(
   const { dataDirectory, electionTimeoutMs } = options;
   const { quotaBytes = QUOTA_BYTES_DEFAULT, release = "", log = noLog } = options;
   const { memberId: id, clusterId, name, known } = seat;
+  const slowRequests = new SlowRequests({ ...options, counts, clock, log });
+  machine.onApply = (committed, durationMs) => slowRequests.applied(committed, durationMs);
+  machine.onCheckpoint = (durationMs) => counts.checkpoints.observeMs(durationMs);
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
     ...{ dataDirectory, quotaBytes, release, log, counts },
@@ -159,6 +171,8 @@ function createMember(
     jwt: options.jwt && new JwtTokens(options.jwt),
     isCommonNameUser: options.isCommonNameUser,
     connected: () => peers.connected,
+    traffic: peers.traffic,
+    slowRequests,
   });
 }
 
@@ -171,9 +185,9 @@ function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: Cluster
 function listenToPeers(
   { peer }: ClusterMemberOptions,
   { clusterId: cluster, memberId: id }: Seat,
-  events: PeerEvents,
+  hooks: Pick<TcpPeersOptions, "events" | "roundTrip">,
 ): Promise<TcpPeers> {
-  return listenTcpPeers({ cluster, id, listen: peerAddressesOf(peer), credentials: peer.tls, events });
+  return listenTcpPeers({ cluster, id, listen: peerAddressesOf(peer), credentials: peer.tls, ...hooks });
 }
 
 function requestTimeoutMsOf({ electionTimeoutMs }: Timing): number {

@@ -1,7 +1,6 @@
 /** Starts a member of a cluster: claims its directory, then runs it. */
 import { LatticeError } from "@lattice/model";
 import type { ClaimedDirectory } from "@lattice/storage";
-import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { checkEndpoints } from "./check-endpoints.ts";
 import { lockDirectory, takeSeat, type Seat } from "./claim-directory.ts";
 import { openMachine } from "./open-machine.ts";
@@ -9,6 +8,7 @@ import type { ClusterMemberOptions } from "./options.ts";
 import { replaceDamaged } from "./replace-damaged.ts";
 import { runMember } from "./run-member.ts";
 import type { ClusterMember } from "./running-member.ts";
+import type { TimedMachine } from "./timed-machine.ts";
 import { timingOf, type Timing } from "./timing.ts";
 
 /**
@@ -41,7 +41,7 @@ async function start(
   seat: Seat,
   lock: ClaimedDirectory,
 ): Promise<ClusterMember> {
-  let machine: EtcdMachine | undefined;
+  let machine: TimedMachine | undefined;
   try {
     machine = openMachine(options);
     return await runMember({ options, seat, lock, machine });

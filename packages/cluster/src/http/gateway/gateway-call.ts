@@ -42,6 +42,7 @@ export class GatewayCall implements StreamCall {
   readonly #abort = new AbortController();
   readonly #cutOff = Promise.withResolvers<never>();
   #requests: AsyncIterable<Uint8Array> | undefined;
+  #request: Uint8Array | undefined;
   #hasHead = false;
   #isOver = false;
 
@@ -87,6 +88,7 @@ export class GatewayCall implements StreamCall {
   async run(): Promise<void> {
     const { exchange, method, timeoutMs = Infinity } = this.#options;
     const { counts } = method;
+    const startedAtMs = performance.now();
     const late = (): void =>
       this.#cut(new GrpcError(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded"));
     const timer = timeoutMs <= TIMER_MS_MAX ? setTimeout(late, timeoutMs) : undefined;
@@ -97,6 +99,7 @@ export class GatewayCall implements StreamCall {
     this.#isOver = true;
     clearTimeout(timer);
     if (counts !== undefined) counts.handled[failure?.code ?? GrpcCode.OK]! += 1;
+    counts?.ended?.(this, performance.now() - startedAtMs, this.#request);
     if (failure !== undefined) this.#fail(failure);
     else if (!this.#hasHead) exchange.respond(OK);
   }
@@ -106,6 +109,7 @@ export class GatewayCall implements StreamCall {
     const request = await reader.first(this.#body());
     if (this.#isOver) return;
     method.counts?.countReceived(request.length);
+    this.#request = request;
     const answer = await handle(request, this);
     if (this.#isOver) return;
     if (typeof answer === "function") return this.#sendLong(answer);

@@ -1,12 +1,19 @@
 /** Events of a member that the metrics report. Recording one only increments fields. */
 import { Histogram } from "@lattice/http/metrics";
+import type { MemberId } from "@lattice/raft";
 import type { BatchChanges } from "../../machine/batch.ts";
 
 /** The buckets of etcd, which rules of Prometheus may name: from 1 ms, doubling up to 8 s. */
 const SYNC_BOUNDS_S = Array.from({ length: 14 }, (_, at) => 2 ** at / 1_000);
+/** From 0.1 ms, doubling up to 3 s. */
+const ROUND_TRIP_BOUNDS_S = Array.from({ length: 16 }, (_, at) => 2 ** at / 10_000);
 
 export class MemberCounts {
   readonly logSyncs = new Histogram(SYNC_BOUNDS_S);
+  readonly checkpoints = new Histogram(SYNC_BOUNDS_S);
+  readonly #roundTrips = new Map<MemberId, Histogram>();
+  slowApplies = 0;
+  lateHeartbeats = 0;
   leaderChanges = 0;
   pendingProposals = 0;
   failedProposals = 0;
@@ -18,6 +25,11 @@ export class MemberCounts {
   revokedLeases = 0;
   /** How often a snapshot from the leader, or an import, has replaced the state. */
   replacedStates = 0;
+
+  roundTripsTo(member: MemberId): Histogram {
+    if (!this.#roundTrips.has(member)) this.#roundTrips.set(member, new Histogram(ROUND_TRIP_BOUNDS_S));
+    return this.#roundTrips.get(member)!;
+  }
 
   applied({ events, createdKeyCount, leases, isImportNew }: BatchChanges): void {
     if (isImportNew) this.replacedStates += 1;

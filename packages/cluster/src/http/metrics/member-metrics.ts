@@ -1,17 +1,16 @@
 /** The metrics of a member. A metric has etcd's name only if it means the same, so that etcd's alerts stay true. */
 import { readdirSync, readFileSync } from "node:fs";
-import type { Method } from "@lattice/grpc-front";
 import { counter, gauge, ProcessMetrics, type Labels, type Metric } from "@lattice/http/metrics";
 import type { MemberParts } from "../../member/member-parts.ts";
 import { ETCD_VERSION } from "../../services/etcd-version.ts";
 import type { HealthChecks } from "../health-checks.ts";
-import { callMetrics, openCallCount } from "./call-metrics.ts";
+import { callMetrics, openCallCount, type MeasuredMethod } from "./call-metrics.ts";
 import { KeyCount } from "./key-count.ts";
+import { peerMetrics } from "./peer-metrics.ts";
 
 export interface MemberMetricsOptions {
   readonly parts: MemberParts;
-  /** All of them must have `counts`. */
-  readonly methods: ReadonlyMap<string, Method>;
+  readonly methods: ReadonlyMap<string, MeasuredMethod>;
   readonly health: HealthChecks;
 }
 
@@ -34,6 +33,7 @@ export class MemberMetrics {
     return [
       ...identityMetrics(parts),
       ...raftMetrics(parts),
+      ...peerMetrics(parts),
       ...stateMetrics(parts),
       ...ifPossible(() => [
         gauge(
@@ -64,13 +64,8 @@ function* identityMetrics({ id, release, machine }: MemberParts): Iterable<Metri
   yield gauge("lattice_cluster_version", "The cluster version in force.", machine.versions.inForce);
 }
 
-function* raftMetrics({ id, node, leadership, members, counts, connected }: MemberParts): Iterable<Metric> {
+function* raftMetrics({ node, leadership, members, counts }: MemberParts): Iterable<Metric> {
   const { commit, applied } = node.status();
-  const reached: readonly number[] = connected();
-  const peers = members.others.map((other) => ({
-    labels: { Local: id.toString(16), Remote: other.id.toString(16) },
-    value: Number(reached.includes(other.id)),
-  }));
   yield gauge("etcd_server_has_leader", "1 if this member knows a leader.", Number(leadership.hasLeader));
   yield gauge("etcd_server_is_leader", "1 if this member is the leader.", Number(leadership.isOwn));
   yield gauge("etcd_server_is_learner", "1 if this member is a learner.", Number(members.isLearner));
@@ -88,7 +83,12 @@ function* raftMetrics({ id, node, leadership, members, counts, connected }: Memb
     "Reads that no leader confirmed.",
     counts.failedReads,
   );
-  yield gauge("etcd_network_active_peers", "1 if the other member is connected.", peers);
+  yield counter("etcd_server_slow_apply_total", "Batches that took too long to apply.", counts.slowApplies);
+  yield counter("etcd_server_heartbeat_send_failures_total", "Late heartbeats.", counts.lateHeartbeats);
+  yield counts.checkpoints.metric(
+    "etcd_disk_backend_commit_duration_seconds",
+    "Time to write the state to disk.",
+  );
   yield counts.logSyncs.metric("etcd_disk_wal_fsync_duration_seconds", "Time to sync the log to disk.");
 }
 
