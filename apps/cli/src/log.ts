@@ -2,6 +2,7 @@
  * Logs the events of a node to stderr, one line each: text for people, JSON for programs.
  */
 import type { Log, LogLevel } from "@lattice/model";
+import { streamOutput } from "./log-output.ts";
 import { oneLine } from "./print/text.ts";
 import type { World } from "./world.ts";
 
@@ -20,8 +21,11 @@ export interface LogOptions {
 export function openLog({ errors }: Pick<World, "errors">, { level: least, format }: LogOptions): Log {
   const shown = new Set(LOG_LEVELS.slice(0, LOG_LEVELS.indexOf(least) + 1));
   const write = (format ?? (errors.isTTY === true ? "text" : "json")) === "json" ? jsonLine : textLine;
+  const output = streamOutput(errors, (message) =>
+    write({ time: new Date(), level: "warn", message, fields: {} }),
+  );
   return (level, message, fields = {}) => {
-    if (shown.has(level)) errors.write(`${write({ time: new Date(), level, message, fields })}\n`);
+    if (shown.has(level)) output(write({ time: new Date(), level, message, fields }));
   };
 }
 

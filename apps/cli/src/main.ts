@@ -2,6 +2,7 @@
 import { streamConsole } from "./console.ts";
 import { exitCodeOf, formatError, ToldError } from "./errors.ts";
 import { readInvocation, type Invocation } from "./invocation.ts";
+import { flushLogs } from "./log-output.ts";
 import type { ColorChoice } from "./print/paint.ts";
 import { packageVersion } from "./version.ts";
 import type { World } from "./world.ts";
@@ -12,7 +13,7 @@ export async function main(world: World): Promise<number> {
     const isTerminal = world.input.isTTY === true;
     const invocation = readInvocation(world.argv, { env: world.env, isTerminal });
     ({ color } = invocation);
-    return await run(world, invocation);
+    return await run(world, invocation).finally(flushLogs);
   } catch (error) {
     if (!(error instanceof ToldError)) {
       const console = streamConsole(world, color);

@@ -30,7 +30,7 @@ export interface SessionOptions {
   /** Reads the whole standard input. Undefined if commands come from there. */
   readonly readInput?: () => Promise<Uint8Array>;
   /** Standard input and output, for data of any size. Undefined at the prompt and in scripts. */
-  readonly streams?: Pick<World, "input" | "output">;
+  readonly streams?: Pick<World, "input" | "output" | "errors" | "outliveReader">;
   /** Asks for passwords. Undefined without a terminal. */
   readonly ask?: (prompts: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
   readonly dataDirectory: string;

@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import process from "node:process";
 import { argumentsOf } from "./etcd-link.ts";
 import { keepHeapSmall } from "./keep-heap-small.ts";
+import { withinFlushTime } from "./log-output.ts";
 import { settleServerMemory } from "./server-memory.ts";
 import type { SignalName } from "./world.ts";
 
@@ -42,7 +43,9 @@ export async function start(): Promise<void> {
     onSignal: (name, handler) => listen(name, handler),
     interrupt: () => void process.kill(0, "SIGINT"),
   });
-  await Promise.all([drain(process.stdout), drain(process.stderr)]);
+  const drained = Promise.all([drain(process.stdout), drain(process.stderr)]);
+  // A server must end even if nobody reads its log.
+  await (outlivesReader ? withinFlushTime(drained) : drained);
   end(isCutOff ? 1 : code);
 }
 

@@ -59,14 +59,16 @@ async function optionsOf(
   ]);
   const options = await memberOptions(settings);
   const timing = checked(() => timingOf(options));
-  const { log, note } = memberLog(context, settings, told);
+  const log = memberLog(context, settings, told);
   for (const warning of settings.warnings) log("warn", warning);
-  if (ignored.length > 0) note(`these settings of etcd have no effect in Lattice: ${ignored.join(", ")}`);
+  if (ignored.length > 0)
+    log("info", `these settings of etcd have no effect in Lattice: ${ignored.join(", ")}`);
   return { ...options, ...timing, log };
 }
 
 async function runMember(context: Context, options: ClusterMemberOptions): Promise<void> {
   const { startClusterMember } = await import("@lattice/cluster");
+  context.session.options.streams?.outliveReader();
   const member = await startClusterMember(options);
   announce(context, member, options);
   void notifyWhenReady(context, member, options);

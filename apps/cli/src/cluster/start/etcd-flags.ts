@@ -102,6 +102,12 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("log-level LEVEL", "debug, info, warn, error, panic or fatal (info)"),
   honoured("log-format FORMAT", "json or console (console)"),
   honoured("log-outputs TARGET,…", "stderr, stdout or files; default and systemd/journal mean stderr"),
+  honoured(
+    "warning-apply-duration DURATION",
+    "warn if applying requests or reading keys takes longer (100ms)",
+  ),
+  honoured("warning-unary-request-duration DURATION", "warn if a request takes longer (300ms)"),
+  ignored("the duration of requests is always measured", "metrics DETAIL"),
   ignored("the log is always in the data directory", "wal-dir DIR"),
   ignored(
     "these tune etcd's storage",
@@ -161,8 +167,8 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
       "enable-log-rotation",
       "log-rotation-config-json JSON",
     ],
-    ...["warning-apply-duration DURATION", "warning-unary-request-duration DURATION", "enable-pprof"],
-    ...["metrics DETAIL", "enable-distributed-tracing", "distributed-tracing-address ADDRESS"],
+    ...["disable-log-sampling", "enable-pprof"],
+    ...["enable-distributed-tracing", "distributed-tracing-address ADDRESS"],
     ...["distributed-tracing-service-name NAME", "distributed-tracing-instance-id ID"],
     "distributed-tracing-sampling-rate N",
   ),

@@ -1,60 +1,52 @@
 /** Where a member logs, and how much. */
-import { appendFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import type { Log, LogLevel } from "@lattice/cluster";
 import type { Context } from "../../context.ts";
+import { APPEND, fileOutput, streamOutput, type WriteLine } from "../../log-output.ts";
 import { oneLine } from "../../print/text.ts";
 import type { Settings } from "./settings.ts";
 
 const WORDS = { info: "note", warn: "warning", error: "error" } as const;
 const LEVELS = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"] as const;
-const TO_STDERR: ReadonlySet<string> = new Set(["default", "stderr", "/dev/stderr", "systemd/journal"]);
-
-export interface MemberLog {
-  readonly log: Log;
-  /** Logs a note that needs no `--verbose`. */
-  readonly note: (text: string) => void;
-}
+const STREAMS: ReadonlyMap<string, string> = new Map([
+  ...["default", "/dev/stderr", "systemd/journal"].map((name) => [name, "stderr"] as const),
+  ["/dev/stdout", "stdout"],
+]);
 
 /** Errors that are printed on stderr are added to `told`. They end the member, so every level includes them. */
-export function memberLog(context: Context, settings: Settings, told: Set<string>): MemberLog {
-  const wanted = settings.choice("log-level", LEVELS);
+export function memberLog(context: Context, settings: Settings, told: Set<string>): Log {
+  const { output, errors } = context.session.options.streams!;
+  const least = LEVELS.indexOf(settings.choice("log-level", LEVELS) ?? "info");
   const isJson = settings.choice("log-format", ["json", "console"]) === "json" || context.output.json;
-  const targets = settings.list("log-outputs").map((target) => (TO_STDERR.has(target) ? "stderr" : target));
-  const unique = new Set(targets.length === 0 ? ["stderr"] : targets);
-  const writers = [...unique].map((target) => writerOf(context, settings, target));
-  const write = (level: LogLevel, text: string): void => {
-    if (level !== "error" && LEVELS.indexOf(level) < LEVELS.indexOf(wanted ?? "info")) return;
-    const line = oneLine(text);
-    if (level === "error" && unique.has("stderr")) told.add(line);
-    for (const writer of writers)
-      writer(isJson ? JSON.stringify({ level, text: line }) : `${WORDS[level]}: ${line}`);
-  };
-  const hasNotes = wanted !== undefined || settings.isLikeEtcd || context.output.verbose;
-  return {
-    log: (level, text) => (level === "info" && !hasNotes ? undefined : write(level, text)),
-    note: (text) => write("info", text),
-  };
-}
-
-function writerOf({ session }: Context, settings: Settings, target: string): (line: string) => void {
-  const { console } = session.options;
-  if (target === "stderr") return (line) => console.err(line);
-  if (target === "stdout" || target === "/dev/stdout") return (line) => console.out(line);
-  if (!append(target, ""))
-    throw settings.invalid("log-outputs", "cannot be written; check its directory", target);
-  return (line) => {
+  const lineOf = (level: LogLevel, text: string): string => {
     const time = new Date().toISOString();
-    const timed = line.startsWith("{") ? `{"time":"${time}",${line.slice(1)}` : `${time} ${line}`;
-    if (!append(target, `${timed}\n`)) console.err(line);
+    return isJson ? JSON.stringify({ time, level, text }) : `${time} ${WORDS[level]}: ${text}`;
+  };
+  const dropped = (text: string): string => lineOf("warn", text);
+  const toStderr = streamOutput(errors, dropped);
+  const listed = settings.list("log-outputs").map((target) => STREAMS.get(target) ?? target);
+  const targets = new Set(listed.length === 0 ? ["stderr"] : listed);
+  const writers = Array.from(targets, (target): WriteLine => {
+    if (target === "stderr") return toStderr;
+    if (target === "stdout") return streamOutput(output, dropped);
+    requireWritable(settings, target);
+    return fileOutput(target, dropped, targets.has("stderr") ? undefined : toStderr);
+  });
+  return (level, given) => {
+    if (level !== "error" && LEVELS.indexOf(level) < least) return;
+    const text = oneLine(given);
+    if (level === "error" && targets.has("stderr")) told.add(text);
+    const line = lineOf(level, text);
+    for (const write of writers) write(line);
   };
 }
 
-/** A member logs little. Opening the file each time lets logrotate move it. */
-function append(path: string, text: string): boolean {
+function requireWritable(settings: Settings, path: string): void {
   try {
-    appendFileSync(path, text);
-    return true;
-  } catch {
-    return false;
+    closeSync(openSync(path, APPEND));
+  } catch (error) {
+    // A full disk, or a named pipe without a reader, may work later.
+    if (["ENOSPC", "ENXIO"].includes((error as NodeJS.ErrnoException).code ?? "")) return;
+    throw settings.invalid("log-outputs", "cannot be written; check its directory", path);
   }
 }

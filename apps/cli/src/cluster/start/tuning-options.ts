@@ -24,6 +24,8 @@ export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions>
     learnersMax: settings.integer("max-learners", { min: 0 }),
     watchProgressMs: progressMs && Math.min(Math.max(progressMs, PROGRESS_MS_MIN), TIMER_MS_MAX),
     autoCompaction: autoCompaction(settings),
+    slowApplyMs: unlessZero(settings.durationMs("warning-apply-duration")),
+    slowRequestMs: unlessZero(settings.durationMs("warning-unary-request-duration")),
   };
 }
 
