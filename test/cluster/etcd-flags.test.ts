@@ -175,6 +175,20 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
     expect(host.cluster("member", "list", "--endpoints", client!)).toContain(client);
   });
 
+  test.skipIf(!existsSync("/dev/full"))("logs with times, and outlives an output that is full", async () => {
+    const host = new Host();
+    const [client, peer] = await urls("http", 2);
+    const flags = [`--listen-client-urls=${client}`, `--listen-peer-urls=${peer}`, "--log-format=json"];
+    const argv = [process.execPath, host.link, ...flags, "--log-outputs=stdout,stderr"];
+    const member = await host
+      .start("sh", ["-c", 'exec "$@" >/dev/full', "sh", ...argv])
+      .prints(/is the leader/);
+    expect(host.cluster("put", "k", "v", "--endpoints", client!)).toBe("");
+    expect(await member.end("SIGTERM")).toBe(0);
+    for (const line of member.text.trimEnd().split("\n"))
+      expect(line).toMatch(/^\{"time":"\d{4}-[\d-]+T[\d:.]+Z","level":"\w+","text":".+"\}$/);
+  });
+
   test("runs kubeadm's command line", async () => {
     const host = new Host();
     const [[a, b, peerA, peerB], metrics] = [await urls("https", 4), await urls("http", 2)];

@@ -25,9 +25,11 @@ export function streamOutput(
   stream: Writable & { readonly isTTY?: boolean },
   dropped: DroppedLine,
 ): WriteLine {
-  const { fd } = stream as { fd?: unknown };
-  const isSynchronous = typeof fd === "number" && (stream.isTTY === true || !("connect" in stream));
-  return isSynchronous ? fileOutput(fd, dropped) : boundedOutput(stream, dropped);
+  const { fd, _handle: handle } = stream as { fd?: unknown; _handle?: { setBlocking?(is: boolean): void } };
+  // There is no public way to do this. A thread that waits for a terminal would keep the process from ending.
+  if (stream.isTTY === true) handle?.setBlocking?.(false);
+  const isFile = typeof fd === "number" && !("connect" in stream);
+  return isFile ? fileOutput(fd, dropped) : boundedOutput(stream, dropped);
 }
 
 /** A path is opened for each write, which lets logrotate move the file. `failed` gets what could not be written. */

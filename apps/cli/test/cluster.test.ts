@@ -162,7 +162,9 @@ describe("members", () => {
     const found = leaderIn(await cluster.answer("status", "--json"));
     expect(found.id).toBe(moved.leader);
     expect(await cluster.stop(found.name)).toBe(0);
-    expect(cluster.member(found.name).errors.text).toBe("");
+    const { text } = cluster.member(found.name).errors;
+    expect(text).toMatch(/^\d{4}-[\d-]+T[\d:.]+Z note: is the leader in term \d+$/m);
+    expect(text).not.toContain("error:");
     await cluster.answer("put", "k", "after");
     expect(await cluster.answer("status")).toContain("does not answer");
     expect(await cluster.answer("check", "--for", "1s", "--json")).toContain('"verdict":"linearizable"');
