@@ -153,25 +153,75 @@ peer-transport-security:
     ["peer-transport-security:\n  allowed-cn: [a]", "peer-transport-security.allowed-cn in"],
     ["client-transport-security:\n  allowed-cn: [a]", "allowed-cn is not supported"],
     ["name:\n  a: b", "must be a value"],
+    ["discovery-config:\n  token: t", /^discovery-config.token in .* is not supported: list the members/],
+    ["discovery-config:\n  client:\n    endpoints: [a]\n  token:", "is not supported: list the members"],
+    ["Discovery-SRV: example.org", "is not supported: list the members"],
+    ["initial_cluster: a=http://a:1", 'did you mean "initial-cluster"'],
+    ["datadir: d", 'did you mean "data-dir"'],
+    ["cluster:\n  initial-cluster: a=http://a:1", "is not a known setting"],
+    ["etcd:\n  initial-cluster: a=http://a:1", "is not a known setting"],
+    ["client-transport-securty:\n  client-cert-auth: true", "is not a known setting"],
+    ["peer-transport-security:\n  peer-client-cert-auth: true", "is not a known setting"],
+    ["client-transport-security:\n  ca-file: ca", "is not a known setting"],
+    ["ClientTLSInfo:\n  CRLFile: list", "is not a known setting"],
   ])("the file %j is refused", async (text, error) => {
     await expect(read(`--config-file ${configFile(text)}`)).rejects.toThrow(error);
   });
 });
 
+test("a file cannot silently replace a setting that defines the cluster", async () => {
+  const file = `--config-file ${configFile("name: a\nforce-new-cluster: false")}`;
+  for (const flag of ["--force-new-cluster", "--initial-cluster=a=http://a:1", "--data-dir=d"])
+    await expect(read(`${file} ${flag}`)).rejects.toThrow("would be ignored, because");
+  await expect(read(file, { ETCD_CLIENT_CERT_AUTH: "1" })).rejects.toThrow("move it into the file");
+  const harmless = "--name=b --initial-cluster-state=new --client-cert-auth=false --max-wals=1";
+  expect(await read(`${file} ${harmless}`)).toMatchObject({ name: "a", forcesNewCluster: false });
+});
+
+test("settings that ask for nothing, and the variables of Kubernetes and scripts, are accepted", async () => {
+  const path = configFile(`
+Name: a
+discovery-config: { token: "", client: { endpoints: [], dial-timeout: 2000000000, secure: { insecure-transport: true } } }
+client-transport-security: { ca-file: "", allowed-cn: [], skip-client-san-verification: true }
+ClientTLSInfo: { CertFile: "", ClientCertAuth: false }
+socket-options: { reuse-port: true }
+warning-apply-duration: 5000000
+`);
+  expect(await read(`--config-file ${path}`)).toMatchObject({ name: "a", slowApplyMs: 5 });
+  const names =
+    `PORT PORT_2379_TCP SERVICE_HOST CLUSTER_SERVICE_HOST CLUSTER_DOMAIN INITIAL_CLUSTER_SIZE HOST CERT KEY
+    CACERT ENDPOINTS PEER_PORT DATA CONF_FILE_DIR CLIENT_PORT ON_K8S HOME USER NAMESPACE DISCOVERY_PORT`.split(
+      /\s+/,
+    );
+  const { warnings } = await read(
+    "--like-etcd",
+    Object.fromEntries(names.map((name) => [`ETCD_${name}`, "x"])),
+  );
+  expect(warnings).toEqual([expect.stringMatching(/^unknown variables are ignored/)]);
+});
+
 test("with --data, etcd's flags count and its variables do not", async () => {
   const options = await read("--name a --data d --max-txn-ops 9", {
     ETCD_NAME: "b",
-    ETCD_FORCE_NEW_CLUSTER: "true",
+    ETCD_MAX_WALS: "5",
   });
   expect(options).toMatchObject({ name: "a", txnOpsMax: 9, initial: undefined });
-  expect(options.warnings).toEqual([expect.stringContaining("ETCD_NAME, ETCD_FORCE_NEW_CLUSTER")]);
+  expect(options.warnings).toEqual([expect.stringContaining("ETCD_NAME, ETCD_MAX_WALS")]);
 });
 
 test.each<[string, string, Environment?]>([
   ["--name a", "ETCD_NAME and --name are both set", { ETCD_NAME: "a" }],
   ["", "ETCD_DISCOVERY_SRV is not supported: list the members", { ETCD_DISCOVERY_SRV: "example.org" }],
   ["", 'ETCD_AUTO_TLS: "yes" is not true or false', { ETCD_AUTO_TLS: "yes" }],
-  ["--force-new-cluster", "lattice cluster snapshot restore"],
+  ["--name a --data d", "ETCD_FORCE_NEW_CLUSTER would be ignored", { ETCD_FORCE_NEW_CLUSTER: "true" }],
+  ["--name a --data d", "ETCD_TRUSTED_CA_FILE would be ignored", { ETCD_TRUSTED_CA_FILE: "ca" }],
+  ["--like-etcd", "did you mean ETCD_INITIAL_CLUSTER?", { ETCD_INITAL_CLUSTER: "a=http://a:1" }],
+  ["--like-etcd", "did you mean ETCD_DATA_DIR?", { ETCD_DATADIR: "d" }],
+  ["--like-etcd", "did you mean ETCD_CLIENT_CERT_AUTH?", { ETCD_CLIENT_CERT_AUHT: "true" }],
+  [
+    "--auto-tls --listen-client-urls https://a:1 --listen-client-http-urls http://a:2 --enable-grpc-gateway=false",
+    "would also serve gRPC without TLS",
+  ],
   ["--peer-crl-file a", "--peer-crl-file is not supported"],
   ["--peer-cert-allowed-cn a", "--peer-cert-allowed-cn needs --peer-trusted-ca-file"],
   ["--data-dri x", 'did you mean "--data-dir"'],

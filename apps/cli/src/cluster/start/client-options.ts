@@ -14,7 +14,15 @@ export async function clientOptions(
   settings.refuseBoth("advertise-client", "advertise-client-urls");
   const tls = await clientTls(settings);
   const main = mainUrls(settings, tls !== undefined);
-  const all = [...main, ...boundUrls(urlsOf(settings, "listen-client-http-urls"))];
+  const httpOnly = boundUrls(urlsOf(settings, "listen-client-http-urls"));
+  const hasGateway =
+    settings.value("enable-grpc-gateway") === undefined || settings.has("enable-grpc-gateway");
+  const all = [...main, ...httpOnly];
+  // In etcd, such an address gives no access to the data. Here it would serve gRPC to everyone.
+  if (!hasGateway && httpOnly.some(({ isTls }) => !isTls) && main.every(({ isTls }) => isTls)) {
+    const origin = settings.origin("listen-client-http-urls");
+    throw new UsageError(`${origin} would also serve gRPC without TLS: use --listen-metrics-urls instead`);
+  }
   const addressOf = (url: Url): ClientAddress => {
     if (url.isTls && tls === undefined) {
       throw new UsageError(`${urlText(url)} needs --cert-file and --key-file, or --auto-tls`);
@@ -33,7 +41,7 @@ export async function clientOptions(
     httpAccess: {
       hosts: settings.list("host-whitelist"),
       origins: settings.list("cors"),
-      hasGateway: settings.value("enable-grpc-gateway") === undefined || settings.has("enable-grpc-gateway"),
+      hasGateway,
     },
   };
 }

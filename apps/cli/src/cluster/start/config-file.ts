@@ -1,4 +1,4 @@
-/** Reads etcd's configuration file. Its keys are the names of flags, except in the sections for TLS. */
+/** Reads etcd's configuration file. Its keys are the names of flags, except in sections. As in etcd, case is ignored. */
 import { parse } from "yaml";
 import { UsageError } from "../../errors.ts";
 import { readNamed } from "../client.ts";
@@ -18,13 +18,18 @@ interface Entry {
   readonly value: unknown;
 }
 
-export function readConfigFile(path: string): { known: Setting[]; unknown: string[] } {
-  const entries = Object.entries(parseFile(path)).flatMap(([key, value]) => entriesOf(key, value));
+export function readConfigFile(path: string): { known: Setting[]; unknown: Setting[] } {
+  const entries = Object.entries(parseFile(path)).flatMap(([key, value]) =>
+    entriesOf(key.toLowerCase(), value),
+  );
   const known = entries.flatMap(({ key, flag, value }) => {
     const origin = `${key} in ${path}`;
     return flag === undefined ? [] : [{ name: flag.name, text: textOf(value, flag, origin), origin }];
   });
-  return { known, unknown: entries.filter(({ flag }) => flag === undefined).map(({ key }) => key) };
+  const unknown = entries
+    .filter(({ flag }) => flag === undefined)
+    .map(({ key, value }) => ({ name: key, text: contentOf(value), origin: `${key} in ${path}` }));
+  return { known, unknown };
 }
 
 function parseFile(path: string): object {
@@ -42,8 +47,10 @@ function parseFile(path: string): object {
 }
 
 function entriesOf(key: string, value: unknown): Entry[] {
+  if (key === "discovery-config") return discoveryEntries(key, value);
   const prefixes = SECTIONS.get(key);
-  if (prefixes === undefined) return [{ key, flag: findEtcdFlag(key), value }];
+  if (prefixes === undefined)
+    return findEtcdFlag(key) ? [{ key, flag: findEtcdFlag(key), value }] : unknownEntries(key, value);
   if (value === null) return [];
   if (!isMapping(value))
     throw new UsageError(`${key} is a section: indent its settings on the lines below it`);
@@ -53,11 +60,44 @@ function entriesOf(key: string, value: unknown): Entry[] {
       `${key}.allowed-cn is not supported: use allowed-hostname, or users with these names`,
     );
   }
-  return Object.entries(value).map(([inner, innerValue]) => ({
-    key: `${key}.${inner}`,
-    flag: prefixes.map((prefix) => findEtcdFlag(prefix + inner)).find((flag) => flag !== undefined),
-    value: innerValue,
-  }));
+  return Object.entries(value)
+    .filter(([inner]) => !isSuperfluous(`${key}.${inner}`, value))
+    .map(([inner, innerValue]) => ({
+      key: `${key}.${inner}`,
+      flag: prefixes
+        .map((prefix) => findEtcdFlag(prefix + inner.toLowerCase()))
+        .find((flag) => flag !== undefined),
+      value: innerValue,
+    }));
+}
+
+/** The keys of an unknown section are judged one by one. */
+function unknownEntries(key: string, value: unknown): Entry[] {
+  if (!isMapping(value)) return [{ key, flag: undefined, value }];
+  return Object.entries(value).flatMap(([inner, each]) => unknownEntries(`${key}.${inner}`, each));
+}
+
+/** etcd accepts the first without effect. The second is the name that `trusted-ca-file` had before 3.4. */
+function isSuperfluous(key: string, section: Readonly<Record<string, unknown>>): boolean {
+  if (key === "client-transport-security.skip-client-san-verification") return true;
+  return key.endsWith(".ca-file") && contentOf(section["trusted-ca-file"]) !== "";
+}
+
+/** A token or endpoints turn discovery on, at any depth of the section. The other keys only tune it. */
+function discoveryEntries(key: string, value: unknown): Entry[] {
+  if (isMapping(value))
+    return Object.entries(value).flatMap(([inner, each]) => discoveryEntries(`${key}.${inner}`, each));
+  const isTuning = /\.(secure|auth)(\.|$)|time(out)?$/i.test(key);
+  return isTuning || contentOf(value) === ""
+    ? []
+    : [{ key, flag: findEtcdFlag("discovery-endpoints"), value }];
+}
+
+/** Everything in a value that is not empty, zero or false. */
+function contentOf(value: unknown): string {
+  if (typeof value === "object" && value !== null) return Object.values(value).map(contentOf).join("");
+  const text = (value as string | bigint | number | boolean | null | undefined)?.toString() ?? "";
+  return /^(0|false|no?|off)$/i.test(text) ? "" : text;
 }
 
 /** Returns the value as it would be written after the flag. */

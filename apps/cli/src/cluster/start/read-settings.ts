@@ -8,9 +8,12 @@ import type { Environment } from "../../world.ts";
 import { findEtcdFlag } from "./etcd-flags.ts";
 import { checkStrictly, isOwnFlag } from "./flag-words.ts";
 import { Settings, type Setting } from "./settings.ts";
+import { refuseLost, refuseMisspelt, refuseUnknownKeys } from "./vital-settings.ts";
 
 /** Images and scripts set these for other purposes. */
 const OTHER_VARIABLES: ReadonlySet<string> = new Set(["ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH"]);
+/** The systemd units of Debian and others always set these, also for a member with a file. */
+const PACKAGE_VARIABLES: ReadonlySet<string> = new Set(["ETCD_NAME", "ETCD_DATA_DIR"]);
 
 export async function readSettings(flags: readonly Setting[], env: Environment): Promise<Settings> {
   const { known: variables, unknown } = readVariables(env);
@@ -22,7 +25,8 @@ export async function readSettings(flags: readonly Setting[], env: Environment):
   )?.text;
   if (path !== undefined) return await fileSettings(path, [...variables, ...flags]);
   for (const variable of variables) refuseShadowed(variable, flags);
-  const warnings = listing("unknown variables are ignored", unknown);
+  refuseMisspelt(unknown, [...variables, ...flags]);
+  const warnings = listing("unknown variables are ignored", originsOf(unknown));
   return new Settings([...variables, ...flags], { isLikeEtcd: true, warnings });
 }
 
@@ -31,6 +35,11 @@ function ownSettings(flags: readonly Setting[], variables: readonly Setting[]): 
   if (flags.some(({ name }) => name === "config-file")) {
     throw new UsageError("use either --data or --config-file, not both; the file can set data-dir");
   }
+  refuseLost(
+    variables,
+    flags,
+    "because --data turns etcd's variables off: use its flag or --data-dir, or unset it",
+  );
   const warnings = listing("with --data, etcd's variables are ignored", originsOf(variables));
   return new Settings(flags, { isLikeEtcd: false, warnings });
 }
@@ -40,20 +49,32 @@ async function fileSettings(path: string, others: readonly Setting[]): Promise<S
   const { known, unknown } = readConfigFile(path);
   const own = others.filter(({ name }) => findEtcdFlag(name) === undefined);
   const replaced = others.filter((each) => !own.includes(each) && each.name !== "config-file");
+  const counted = [...known, ...own];
+  refuseUnknownKeys(unknown, counted);
+  const lost = replaced.filter(({ origin }) => !PACKAGE_VARIABLES.has(origin));
+  refuseLost(
+    lost,
+    counted,
+    `because ${path} replaces flags and variables: move it into the file, or remove it`,
+  );
   const warnings = [
     ...listing(`${path} replaces flags and variables, so these are ignored`, originsOf(replaced)),
-    ...listing(`unknown settings in ${path} are ignored`, unknown),
+    ...listing(
+      `unknown settings in ${path} are ignored`,
+      unknown.map(({ name }) => name),
+    ),
   ];
-  return new Settings([...known, ...own], { isLikeEtcd: true, warnings });
+  return new Settings(counted, { isLikeEtcd: true, warnings });
 }
 
-function readVariables(env: Environment): { known: Setting[]; unknown: string[] } {
+function readVariables(env: Environment): { known: Setting[]; unknown: Setting[] } {
   const known: Setting[] = [];
-  const unknown: string[] = [];
+  const unknown: Setting[] = [];
   for (const [origin, text = ""] of Object.entries(env)) {
     if (!origin.startsWith("ETCD_") || text === "" || OTHER_VARIABLES.has(origin)) continue;
-    const flag = findEtcdFlag(origin.slice("ETCD_".length).toLowerCase().replaceAll("_", "-"));
-    if (flag === undefined) unknown.push(origin);
+    const name = origin.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
+    const flag = findEtcdFlag(name);
+    if (flag === undefined) unknown.push({ name, text, origin });
     else known.push({ name: flag.name, text, origin });
   }
   return { known, unknown };
