@@ -33,6 +33,8 @@ export interface TcpPeersOptions {
   /** Required to listen with TLS, and used to connect. */
   readonly credentials?: PeerCredentials | undefined;
   readonly events: PeerEvents;
+  /** Former members, which are refused for good with this text, however long their logs are. */
+  readonly banned?: { readonly members: readonly MemberId[]; readonly text: string } | undefined;
   /** Called about once a second for each connected member. */
   readonly roundTrip?: ((member: MemberId, durationMs: number) => void) | undefined;
 }
@@ -126,7 +128,7 @@ export class TcpPeers implements PeerNetwork {
       way.bulk.close();
     }
     for (const [id, addresses] of peers) {
-      if (id === this.#options.id) continue;
+      if (id === this.#options.id || this.#options.banned?.members.includes(id) === true) continue;
       const way = this.#ways.get(id);
       way?.stream.setAddresses(addresses);
       way?.bulk.setAddresses(addresses);
@@ -215,9 +217,11 @@ export class TcpPeers implements PeerNetwork {
   }
 
   #judge(hello: Hello, guest: Guest): RefusalNote | undefined {
-    const { cluster, id } = this.#options;
+    const { cluster, id, banned } = this.#options;
     const isMember = (member: MemberId) => this.#ways.has(member);
     const refusal = judgeHello(hello, { cluster, id, asOf: this.#asOf, isMember });
+    if (refusal?.why === Why.NOT_A_MEMBER && banned?.members.includes(hello.from) === true)
+      return { ...refusal, asOf: LAST_INDEX, text: banned.text };
     if (refusal !== undefined || hello.lane === Lane.INTRODUCTION) return refusal;
     for (const other of this.#guests) {
       // The member has reconnected, so its old connection is dead.

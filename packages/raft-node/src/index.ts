@@ -2,6 +2,7 @@ export type { Bootstrap } from "./bootstrap.ts";
 export { tooOld, type MemberVersion } from "./cluster-version.ts";
 export { hasRoomOn } from "./disk-room.ts";
 export { leaderIn, reasonOf, type Reason } from "./errors.ts";
+export { forceSoleVoter } from "./force-sole-voter.ts";
 export { MemorySnapshotFiles } from "./memory-snapshot-files.ts";
 export { systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
 export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";

@@ -32,6 +32,7 @@ export const START_FLAGS: readonly Flag[] = [
   { name: "initial", value: "NAME=HOST:PORT,…", help: "members of a new cluster, the same on every member" },
   { name: "token", value: "TEXT", help: "distinguishes new clusters with the same addresses" },
   { name: "join", value: "HOST:PORT,…", help: "members of an existing cluster to join" },
+  { name: "force-new-cluster", help: "continue as the only member, after a majority was lost for good" },
   { name: "advertise-client", value: "URL,…", help: "address that clients use, if it is not --client" },
   { name: "advertise-peer", value: "HOST:PORT", help: "address that members use, if it is not --peer" },
   {

@@ -157,7 +157,7 @@ async function rowAt(urls: readonly string[], rows: readonly MemberRow[]): Promi
 }
 
 /** The URLs at which other members reach this one. */
-function advertisedUrls({ peer }: ClusterMemberOptions): readonly string[] {
+export function advertisedUrls({ peer }: ClusterMemberOptions): readonly string[] {
   const tls = peer.tls !== undefined;
   const texts = peer.advertise?.split(",") ?? [peerUrl({ host: peer.host, port: peer.port, tls })];
   return texts.map((text) => readPeerUrl(text, tls));

@@ -70,6 +70,8 @@ export interface AskOptions {
 
 export interface DescribedCluster extends ClusterDescription {
   readonly cluster: ClusterId;
+  /** The member that answered. */
+  readonly member: MemberId;
 }
 
 /** Asks all addresses and returns the most recent answer. Rejects with `unavailable` if none answers. */
@@ -90,6 +92,6 @@ async function ask(url: string, { credentials, timeoutMs }: AskOptions): Promise
     throw new LatticeError("invalid-argument", `${url} is not the address of a member`);
   const signal = AbortSignal.timeout(timeoutMs);
   const call = { method: DESCRIBE, request: new Uint8Array(), signal };
-  const { cluster, answer } = await introduce(address, credentials, call);
-  return { cluster, ...decodeDescription(answer) };
+  const { cluster, member, answer } = await introduce(address, credentials, call);
+  return { cluster, member, ...decodeDescription(answer) };
 }

@@ -74,7 +74,7 @@ export class LeaderSearch {
     }
     return (
       `: ${present} of ${all.length} members are reachable, and ${needed} are needed. Start ${named(missing)}; ` +
-      `if a majority is lost permanently, restore a snapshot into a new cluster ("cluster snapshot restore")`
+      `if a majority is lost permanently, restart one member with --force-new-cluster (see "Recover from a lost majority" in the docs)`
     );
   }
 }

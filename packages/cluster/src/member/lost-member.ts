@@ -30,7 +30,7 @@ function nextSteps({ name, url, isLikeEtcd }: LostMember, { rows, membership }: 
   if (!hasStarted(own)) return `it was added again, so ${join}`;
   const { voters } = membership;
   if (voters.includes(own.id) && voters.length <= 2)
-    return 'the other member is not a majority, so run "lattice cluster snapshot save" on it, and restore both members from that file';
+    return `the other member is not a majority, so restart it once with --force-new-cluster, run ${add}, then ${join}`;
   return `run "lattice cluster member remove ${idText(own.id)}" and ${add}, then ${join}`;
 }
 

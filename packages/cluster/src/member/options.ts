@@ -62,6 +62,8 @@ export interface ClusterMemberOptions {
   readonly join?: readonly string[] | undefined;
   /** As in etcd, `initial` is not compared with an existing directory. Errors name etcd's flags. */
   readonly isLikeEtcd?: boolean | undefined;
+  /** Continues as the only member, after a majority was lost for good. It has no effect if it is left on. */
+  readonly forcesNewCluster?: boolean | undefined;
   /** After this many entries, the state is checkpointed and the log truncated. */
   readonly snapshotCount?: number | undefined;
   /** The number of older entries to keep for members that are slightly behind. */

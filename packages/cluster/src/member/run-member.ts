@@ -16,6 +16,7 @@ import { MemberCounts } from "../http/metrics/member-counts.ts";
 import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind } from "../machine/request.ts";
+import { bannedBy, LEFT_BEHIND, rememberLeftBehind } from "../recovery/left-behind.ts";
 import { encodeKnownTypes } from "../store/known-types.ts";
 import { SlowRequests } from "../warnings/slow-requests.ts";
 import { warnOfBlocks } from "../warnings/warn-of-blocks.ts";
@@ -127,8 +128,12 @@ async function startNode(
           if (isRemoved) return;
           isRemoved = true;
           log("warn", `the cluster no longer accepts this member: ${why}`);
-          // The client that removed it still waits for an answer, perhaps from this member.
-          clock.after(electionTimeoutMs, () => hooks.over({ reason: "removed", message: why }));
+          if (why === LEFT_BEHIND) rememberLeftBehind(dataDirectory);
+          // The client that removed it still waits for an answer, perhaps from this member. Members that were left
+          // behind must not have the time to elect a leader.
+          clock.after(why === LEFT_BEHIND ? 0 : electionTimeoutMs, () =>
+            hooks.over({ reason: "removed", message: why }),
+          );
         },
         stateReplaced: ({ index }) =>
           log("info", `its state came from the leader, as a snapshot of entry ${index}`),
@@ -183,11 +188,19 @@ function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: Cluster
 }
 
 function listenToPeers(
-  { peer }: ClusterMemberOptions,
+  { peer, dataDirectory }: ClusterMemberOptions,
   { clusterId: cluster, memberId: id }: Seat,
   hooks: Pick<TcpPeersOptions, "events" | "roundTrip">,
 ): Promise<TcpPeers> {
-  return listenTcpPeers({ cluster, id, listen: peerAddressesOf(peer), credentials: peer.tls, ...hooks });
+  const banned = bannedBy(dataDirectory);
+  return listenTcpPeers({
+    cluster,
+    id,
+    listen: peerAddressesOf(peer),
+    credentials: peer.tls,
+    banned,
+    ...hooks,
+  });
 }
 
 function requestTimeoutMsOf({ electionTimeoutMs }: Timing): number {

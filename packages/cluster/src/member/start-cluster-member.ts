@@ -1,8 +1,9 @@
 /** Starts a member of a cluster: claims its directory, then runs it. */
 import { LatticeError } from "@lattice/model";
 import type { ClaimedDirectory } from "@lattice/storage";
+import { takeSeatOrRecover } from "../recovery/force-new-cluster.ts";
 import { checkEndpoints } from "./check-endpoints.ts";
-import { lockDirectory, takeSeat, type Seat } from "./claim-directory.ts";
+import { lockDirectory, type Seat } from "./claim-directory.ts";
 import { openMachine } from "./open-machine.ts";
 import type { ClusterMemberOptions } from "./options.ts";
 import { replaceDamaged } from "./replace-damaged.ts";
@@ -20,7 +21,7 @@ export async function startClusterMember(given: ClusterMemberOptions): Promise<C
   const lock = lockDirectory(options.dataDirectory);
   try {
     await checkEndpoints(options);
-    const seat = await soundSeat(options, await takeSeat(options));
+    const seat = await soundSeat(options, await takeSeatOrRecover(options));
     return await start(options, seat, lock);
   } catch (error) {
     lock.release();

@@ -137,7 +137,7 @@ test("if one of two members lost its directory, the error names a restore, which
   await members.stop("m2");
   rmSync(members.directoryOf("m2"), { recursive: true });
   expect(await failure(members.start("m2"))).toMatch(
-    'not a majority, so run "lattice cluster snapshot save"',
+    "not a majority, so restart it once with --force-new-cluster",
   );
 
   const { member } = members.get("m1");

@@ -57,6 +57,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("initial-cluster NAME=URL,…", "members of the cluster, for a new directory (only this member)"),
   honoured("initial-cluster-state STATE", "new, or existing to join after member add (new)"),
   honoured("initial-cluster-token TEXT", "distinguishes new clusters with the same addresses (etcd-cluster)"),
+  honoured("force-new-cluster", "continue as the only member, after a majority was lost for good"),
   honoured("heartbeat-interval MS", "time between heartbeats of the leader (100)"),
   honoured("election-timeout MS", "leader silence before a new election (1000)"),
   honoured("snapshot-count N", "entries between snapshots (10000)"),
@@ -185,10 +186,6 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   refused(
     { text: "list the members in --initial-cluster instead" },
     ...["discovery URL", "discovery-srv DOMAIN", "discovery-endpoints URL,…", "discovery-token TEXT"],
-  ),
-  refused(
-    { text: 'create a new cluster from a snapshot with "lattice cluster snapshot restore" instead' },
-    "force-new-cluster",
   ),
   refused(
     { text: "there is no v2 API; remove the setting once all clients use v3", harmless: ["off"] },

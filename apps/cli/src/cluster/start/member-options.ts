@@ -19,6 +19,7 @@ export async function memberOptions(settings: Settings): Promise<ClusterMemberOp
     ...tuningOptions(settings),
     ...authOptions(settings),
     ...(await storesOf(settings)),
+    forcesNewCluster: settings.has("force-new-cluster"),
     leaseReads: leaseReadsOf(settings),
     frontKind: settings.choice("front", ["own", "native"]),
     release: packageVersion(),
