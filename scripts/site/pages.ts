@@ -49,6 +49,7 @@ export const SECTIONS: readonly Section[] = [
       page("Cluster", "docs/cluster.md"),
       page("Start a member like etcd", "docs/cluster-flags.md"),
       page("Cluster over HTTP", "docs/cluster-http.md"),
+      page("Operate a cluster", "docs/cluster-operations.md"),
       page("Back up a cluster", "docs/cluster-backup.md"),
       page("Security", "docs/security.md"),
       page("Performance", "docs/performance.md"),
