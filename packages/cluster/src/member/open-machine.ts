@@ -15,7 +15,8 @@ import { TimedMachine } from "./timed-machine.ts";
 export function openMachine(options: ClusterMemberOptions): TimedMachine {
   return new TimedMachine({
     directory: join(options.dataDirectory, "state"),
-    openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
+    openStorage: (path) =>
+      openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,
