@@ -13,8 +13,12 @@ export async function main(world: World): Promise<number> {
     const isTerminal = world.input.isTTY === true;
     const invocation = readInvocation(world.argv, { env: world.env, isTerminal });
     ({ color } = invocation);
-    return await run(world, invocation).finally(flushLogs);
+    const code = await run(world, invocation);
+    await flushLogs();
+    return code;
   } catch (error) {
+    // The error must be the last line.
+    await flushLogs();
     if (!(error instanceof ToldError)) {
       const console = streamConsole(world, color);
       console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
