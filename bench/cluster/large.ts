@@ -1,5 +1,5 @@
 /** Sends the largest reads and deletes to the leader, and measures the longest wait of a put at any member meanwhile. */
-import { connect } from "node:http2";
+import { connect, type IncomingHttpHeaders } from "node:http2";
 import { setTimeout as delay } from "node:timers/promises";
 import { calls, EtcdClient, fillLarge, largeRequests, type LargeRequest } from "@lattice/testkit/clusters";
 import type { Contestant } from "./contestant.ts";
@@ -100,7 +100,11 @@ async function succeeds(address: string, { path, bytes }: LargeRequest): Promise
     te: "trailers",
   });
   let status: unknown;
-  stream.on("trailers", (fields) => (status = fields["grpc-status"]));
+  const ended = (fields: IncomingHttpHeaders): void => {
+    status ??= fields["grpc-status"];
+    if (fields["grpc-message"]) console.error(`${path}: ${String(fields["grpc-message"])}`);
+  };
+  stream.on("response", ended).on("trailers", ended);
   stream.on("error", () => {});
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(bytes.length, 1);

@@ -24,7 +24,7 @@ type Results<Result> = readonly (readonly Result[])[];
 
 export interface ApplierOptions<Result> {
   readonly machine: Pick<StateMachine<Result>, "apply" | "applyInSteps" | "preview">;
-  readonly proposals: Pick<Proposals<Result>, "awaits" | "answerEarly">;
+  readonly proposals: Pick<Proposals<Result>, "awaits" | "committed" | "answerEarly">;
   readonly clock: MonotonicClock;
   readonly queued: (entry: QueuedEntry) => void;
   readonly applied: (entries: readonly QueuedEntry[], results: Results<Result>) => void;
@@ -161,7 +161,8 @@ export class Applier<Result> {
       const requests = requestsIn(committed);
       for (let at = index === from.index ? from.at : 0; at < requests.length; at++) {
         const result = machine.preview?.(requests[at]!, committed.id);
-        if (result !== undefined) proposals.answerEarly(groups, at, result);
+        if (result === undefined) proposals.committed(groups, at);
+        else proposals.answerEarly(groups, at, result);
       }
     }
     this.#previewed = last;

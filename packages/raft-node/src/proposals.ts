@@ -43,6 +43,8 @@ interface Pending<Result> {
   readonly resolve: (result: Result) => void;
   readonly reject: (error: LatticeError) => void;
   isSettled: boolean;
+  /** It waits for a long request. Its outcome is certain, so it does not time out. */
+  isCommitted?: true;
 }
 
 /** Forwarded by another member. */
@@ -150,6 +152,12 @@ export class Proposals<Result> {
     return this.#numberOf(groups, at) !== undefined;
   }
 
+  /** Such a request is committed, but cannot be applied at once. */
+  committed(groups: readonly RequestGroup[], at: number): void {
+    const pending = this.#proposed.get(this.#numberOf(groups, at) ?? -1);
+    if (pending !== undefined) pending.isCommitted = true;
+  }
+
   /** Answers such a request before `applied` is called for its entry. Returns whether it was waiting. */
   answerEarly(groups: readonly RequestGroup[], at: number, result: Result): boolean {
     const number = this.#numberOf(groups, at);
@@ -182,7 +190,7 @@ export class Proposals<Result> {
     this.#giveUpQueued(overdueMs);
     if (this.#queue.length > 0) this.#options.wake();
     for (const [number, pending] of this.#proposed) {
-      if (!pending.isSettled && pending.sinceMs > overdueMs) continue;
+      if (!pending.isSettled && (pending.sinceMs > overdueMs || pending.isCommitted === true)) continue;
       this.#proposed.take(number);
       const isLost = raft === undefined || raft.term !== pending.term;
       this.#reject(pending, failure(isLost ? "leader-lost" : "timeout"));

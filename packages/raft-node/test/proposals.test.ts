@@ -250,6 +250,17 @@ describe("a request", () => {
     expect(await slow).toBe("timeout");
   });
 
+  it("has no timeout while it is committed and waits for a long request", async () => {
+    const bench = new Bench();
+    bench.lead(3);
+    const slow = bench.add("a");
+    await bench.turn();
+    bench.proposals.committed(decodeGroups(bench.raft.proposed[0]!), 0);
+    for (let count = 0; count < 110; count++) await bench.turn();
+    bench.apply(bench.raft.proposed, 3);
+    expect(await slow).toBe("did a");
+  });
+
   it("has an unknown outcome on a full disk if it was proposed, and is refused otherwise", async () => {
     const bench = new Bench();
     bench.lead(3);
