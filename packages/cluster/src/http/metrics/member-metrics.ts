@@ -97,6 +97,7 @@ function* stateMetrics({ machine, space, quotaBytes, hub, counts }: MemberParts)
   yield gauge("etcd_server_quota_backend_bytes", "The limit for the state.", quotaBytes);
   yield gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the state's file.", space.size.fileBytes);
   yield gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The used part of that file.", space.size.usedBytes);
+  yield gauge("lattice_quota_used_bytes", "The data that counts against the quota.", space.size.countedBytes);
   yield counter("etcd_mvcc_put_total", "Applied puts.", counts.puts);
   yield counter("etcd_mvcc_delete_total", "Deleted keys.", counts.deletedKeys);
   yield gauge("etcd_debugging_mvcc_current_revision", "The revision of the keys.", machine.revision);
