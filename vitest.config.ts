@@ -19,6 +19,7 @@ const product = [
 /** They replace a module, or use the process's only tracer. */
 const alone = [
   "packages/grpc-front/test/native-call.test.ts",
+  "packages/mvcc/test/key-counts.test.ts",
   "packages/runtime/test/open-tracing.test.ts",
   "packages/storage/test/sync.test.ts",
 ];

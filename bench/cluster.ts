@@ -3,9 +3,12 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { versionOf } from "@lattice/testkit/clusters";
 import { contestantNames, isContestant, startContestant, type Contestant } from "./cluster/contestant.ts";
+import { fillForCounts, measureCounts, measureFirstCount } from "./cluster/counts.ts";
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
+import type { SecondsByJob } from "./cluster/processor-time.ts";
+import { fillForSnapshots, measureSnapshots } from "./cluster/snapshots.ts";
 import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
 import { withScratch } from "./scratch.ts";
@@ -16,10 +19,12 @@ interface Extent {
   readonly share: number;
   readonly failovers: number;
   readonly puts: number;
+  readonly countedKeys: number;
+  readonly savedBytes: number;
 }
 
-const FULL: Extent = { rounds: 5, share: 1, failovers: 10, puts: 300_000 };
-const QUICK: Extent = { rounds: 3, share: 0.3, failovers: 3, puts: 60_000 };
+const FULL: Extent = { rounds: 5, share: 1, failovers: 10, puts: 300_000, countedKeys: 500_000, savedBytes: 1e9 };
+const QUICK: Extent = { rounds: 3, share: 0.3, failovers: 3, puts: 60_000, countedKeys: 100_000, savedBytes: 2e8 };
 /**
  * Rounds that do not count. After them, files have reached their size and V8 has compiled the code, which
  * takes about 10,000 puts.
@@ -41,7 +46,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
   const names =
     values.of?.split(",") ??
     (values.front === "native" ? ["lattice-native", "lattice"] : ["etcd", "lattice"]);
-  if (!mayRun(names)) return;
+  if (!mayRun(names, values.only)) return;
   const extent = values.quick ? QUICK : FULL;
   console.log(
     `\ncluster: ${names[1]} compared with ${names[0]}, medians of ${extent.rounds} alternating rounds`,
@@ -58,6 +63,9 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
       if (wants("failover") && Number(values.members) >= 3) await reportFailover([first, second], extent);
       if (wants("footprint")) await reportFootprint([first, second], extent);
       if (wants("lists")) await reportAllLists([first, second], extent);
+      if (wants("counts")) await reportCounts([first, second], extent);
+      // The size of a snapshot is right only in a new cluster.
+      if (values.only === "snapshots") await reportSnapshots([first, second], extent);
     } finally {
       for (const { cluster } of contestants) await cluster.end();
     }
@@ -66,7 +74,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
 
 type Pair = readonly [Contestant, Contestant];
 
-function mayRun(names: readonly string[]): boolean {
+function mayRun(names: readonly string[], only: string | undefined): boolean {
   const unknown = names.find((name) => !isContestant(name));
   if (unknown !== undefined || names.length !== 2) {
     console.error(
@@ -75,8 +83,9 @@ function mayRun(names: readonly string[]): boolean {
     process.exitCode = 2;
     return false;
   }
+  const needsLoad = only === undefined || !["lists", "counts", "snapshots"].includes(only);
   const missing = [
-    ...(versionOf("h2load", "--version") === undefined ? ["h2load (Debian: nghttp2-client)"] : []),
+    ...(needsLoad && versionOf("h2load", "--version") === undefined ? ["h2load (Debian: nghttp2-client)"] : []),
     ...(names.includes("etcd") && versionOf("etcd", "--version") === undefined
       ? ["etcd (Debian: etcd-server)"]
       : []),
@@ -151,6 +160,42 @@ async function reportAllLists(pair: Pair, { rounds }: Extent): Promise<void> {
     }
   }
   for (const [{ name }, figures] of results) reportLists(name, figures);
+  const [a, b] = pair.map((each) => median(results.get(each)!.map(({ listMs }) => listMs))) as [number, number];
+  printPair("time for the lists", `${a.toFixed(0)} ms`, `${b.toFixed(0)} ms`, b / a, "≤ 0.8");
+}
+
+async function reportCounts(pair: Pair, { rounds, countedKeys }: Extent): Promise<void> {
+  for (const contestant of pair) await fillForCounts(contestant, countedKeys);
+  console.log(`processor time of the leader for ${countedKeys} keys`);
+  await reportSeconds(pair, { rounds: 1, goal: "" }, (each) => measureFirstCount(each, countedKeys));
+  await reportSeconds(pair, { rounds, goal: "≤ 0.8" }, (each) => measureCounts(each, countedKeys));
+}
+
+async function reportSnapshots(pair: Pair, { rounds, savedBytes }: Extent): Promise<void> {
+  if (versionOf("etcdutl", "version") === undefined) {
+    console.log("snapshots: skipped; first install etcdctl and etcdutl of etcd 3.5");
+    return;
+  }
+  for (const contestant of pair) await fillForSnapshots(contestant, savedBytes);
+  console.log(`processor time for a snapshot with ${savedBytes / 1e6} MB of values`);
+  await reportSeconds(pair, { rounds, goal: "≤ 1" }, measureSnapshots);
+}
+
+async function reportSeconds(
+  pair: Pair,
+  { rounds, goal }: { readonly rounds: number; readonly goal: string },
+  measureJobs: (contestant: Contestant) => Promise<SecondsByJob>,
+): Promise<void> {
+  const results = new Map<Contestant, SecondsByJob[]>(pair.map((each) => [each, []]));
+  for (let round = 0; round < rounds; round++) {
+    for (const contestant of round % 2 === 0 ? pair : pair.toReversed())
+      results.get(contestant)!.push(await measureJobs(contestant));
+  }
+  for (const job of results.get(pair[0])![0]!.keys()) {
+    const msOf = (each: Contestant) => 1000 * median(results.get(each)!.map((seconds) => seconds.get(job)!));
+    const [a, b] = [msOf(pair[0]), msOf(pair[1])];
+    printPair(job, `${a.toFixed(0)} ms`, `${b.toFixed(0)} ms`, b / a, goal);
+  }
 }
 
 async function reportFailover(pair: Pair, { failovers }: Extent): Promise<void> {

@@ -28,10 +28,13 @@ export interface Contestant {
   /** Contains the data directories of the members. */
   readonly directory: string;
   readonly cluster: TestCluster;
+  /** The path of its `lattice.js`. Undefined for etcd. */
+  readonly entry: string | undefined;
 }
 
 export async function startContestant(name: string, directory: string, size: number): Promise<Contestant> {
   const { program, flags } = kinds[name] ?? { program: lattice(resolve(name)), flags: [] };
   const cluster = await TestCluster.start({ program, size, directory, flags });
-  return { name, directory, cluster };
+  const entry = program === etcd ? undefined : name in kinds ? LATTICE : resolve(name);
+  return { name, directory, cluster, entry };
 }

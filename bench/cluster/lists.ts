@@ -4,19 +4,21 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect, type ClientHttp2Session } from "node:http2";
-import { calls, EtcdClient, etcdserverpb } from "@lattice/testkit/clusters";
+import { calls, etcdserverpb } from "@lattice/testkit/clusters";
 import { median } from "../report.ts";
 import type { Contestant } from "./contestant.ts";
+import { fill } from "./fill.ts";
+import { measureProcessors } from "./processor-time.ts";
 
 const KEY_COUNT = 90_000;
 const VALUE = Buffer.alloc(1_000, "v");
-const KEYS_PER_TXN = 100;
 const LISTS_AT_ONCE = 4;
 const WINDOW_BYTES = 4 << 20;
 
 export interface ListFigures {
   /** For all lists of one round. */
   readonly listMs: number;
+  readonly serverSeconds: number;
   readonly smallMs: readonly number[];
   readonly otherMs: readonly number[];
   /** Failed lists and small reads. */
@@ -26,16 +28,8 @@ export interface ListFigures {
   readonly restBytes: number;
 }
 
-export async function fillForLists({ cluster }: Contestant): Promise<void> {
-  using client = new EtcdClient((await cluster.leader()).address);
-  for (let from = 0; from < KEY_COUNT; from += KEYS_PER_TXN) {
-    const success = Array.from({ length: KEYS_PER_TXN }, (_, index) => {
-      const key = Buffer.from(`list/${String(from + index).padStart(8, "0")}`);
-      const requestPut = etcdserverpb.PutRequest.create({ key, value: VALUE });
-      return { request: { oneofKind: "requestPut" as const, requestPut } };
-    });
-    await client.call(calls.txn, { success });
-  }
+export function fillForLists(contestant: Contestant): Promise<void> {
+  return fill(contestant, { prefix: "list/", keyCount: KEY_COUNT, value: VALUE });
 }
 
 export async function measureLists({ cluster }: Contestant): Promise<ListFigures> {
@@ -49,10 +43,10 @@ export async function measureLists({ cluster }: Contestant): Promise<ListFigures
   const isOver = { value: false };
   const beside = [session, other].map((each) => askUntil(isOver, () => answered(each, small, VALUE.length)));
   const start = performance.now();
-  const lists = Array.from({ length: LISTS_AT_ONCE }, () => {
-    return answered(session, list, KEY_COUNT * VALUE.length);
-  });
-  const answers = await Promise.all(lists);
+  const askForList = () => answered(session, list, KEY_COUNT * VALUE.length);
+  const { result: answers, use } = await measureProcessors([pid], () =>
+    Promise.all(Array.from({ length: LISTS_AT_ONCE }, askForList)),
+  );
   const listMs = performance.now() - start;
   isOver.value = true;
   const [ofSame, ofOther] = (await Promise.all(beside)) as [Asked, Asked];
@@ -61,7 +55,8 @@ export async function measureLists({ cluster }: Contestant): Promise<ListFigures
   other.destroy();
   const failureCount =
     answers.filter((isWell) => !isWell).length + ofSame.failureCount + ofOther.failureCount;
-  return { listMs, smallMs: ofSame.ms, otherMs: ofOther.ms, failureCount, peakBytes, restBytes };
+  const { serverSeconds } = use;
+  return { listMs, serverSeconds, smallMs: ofSame.ms, otherMs: ofOther.ms, failureCount, peakBytes, restBytes };
 }
 
 export function reportLists(name: string, rounds: readonly ListFigures[]): void {
@@ -75,6 +70,7 @@ export function reportLists(name: string, rounds: readonly ListFigures[]): void 
   console.log(
     [
       `${name}: ${LISTS_AT_ONCE} lists of ${(KEY_COUNT * VALUE.length) / 1e6} MB in ${median(rounds.map(({ listMs }) => listMs)).toFixed(0)} ms`,
+      `processor time ${median(rounds.map(({ serverSeconds }) => serverSeconds)).toFixed(2)} s`,
       `small reads on the same connection p50 ${at(same, 0.5)}, p99 ${at(same, 0.99)}`,
       `on another connection p50 ${at(other, 0.5)}, p99 ${at(other, 0.99)}`,
       `rejected or failed ${rounds.reduce((sum, { failureCount }) => sum + failureCount, 0)}`,

@@ -7,6 +7,7 @@ import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
 import { changesFrom, type TailMemory } from "./history.ts";
+import { KeyCounts } from "./key-counts.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
@@ -16,7 +17,7 @@ import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from 
 import { Readings } from "./readings.ts";
 import { readState } from "./state.ts";
 import type { StoredChange } from "./stored-change.ts";
-import { STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
+import { KEYS_TABLE, STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
 import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
 import { KeySpaceWriter } from "./writer.ts";
 
@@ -28,13 +29,15 @@ export interface WriteOptions {
 export class KeySpace {
   readonly #tables: Tables;
   readonly #readings: Readings;
+  readonly #counts: KeyCounts;
   readonly #longRanges = new LongRanges();
   readonly #tailMemory: TailMemory = {};
 
   /** The storage or view must have been opened with `MVCC_TABLES`. */
   constructor(tables: Tables) {
     this.#tables = tables;
-    this.#readings = new Readings(tables);
+    this.#counts = new KeyCounts(() => tables(KEYS_TABLE));
+    this.#readings = new Readings(tables, this.#counts);
   }
 
   /** The revision of the last change; 1 at first. */
@@ -59,10 +62,13 @@ export class KeySpace {
       findBefore: this.#findBefore,
       longRanges: this.#longRanges,
       tailMemory: this.#tailMemory,
+      counts: this.#counts,
     });
-    const result = body(writer);
-    writer.end();
-    return result;
+    return this.#counts.follow(() => {
+      const result = body(writer);
+      writer.end();
+      return result;
+    });
   }
 
   range(request: etcdserverpb.RangeRequest): etcdserverpb.RangeResponse | EtcdError {

@@ -23,6 +23,12 @@ export const LEASE_TTL_MAX_S = 9_000_000_000n;
 export const KEYS_PER_STEP = 500;
 /** Many reads may start in the same turn of the event loop. */
 export const KEYS_IN_FIRST_STEP = 100;
+/** Keys whose number `KeyCounts` remembers together. A count reads up to this many at each end of its range. */
+export const KEYS_PER_SECTION = 500;
+/** For all sections: enough for about 7 million keys. Beyond it, they are forgotten. */
+export const SECTIONS_BYTES_MAX = 4 << 20;
+/** Old revisions for which a section remembers its count. */
+export const OLD_COUNTS_MAX = 8;
 /** Values read in one step. */
 export const BYTES_PER_STEP = 256 << 10;
 /**

@@ -136,6 +136,8 @@ class RangeRead {
   readonly #currentRevision: number;
   #count = 0;
   #more = false;
+  /** The first step goes on to its end, because a short range then needs no second one. */
+  #hasPaused = false;
   /** In the current step. */
   #keysLeft = KEYS_IN_FIRST_STEP;
   #bytesBefore = 0;
@@ -154,7 +156,7 @@ class RangeRead {
     let rest = this.#findSome(keyRange(this.#request));
     while (rest !== undefined) {
       if (!(yield* this.#pause())) return undefined;
-      rest = this.#findSome(rest);
+      rest = this.#onlyCounts ? this.#countSome(rest) : this.#findSome(rest);
     }
     for (const version of sorted(this.#versions, this.#request)) {
       this.#take(version);
@@ -168,9 +170,20 @@ class RangeRead {
     for (const [key, row] of this.#reading.rows(range)) {
       const version = this.#reading.versionAt(key, row, this.#options.revision);
       if (version !== undefined) this.#see(version);
-      if (this.#isStepOver()) return rangeAfter(range, key);
+      if (this.#isStepOver() || (this.#hasPaused && this.#onlyCounts)) return rangeAfter(range, key);
     }
     return undefined;
+  }
+
+  /** Whether the rest of the range changes only the count, and there is a short way to get that. */
+  get #onlyCounts(): boolean {
+    return (this.#request.countOnly || this.#more) && this.#reading.counts !== undefined;
+  }
+
+  #countSome(range: KeyRange): KeyRange | undefined {
+    const { count, rest } = this.#reading.counts!.countSome(this.#reading, range, this.#options.revision);
+    this.#count += count;
+    return rest;
   }
 
   #see(version: Version): void {
@@ -200,6 +213,7 @@ class RangeRead {
 
   *#pause(): Generator<void, boolean> {
     yield;
+    this.#hasPaused = true;
     this.#keysLeft = KEYS_PER_STEP;
     this.#bytesBefore = this.#found.bytes;
     this.#reading = this.#options.open();

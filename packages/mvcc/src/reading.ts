@@ -4,6 +4,7 @@ import type { TableReader } from "@lattice/storage";
 import { damaged } from "./damaged.ts";
 import type { Change } from "./history-block.ts";
 import { History } from "./history.ts";
+import type { KeyCounts } from "./key-counts.ts";
 import { decodeKeyRow, type KeyRow } from "./key-row.ts";
 import { decodeKeyValue, EMPTY, type KeyValue } from "./key-value.ts";
 import type { KeyRange } from "./key-range.ts";
@@ -23,26 +24,30 @@ export interface ReadingParts {
   readonly history: History;
   readonly revision: number;
   readonly compactRevision: number;
+  /** Undefined during a write. */
+  readonly counts?: KeyCounts | undefined;
 }
 
 export class Reading {
   readonly #keys: TableReader;
   readonly history: History;
+  readonly counts: KeyCounts | undefined;
   /** Both advance during a write. `revision` then includes the changes of the current request. */
   revision: number;
   compactRevision: number;
 
-  constructor({ keys, history, revision, compactRevision }: ReadingParts) {
+  constructor({ keys, history, revision, compactRevision, counts }: ReadingParts) {
+    this.counts = counts;
     this.#keys = keys;
     this.history = history;
     this.revision = revision;
     this.compactRevision = compactRevision;
   }
 
-  static of(tables: Tables): Reading {
+  static of(tables: Tables, counts?: KeyCounts): Reading {
     const { revision, compactRevision } = readState(tables(STATE_TABLE));
     const history = new History(tables(HISTORY_TABLE));
-    return new Reading({ keys: tables(KEYS_TABLE), history, revision, compactRevision });
+    return new Reading({ keys: tables(KEYS_TABLE), history, revision, compactRevision, counts });
   }
 
   row(key: Uint8Array): KeyRow | undefined {

@@ -1,5 +1,6 @@
 /** Shares a `Reading` until the next write, so that a popular key's block is copied from the storage only once. */
 import type { TableReader } from "@lattice/storage";
+import type { KeyCounts } from "./key-counts.ts";
 import { Reading } from "./reading.ts";
 import { HISTORY_TABLE, STATE_TABLE, type Tables } from "./tables.ts";
 
@@ -13,9 +14,11 @@ interface Shared {
 
 export class Readings {
   readonly #tables: Tables;
+  readonly #counts: KeyCounts;
   #shared: Shared | undefined;
 
-  constructor(tables: Tables) {
+  constructor(tables: Tables, counts: KeyCounts) {
+    this.#counts = counts;
     this.#tables = tables;
   }
 
@@ -27,7 +30,7 @@ export class Readings {
     const last = this.#shared;
     if (last?.state === state && last.stateVersion === stateVersion && last.historyVersion === historyVersion)
       return last.reading;
-    const reading = Reading.of(this.#tables);
+    const reading = Reading.of(this.#tables, this.#counts);
     this.#shared = { reading, state, stateVersion, historyVersion };
     return reading;
   }

@@ -8,6 +8,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { Table } from "@lattice/storage";
 import { HistoryWriter, type TailMemory } from "./history.ts";
+import type { KeyCounts } from "./key-counts.ts";
 import { KeyEvent, type FindBefore } from "./key-event.ts";
 import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { encodeKeyRow, nextLinks, type KeyRow } from "./key-row.ts";
@@ -37,6 +38,7 @@ export interface WriterOptions {
   readonly findBefore: FindBefore;
   readonly longRanges: LongRanges;
   readonly tailMemory: TailMemory;
+  readonly counts: KeyCounts;
 }
 
 interface LeaseCheckpoint {
@@ -211,6 +213,7 @@ export class KeySpaceWriter {
    */
   erase(rowsMax: number): boolean {
     this.#history.settle();
+    this.#options.counts.forget();
     this.#state = FIRST_STATE;
     this.#revision = this.#reading.revision = FIRST_STATE.revision;
     this.#reading.compactRevision = FIRST_STATE.compactRevision;
@@ -347,6 +350,8 @@ export class KeySpaceWriter {
       encodeKeyRow({ last, isDeleted: isDelete, createRevision, version, lease, ordinal, spine }),
     );
     this.#changeCount += 1;
+    const difference = Number(!isDelete) - Number(row?.isDeleted === false);
+    if (difference !== 0) this.#options.counts.add(keyValue.key, difference, main);
     if (version === 1) this.createdKeyCount += 1;
     this.#reading.revision = main;
     const { onEvent, findBefore } = this.#options;
