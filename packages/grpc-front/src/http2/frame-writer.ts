@@ -1,16 +1,16 @@
 /**
  * Writes frames into large blocks, so that one turn's output is one buffer, or a few. Each block is written
- * once and then handed over with its contents.
+ * once and then handed over with its contents. Long parts of messages go between them without a copy.
  */
 import { PREFIX_BYTES } from "../message-reader.ts";
 import { FRAME_HEADER_BYTES, FrameType } from "./frame.ts";
-import { BLOCK_BYTES } from "./limits.ts";
+import { BLOCK_BYTES, COPIED_BYTES_MAX } from "./limits.ts";
 
 export class FrameWriter {
   #block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
   #start = 0;
   #at = 0;
-  #pieces: Buffer[] = [];
+  #pieces: Uint8Array[] = [];
   #pieceBytes = 0;
 
   /** Bytes written since the last `take`. */
@@ -18,7 +18,7 @@ export class FrameWriter {
     return this.#pieceBytes + this.#at - this.#start;
   }
 
-  take(): readonly Buffer[] {
+  take(): readonly Uint8Array[] {
     this.#cut();
     const pieces = this.#pieces;
     this.#pieces = [];
@@ -41,7 +41,8 @@ export class FrameWriter {
 
   /** Writes a part of a message: `length` bytes from `offset`. The offset includes the message's prefix. */
   messagePart(streamId: number, message: Uint8Array, offset: number, length: number): void {
-    this.#reserve(FRAME_HEADER_BYTES + length);
+    const isCopied = length <= COPIED_BYTES_MAX;
+    this.#reserve(FRAME_HEADER_BYTES + (isCopied ? length : PREFIX_BYTES));
     this.#header(length, FrameType.DATA, 0, streamId);
     let from = offset;
     const to = offset + length;
@@ -53,7 +54,14 @@ export class FrameWriter {
     // A very small window can split the prefix.
     for (; from < to && from < PREFIX_BYTES; from++)
       this.#block[this.#at++] = prefixByte(message.length, from);
-    this.#copy(message, from - PREFIX_BYTES, to - PREFIX_BYTES);
+    if (isCopied) this.#copy(message, from - PREFIX_BYTES, to - PREFIX_BYTES);
+    else this.#insert(message.subarray(from - PREFIX_BYTES, to - PREFIX_BYTES));
+  }
+
+  #insert(bytes: Uint8Array): void {
+    this.#cut();
+    this.#pieces.push(bytes);
+    this.#pieceBytes += bytes.length;
   }
 
   #header(length: number, type: number, flags: number, streamId: number): void {

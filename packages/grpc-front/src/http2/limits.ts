@@ -53,6 +53,8 @@ export const TURN_BYTES_MAX = 64 << 10;
 export const BACKLOG_BYTES_MAX = 128 << 10;
 /** Size of the blocks in which output is assembled. */
 export const BLOCK_BYTES = 64 << 10;
+/** A longer part of a message is given to the socket as it is. */
+export const COPIED_BYTES_MAX = 8 << 10;
 
 /** From the start of a connection to the client's first frame. */
 export const HELLO_TIMEOUT_MS = 10_000;

@@ -84,7 +84,7 @@ export class SocketConnection {
     }
   }
 
-  #write(pieces: readonly Buffer[]): void {
+  #write(pieces: readonly Uint8Array[]): void {
     if (pieces.length === 0) return;
     if (pieces.length > 1) this.#socket.cork();
     for (const piece of pieces) this.#socket.write(piece);
