@@ -5,14 +5,14 @@
  *   meta | meta | an empty freelist | the tree of each bucket | the tree of the root
  */
 import { assert, compareBytes, utf8 } from "@lattice/model";
-import { PAGE_BYTES_DEFAULT } from "./limits.ts";
+import { PAGE_BYTES_DEFAULT, PIECE_BYTES_MIN } from "./limits.ts";
 import { encodeMeta, isPageSize, META_PAGE_COUNT } from "./meta.ts";
 import { HEADER_BYTES, PageKind, writeHeader, type Row } from "./page.ts";
 import { TreeBuilder, type NewPage, type PageSink } from "./tree-builder.ts";
 
 export interface BucketSource {
   readonly name: string;
-  /** Must yield the same rows each time, in the order of their keys. Their bytes must not change afterwards. */
+  /** Must yield the same rows each time, in the order of their keys. A row may overwrite the value before it. */
   readonly rows: () => Iterable<Row>;
 }
 
@@ -40,8 +40,15 @@ export function* measureBolt(
   }
 }
 
-/** Yields the pages of the file. `layout` is what `measureBolt` returned for the same buckets. */
-export function* encodeBolt(buckets: readonly BucketSource[], layout: BoltLayout): Generator<Uint8Array> {
+/**
+ * Yields the file in pieces of whole pages. `layout` is what `measureBolt` returned for the same buckets. With
+ * `reusesPiece`, each piece overwrites the one before it.
+ */
+export function* encodeBolt(
+  buckets: readonly BucketSource[],
+  layout: BoltLayout,
+  { reusesPiece = false }: { readonly reusesPiece?: boolean } = {},
+): Generator<Uint8Array> {
   const { pageBytes, root, bytes } = layout;
   const pageCount = bytes / pageBytes;
   for (let transaction = 0; transaction < META_PAGE_COUNT; transaction++)
@@ -50,7 +57,8 @@ export function* encodeBolt(buckets: readonly BucketSource[], layout: BoltLayout
   const steps = build(buckets, pages);
   for (;;) {
     const { done, value } = steps.next();
-    yield* pages.finished.splice(0);
+    if (done === true || pages.bytes >= PIECE_BYTES_MIN)
+      yield reusesPiece ? pages.take() : Buffer.from(pages.take());
     if (done !== true) continue;
     assert(value === root && pages.count === pageCount, "the rows changed after they were measured");
     return;
@@ -89,15 +97,26 @@ class NumberedPages implements PageSink {
 }
 
 class FilledPages extends NumberedPages {
-  readonly finished: Uint8Array[] = [];
+  #buffer = new ArrayBuffer(0);
+  /** Since the last `take`. */
+  bytes = 0;
+
+  /** Returns a view, which the next page overwrites. */
+  take(): Uint8Array {
+    const piece = new Uint8Array(this.#buffer, 0, this.bytes);
+    this.bytes = 0;
+    return piece;
+  }
 
   override add(content: NewPage): number {
     const id = super.add(content);
     const length = this.count - id;
-    const page = Buffer.alloc(length * this.pageBytes);
+    const at = this.bytes;
+    this.bytes += length * this.pageBytes;
+    if (this.bytes > this.#buffer.byteLength) this.#buffer = this.#buffer.transfer(2 * this.bytes);
+    const page = Buffer.from(this.#buffer, at, this.bytes - at).fill(0, content.bytes);
     writeHeader(page, { id, kind: content.kind, count: content.count, overflow: length - 1 });
     content.fill(page);
-    this.finished.push(page);
     return id;
   }
 }

@@ -14,3 +14,5 @@ export const NODE_BYTES_MAX = 256 << 20;
 export const DEPTH_MAX = 64;
 /** A leaf that is less full than this takes the next row too, and overflows. */
 export const LEAF_FILL_MIN = 0.85;
+/** Pages are collected up to this size before they are yielded. */
+export const PIECE_BYTES_MIN = 160 << 10;

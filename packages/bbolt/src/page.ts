@@ -71,18 +71,52 @@ export function readChild(page: Buffer, index: number): number | undefined {
   return at + ELEMENT_BYTES > page.length ? undefined : readU64(page, at + 8);
 }
 
-export function writeLeafElements(page: Buffer, elements: readonly LeafElement[]): void {
-  let at = HEADER_BYTES;
-  let dataAt = at + elements.length * ELEMENT_BYTES;
-  for (const { key, value, isBucket } of elements) {
-    page.writeUInt32LE(isBucket ? BUCKET_FLAG : 0, at);
-    page.writeUInt32LE(dataAt - at, at + 4);
-    page.writeUInt32LE(key.length, at + 8);
-    page.writeUInt32LE(value.length, at + 12);
-    page.set(key, dataAt);
-    page.set(value, dataAt + key.length);
-    at += ELEMENT_BYTES;
-    dataAt += key.length + value.length;
+/** The elements of a leaf that is not written yet. It copies their bytes, and can be used again. */
+export class NewLeaf {
+  /** Flags, key bytes and value bytes of each element. */
+  #fields: number[] = [];
+  #data = new Uint8Array(0);
+  #dataBytes = 0;
+
+  get count(): number {
+    return this.#fields.length / 3;
+  }
+
+  get bytes(): number {
+    return HEADER_BYTES + this.count * ELEMENT_BYTES + this.#dataBytes;
+  }
+
+  /** Returns a copy. */
+  get firstKey(): Uint8Array {
+    return this.#data.slice(0, this.#fields[1]);
+  }
+
+  add({ key, value, isBucket }: LeafElement): void {
+    const at = this.#dataBytes;
+    this.#dataBytes += key.length + value.length;
+    if (this.#dataBytes > this.#data.length)
+      this.#data = new Uint8Array(this.#data.buffer.transfer(2 * this.#dataBytes));
+    this.#data.set(key, at);
+    this.#data.set(value, at + key.length);
+    this.#fields.push(isBucket ? BUCKET_FLAG : 0, key.length, value.length);
+  }
+
+  writeTo(page: Buffer): void {
+    const fields = this.#fields;
+    let dataAt = HEADER_BYTES + this.count * ELEMENT_BYTES;
+    page.set(this.#data.subarray(0, this.#dataBytes), dataAt);
+    for (let index = 0, at = HEADER_BYTES; index < fields.length; index += 3, at += ELEMENT_BYTES) {
+      page.writeUInt32LE(fields[index]!, at);
+      page.writeUInt32LE(dataAt - at, at + 4);
+      page.writeUInt32LE(fields[index + 1]!, at + 8);
+      page.writeUInt32LE(fields[index + 2]!, at + 12);
+      dataAt += fields[index + 1]! + fields[index + 2]!;
+    }
+  }
+
+  clear(): void {
+    this.#fields = [];
+    this.#dataBytes = 0;
   }
 }
 

@@ -8,10 +8,10 @@ import {
   BUCKET_HEADER_BYTES,
   ELEMENT_BYTES,
   HEADER_BYTES,
+  NewLeaf,
   PageKind,
   writeBranchElements,
   writeHeader,
-  writeLeafElements,
   writeU64,
   type BranchElement,
   type LeafElement,
@@ -33,16 +33,16 @@ export interface NewPage {
 /** bbolt crashes when it deletes below a branch with fewer children. */
 const CHILDREN_MIN = 2;
 
-class Level<Element> {
-  elements: Element[] = [];
+class Level {
+  elements: BranchElement[] = [];
   bytes = HEADER_BYTES;
 }
 
 export class TreeBuilder {
   readonly #sink: PageSink;
-  #leaf = new Level<LeafElement>();
+  readonly #leaf = new NewLeaf();
   /** From the lowest level up. */
-  readonly #branches: Level<BranchElement>[] = [];
+  readonly #branches: Level[] = [];
   #lastKey: Uint8Array = new Uint8Array();
 
   constructor(sink: PageSink) {
@@ -56,19 +56,18 @@ export class TreeBuilder {
     this.#lastKey = key;
     const bytes = ELEMENT_BYTES + key.length + value.length;
     if (this.#isLeafFull(bytes)) this.#finishLeaf();
-    this.#leaf.elements.push(element);
-    this.#leaf.bytes += bytes;
+    this.#leaf.add(element);
   }
 
   /** Returns the value that stands for the bucket in its parent. Small buckets are inline, as in bbolt. */
   endAsBucket(): Buffer {
-    const { elements, bytes } = this.#leaf;
+    const { count, bytes } = this.#leaf;
     const isInline = this.#branches.length === 0 && bytes <= this.#sink.pageBytes / 4;
     const value = Buffer.alloc(BUCKET_HEADER_BYTES + (isInline ? bytes : 0));
     if (isInline) {
       const page = value.subarray(BUCKET_HEADER_BYTES);
-      writeHeader(page, { id: 0, kind: PageKind.LEAF, count: elements.length, overflow: 0 });
-      writeLeafElements(page, elements);
+      writeHeader(page, { id: 0, kind: PageKind.LEAF, count, overflow: 0 });
+      this.#leaf.writeTo(page);
     } else writeU64(value, this.end(), 0);
     return value;
   }
@@ -85,18 +84,16 @@ export class TreeBuilder {
   }
 
   #isLeafFull(nextBytes: number): boolean {
-    const { elements, bytes } = this.#leaf;
-    if (elements.length === 0) return false;
+    const { count, bytes } = this.#leaf;
+    if (count === 0) return false;
     const { pageBytes } = this.#sink;
     const room = Math.ceil(bytes / pageBytes) * pageBytes;
-    return elements.length === ELEMENTS_MAX || (bytes + nextBytes > room && bytes >= room * LEAF_FILL_MIN);
+    return count === ELEMENTS_MAX || (bytes + nextBytes > room && bytes >= room * LEAF_FILL_MIN);
   }
 
   #finishLeaf(): void {
-    // Copied, because the key may be a view of something large.
-    const key = Uint8Array.from(this.#leaf.elements[0]!.key);
-    this.#addChild(0, { key, child: this.#writeLeaf() });
-    this.#leaf = new Level();
+    this.#addChild(0, { key: this.#leaf.firstKey, child: this.#writeLeaf() });
+    this.#leaf.clear();
   }
 
   /** Keeps children back, so that the last page of a level has enough of them too. */
@@ -112,9 +109,8 @@ export class TreeBuilder {
   }
 
   #writeLeaf(): number {
-    const { elements, bytes } = this.#leaf;
-    const fill = (page: Buffer): void => writeLeafElements(page, elements);
-    return this.#sink.add({ kind: PageKind.LEAF, count: elements.length, bytes, fill });
+    const { count, bytes } = this.#leaf;
+    return this.#sink.add({ kind: PageKind.LEAF, count, bytes, fill: (page) => this.#leaf.writeTo(page) });
   }
 
   #writeBranch(elements: readonly BranchElement[]): number {

@@ -9,7 +9,7 @@
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import { VALUE_BYTES_MAX, type Storage } from "@lattice/storage";
-import { PIECE_BYTES_MAX } from "./limits.ts";
+import { PIECE_BYTES_MAX, REUSED_BLOCK_BYTES } from "./limits.ts";
 import type { Tables } from "./tables.ts";
 
 const FORMAT = 1;
@@ -17,18 +17,27 @@ const END = 0;
 const NEXT = 1;
 const ROW_HEADER_BYTES = 7;
 
+export interface DumpOptions {
+  /** Saves memory and time, for a caller that is done with each piece before it asks for the next. */
+  readonly reusesPiece?: boolean;
+}
+
 /** Use it on a view: it must not continue after a write. */
-export function* dumpTables(tables: Tables, names: readonly string[]): Generator<Uint8Array> {
-  const cutter = new PieceCutter();
+export function* dumpTables(
+  tables: Tables,
+  names: readonly string[],
+  { reusesPiece = false }: DumpOptions = {},
+): Generator<Uint8Array> {
+  const cutter = new PieceCutter(reusesPiece);
+  const [header, into] = [Buffer.alloc(ROW_HEADER_BYTES, NEXT), new Uint8Array(REUSED_BLOCK_BYTES)];
   yield* cutter.add(Uint8Array.of(FORMAT));
   for (const name of names) {
     const nameBytes = utf8(name);
-    yield* cutter.add(Uint8Array.of(NEXT, nameBytes.length));
-    yield* cutter.add(nameBytes);
-    for (const [key, value] of tables(name).range()) {
-      yield* cutter.add(rowHeader(key, value));
-      yield* cutter.add(key);
-      yield* cutter.add(value);
+    yield* cutter.add(Uint8Array.of(NEXT, nameBytes.length), nameBytes);
+    for (const [key, value] of tables(name).range({ into })) {
+      header.writeUInt16BE(key.length, 1);
+      header.writeUInt32BE(value.length, 3);
+      if (!cutter.tryAdd(header, key, value)) yield* cutter.add(header, key, value);
     }
     yield* cutter.add(Uint8Array.of(END));
   }
@@ -36,26 +45,32 @@ export function* dumpTables(tables: Tables, names: readonly string[]): Generator
   yield* cutter.end();
 }
 
-function rowHeader(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const header = new Uint8Array(ROW_HEADER_BYTES);
-  const view = new DataView(header.buffer);
-  view.setUint8(0, NEXT);
-  view.setUint16(1, key.length);
-  view.setUint32(3, value.length);
-  return header;
-}
-
 class PieceCutter {
+  readonly #reusesPiece: boolean;
   #piece = new Uint8Array(PIECE_BYTES_MAX);
   #length = 0;
 
-  *add(bytes: Uint8Array): Generator<Uint8Array> {
-    for (let at = 0; at < bytes.length;) {
-      const part = bytes.subarray(at, at + PIECE_BYTES_MAX - this.#length);
-      this.#piece.set(part, this.#length);
-      this.#length += part.length;
-      at += part.length;
-      if (this.#length === PIECE_BYTES_MAX) yield this.#take();
+  constructor(reusesPiece: boolean) {
+    this.#reusesPiece = reusesPiece;
+  }
+
+  /** A fast path for rows that do not fill the piece. */
+  tryAdd(header: Uint8Array, key: Uint8Array, value: Uint8Array): boolean {
+    if (this.#length + header.length + key.length + value.length >= PIECE_BYTES_MAX) return false;
+    this.#append(header);
+    this.#append(key);
+    this.#append(value);
+    return true;
+  }
+
+  *add(...parts: readonly Uint8Array[]): Generator<Uint8Array> {
+    for (const bytes of parts) {
+      for (let at = 0; at < bytes.length;) {
+        const part = bytes.subarray(at, at + PIECE_BYTES_MAX - this.#length);
+        this.#append(part);
+        at += part.length;
+        if (this.#length === PIECE_BYTES_MAX) yield this.#take();
+      }
     }
   }
 
@@ -63,9 +78,14 @@ class PieceCutter {
     if (this.#length > 0) yield this.#take();
   }
 
+  #append(bytes: Uint8Array): void {
+    this.#piece.set(bytes, this.#length);
+    this.#length += bytes.length;
+  }
+
   #take(): Uint8Array {
     const piece = this.#piece.subarray(0, this.#length);
-    this.#piece = new Uint8Array(PIECE_BYTES_MAX);
+    if (!this.#reusesPiece) this.#piece = new Uint8Array(PIECE_BYTES_MAX);
     this.#length = 0;
     return piece;
   }
@@ -105,7 +125,8 @@ export class TableRestore {
 }
 
 class DumpParser {
-  /** An incomplete item. */
+  #buffer = new Uint8Array(0);
+  /** An incomplete item, as a view of the buffer. */
   #rest: Uint8Array = new Uint8Array(0);
   #state: "format" | "tables" | "rows" | "ended" = "format";
   #table = "";
@@ -114,8 +135,9 @@ class DumpParser {
     return this.#state === "ended" && this.#rest.length === 0;
   }
 
+  /** The rows are valid until the next call. */
   parse(piece: Uint8Array): Rows[] {
-    const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece]);
+    const bytes = this.#afterRest(piece);
     const found: Rows[] = [];
     let at = 0;
     for (;;) {
@@ -123,9 +145,16 @@ class DumpParser {
       if (next === undefined) break;
       at = next;
     }
-    // Copied, because the caller may reuse the piece.
-    this.#rest = new Uint8Array(bytes.subarray(at));
+    this.#rest = bytes.subarray(at);
     return found;
+  }
+
+  #afterRest(piece: Uint8Array): Uint8Array {
+    const length = this.#rest.length + piece.length;
+    if (length > this.#buffer.length) this.#buffer = new Uint8Array(2 * length);
+    this.#buffer.set(this.#rest);
+    this.#buffer.set(piece, this.#rest.length);
+    return this.#buffer.subarray(0, length);
   }
 
   /** Returns the position after the next item, or undefined if it is incomplete. */

@@ -4,7 +4,7 @@
  * of requests and transactions, so the blocks depend only on the changes.
  */
 import { equalBytes, readSeqBe, writeU64be } from "@lattice/model";
-import type { Table, TableReader } from "@lattice/storage";
+import type { Range, Table, TableReader } from "@lattice/storage";
 import {
   beginChange,
   CHANGE_EXTRA_BYTES,
@@ -16,7 +16,7 @@ import {
   type Change,
 } from "./history-block.ts";
 import { KEY_VALUE_EXTRA_BYTES, writeKeyValue, type KeyValue } from "./key-value.ts";
-import { BLOCK_BYTES, BLOCK_REVISIONS_MAX } from "./limits.ts";
+import { BLOCK_BYTES, BLOCK_REVISIONS_MAX, REUSED_BLOCK_BYTES } from "./limits.ts";
 import type { Place } from "./place.ts";
 
 export interface BlockId {
@@ -29,10 +29,16 @@ export interface Block {
   readonly bytes: Uint8Array;
 }
 
+/** All histories share the block of the last `peek`, because each write starts a new history. */
+const peekBuffer = new Uint8Array(REUSED_BLOCK_BYTES);
+let peekCount = 0;
+
 export class History {
   readonly #table: TableReader;
   /** Keys that were written together are often read together. */
   #memo: Block | undefined;
+  /** Valid as long as `count` is the `peekCount`. */
+  #peeked: (BlockId & { readonly bytes: Uint8Array | undefined; readonly count: number }) | undefined;
 
   constructor(table: TableReader) {
     this.#table = table;
@@ -40,17 +46,25 @@ export class History {
 
   /** Returns undefined if the change has been removed. */
   change(place: Place): Change | undefined {
-    const block = this.block(place.blockMain, place.blockSub);
-    if (block === undefined) return undefined;
-    const at = findChange(block, place);
-    return at === undefined ? undefined : readChange(block, at, place.blockMain);
+    return changeIn(this.block(place.blockMain, place.blockSub), place);
+  }
+
+  /** Like `change`, without new memory. The result is valid until the next `peek` at any history. */
+  peek(place: Place): Change | undefined {
+    const { blockMain: main, blockSub: sub } = place;
+    const last = this.#peeked;
+    if (last?.count === peekCount && last.main === main && last.sub === sub)
+      return changeIn(last.bytes, place);
+    const count = ++peekCount;
+    this.#peeked = { main, sub, count, bytes: this.#table.get(blockKey(main, sub), peekBuffer) };
+    return changeIn(this.#peeked.bytes, place);
   }
 
   /** Starts with the block that may contain `from`. Do not continue it after a write. */
-  *blocksFrom(from: BlockId): Generator<Block> {
+  *blocksFrom(from: BlockId, reuse?: Pick<Range, "into">): Generator<Block> {
     const [first] = this.#table.range({ lte: blockKey(from.main, from.sub), reverse: true, limit: 1 });
     const start = first?.[0];
-    for (const [key, bytes] of this.#table.range(start && { gte: start }))
+    for (const [key, bytes] of this.#table.range({ ...(start && { gte: start }), ...reuse }))
       yield { id: readBlockKey(key), bytes };
   }
 
@@ -142,6 +156,10 @@ export class HistoryWriter extends History {
     this.forgetMemo();
   }
 
+  override peek(place: Place): Change | undefined {
+    return this.change(place);
+  }
+
   protected override block(main: number, sub: number): Uint8Array | undefined {
     const tail = this.#tail;
     if (tail?.id.main === main && tail.id.sub === sub) return tail.bytes.subarray(0, tail.length);
@@ -197,6 +215,11 @@ export function* changesFrom(
       }
     }
   }
+}
+
+function changeIn(block: Uint8Array | undefined, place: Place): Change | undefined {
+  const at = block && findChange(block, place);
+  return at === undefined ? undefined : readChange(block!, at, place.blockMain);
 }
 
 function blockKey(main: number, sub: number): Uint8Array {

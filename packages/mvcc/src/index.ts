@@ -12,4 +12,4 @@ export { verifyChange, type StoredChange } from "./stored-change.ts";
 export { CHANGE_BYTES_MAX, KEY_BYTES_MAX, REVISION_MAX } from "./limits.ts";
 export { MVCC_TABLES } from "./tables.ts";
 export { varintBytes, writeVarint, writeVarint64, VARINT64_BYTES_MAX } from "./varint.ts";
-export { dumpTables, TableRestore } from "./dump.ts";
+export { dumpTables, TableRestore, type DumpOptions } from "./dump.ts";

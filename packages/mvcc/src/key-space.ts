@@ -6,11 +6,13 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
-import { changesFrom, type TailMemory } from "./history.ts";
+import { changesOf } from "./history-block.ts";
+import type { TailMemory } from "./history.ts";
 import { KeyCounts } from "./key-counts.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
+import { REUSED_BLOCK_BYTES } from "./limits.ts";
 import { LongRange } from "./long-range.ts";
 import { LongRanges } from "./long-ranges.ts";
 import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from "./range.ts";
@@ -126,9 +128,14 @@ export class KeySpace {
     });
   }
 
-  /** All stored changes in order, including compacted ones that are not swept yet. Use it on a view. */
-  changes(): Iterable<StoredChange> {
-    return changesFrom(this.#readings.current().history, { main: 0, sub: 0 });
+  /**
+   * All stored changes in order, including compacted ones that are not swept yet. Each may overwrite the one
+   * before it. Use it on a view.
+   */
+  *changes(): Generator<StoredChange> {
+    const into = new Uint8Array(REUSED_BLOCK_BYTES);
+    for (const { id, bytes } of this.#readings.current().history.blocksFrom({ main: 0, sub: 0 }, { into }))
+      yield* changesOf(bytes, id.main);
   }
 
   lease(id: bigint): LeaseRow | undefined {

@@ -41,5 +41,8 @@ export const BLOCKS_PER_STEP = 100;
 /** A large range is deleted in portions, so that it does not have to fit in memory. */
 export const KEYS_PER_DELETE = 1_000;
 
+/** Long reads copy blocks up to this size into one buffer, instead of new memory for each. */
+export const REUSED_BLOCK_BYTES = 256 << 10;
+
 /** For a piece of a dump. */
 export const PIECE_BYTES_MAX = 256 << 10;

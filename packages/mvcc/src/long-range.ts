@@ -10,6 +10,10 @@ import { KEPT_BYTES_MAX } from "./limits.ts";
 import type { Place } from "./place.ts";
 import type { PlaceList } from "./place-list.ts";
 import type { Reading } from "./reading.ts";
+import { varintBytes, VarintReader, writeVarint } from "./varint.ts";
+
+/** The tag of `RangeResponse.kvs`. */
+const KVS = 0x12;
 
 export interface LongRangeOptions {
   /** Returns the current state. */
@@ -55,21 +59,31 @@ export class LongRange {
     this.fieldBytes = options.fieldBytes;
   }
 
-  /** Whether the portions were read completely or abandoned. */
+  /** Whether the key-values were read completely or abandoned. */
   get isRead(): boolean {
     return this.#isRead;
   }
 
   /**
-   * Yields encoded key-values in portions of about `bytes`, with writes possible in between. Throws
-   * `compacted` if a compaction removed more than can be kept. Call it only once.
+   * Yields the key-values as fields of a `RangeResponse`, in parts of about `bytes`, with writes possible in
+   * between. Throws `compacted` if a compaction removed more than can be kept. Call it only once.
    */
-  *portions(bytes: number): Generator<readonly Uint8Array[]> {
+  *fields(bytes: number): Generator<Uint8Array> {
     try {
-      yield* this.#portions(bytes);
+      yield* this.#fields(bytes);
     } finally {
       this.#isRead = true;
       this.#keptByPlace.clear();
+    }
+  }
+
+  /** Like `fields`, but yields the encoded key-values of each part. */
+  *portions(bytes: number): Generator<readonly Uint8Array[]> {
+    for (const part of this.fields(bytes)) {
+      const portion: Uint8Array[] = [];
+      for (const reader = new VarintReader(part, 1); reader.at < part.length; reader.at += 1)
+        portion.push(reader.take(reader.varint()));
+      yield portion;
     }
   }
 
@@ -83,28 +97,38 @@ export class LongRange {
     else this.#keptByPlace.set(nameOf(place), Uint8Array.from(keyValue));
   }
 
-  *#portions(bytes: number): Generator<readonly Uint8Array[]> {
-    let portion: Uint8Array[] = [];
-    let left = bytes;
+  *#fields(bytes: number): Generator<Uint8Array> {
+    let part: Uint8Array = EMPTY;
+    let at = 0;
     let reading: Reading | undefined;
     for (const place of this.#options.places) {
       reading ??= this.#options.open();
       const keyValue = this.#read(reading, place);
-      portion.push(keyValue);
-      left -= keyValue.length;
-      if (left > 0) continue;
-      yield portion;
-      [portion, left, reading] = [[], bytes, undefined];
+      const size = 1 + varintBytes(keyValue.length) + keyValue.length;
+      const full = at + size > part.length ? part.subarray(0, at) : undefined;
+      if (full !== undefined) [part, at] = [newPart(Math.max(bytes, size)), 0];
+      part[at] = KVS;
+      part.set(keyValue, writeVarint(part, at + 1, keyValue.length));
+      at += size;
+      if (full === undefined || full.length === 0) continue;
+      yield full;
+      reading = undefined;
     }
-    if (portion.length > 0) yield portion;
+    if (at > 0) yield part.subarray(0, at);
   }
 
+  /** The result is valid until the next read. */
   #read(reading: Reading, place: Place): Uint8Array {
-    const keyValue = reading.history.change(place)?.keyValue ?? this.#keptByPlace.get(nameOf(place));
+    const keyValue = reading.history.peek(place)?.keyValue ?? this.#keptByPlace.get(nameOf(place));
     if (keyValue === undefined) throw EtcdError.of("compacted");
     if (!this.#options.keysOnly) return keyValue;
     return encodeKeyValue({ ...decodeKeyValue(keyValue), value: EMPTY });
   }
+}
+
+/** The memory is not cleared first. */
+function newPart(bytes: number): Uint8Array {
+  return new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer);
 }
 
 function nameOf({ main, sub }: Place): string {

@@ -201,9 +201,16 @@ class RangeRead {
 
   /** Call it in the final order. */
   #take(version: Version): void {
-    if (this.#found.length < this.#limit) {
-      this.#found.add(version.place, keyValueFor(this.#reading, version, this.#request));
-    } else this.#more = true;
+    if (this.#found.length < this.#limit) this.#found.add(version.place, this.#keyValueOf(version));
+    else this.#more = true;
+  }
+
+  #keyValueOf(version: Version): Uint8Array {
+    const onlyMeasures = this.#found.held === undefined && !this.#request.keysOnly;
+    const peeked = onlyMeasures
+      ? (version.keyValue ?? this.#reading.history.peek(version.place)?.keyValue)
+      : undefined;
+    return peeked ?? keyValueFor(this.#reading, version, this.#request);
   }
 
   #isStepOver(): boolean {

@@ -19,14 +19,19 @@ export interface Range {
   readonly lte?: Uint8Array;
   readonly reverse?: boolean;
   readonly limit?: number;
+  /** As for `get`. Each row may overwrite the value of the one before it. */
+  readonly into?: Uint8Array;
 }
 
 export type Row = readonly [key: Uint8Array, value: Uint8Array];
 
 /** Reads one table. */
 export interface TableReader {
-  /** The caller must not change the value. It stays valid. */
-  get(key: Uint8Array): Uint8Array | undefined;
+  /**
+   * The caller must not change the value. It stays valid, unless it is a view of `into`: the storage may copy a
+   * value there if it fits, because new memory costs more than the read.
+   */
+  get(key: Uint8Array, into?: Uint8Array): Uint8Array | undefined;
   has(key: Uint8Array): boolean;
   /**
    * Yields rows in the order of their keys. Reads lazily, so it throws if it is continued after a write to

@@ -1,5 +1,6 @@
 /** Saves the data of a cluster to a file, and creates a new cluster from it. */
-import { open, rename, rm, type FileHandle } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { TrailingChecksum } from "@lattice/cluster/client";
 import { counted } from "@lattice/model";
@@ -45,7 +46,8 @@ async function receive(
   try {
     const end = new TrailingChecksum();
     for await (const { blob } of client.maintenance.snapshot({}, options)) {
-      await writeAll(file, blob);
+      // The command has nothing else to do, and a write in another thread costs more.
+      writeFileSync(file.fd, blob);
       end.add(blob);
       tell(end.bytes);
     }
@@ -55,10 +57,6 @@ async function receive(
   } finally {
     await file.close();
   }
-}
-
-async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
 }
 
 export async function restore(context: Context, args: CommandArguments): Promise<void> {

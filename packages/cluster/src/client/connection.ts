@@ -14,6 +14,7 @@ import {
   KEEPALIVE_TIMEOUT_MS,
   MESSAGE_BYTES_MAX,
   RECONNECT_BACKOFF_MS_MAX,
+  WINDOW_BYTES,
 } from "./limits.ts";
 
 export interface ClientTls {
@@ -67,6 +68,7 @@ export class Connection {
       "grpc.max_reconnect_backoff_ms": RECONNECT_BACKOFF_MS_MAX,
       "grpc.keepalive_time_ms": KEEPALIVE_MS,
       "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
+      "grpc-node.flow_control_window": WINDOW_BYTES,
       // Only our code knows which calls can be retried.
       "grpc.enable_retries": 0,
       // With a shared pool, the connection would stay open after this client closes.

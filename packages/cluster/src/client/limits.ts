@@ -31,3 +31,5 @@ export const LOOK_TIMEOUT_MS = 2_000;
  * to.
  */
 export const FOUND_MEMBER_COUNT_MAX = 64;
+/** Bytes that a member may send ahead. With the default of 64 KiB, long answers arrive in many small steps. */
+export const WINDOW_BYTES = 2 << 20;

@@ -14,10 +14,12 @@ export class TrailingChecksum {
 
   add(blob: Uint8Array): void {
     this.bytes += blob.length;
-    const all = Buffer.concat([this.#rest, blob]);
+    const isLong = blob.length >= CHECKSUM_BYTES;
+    if (isLong) this.#hash.update(this.#rest);
+    const all = isLong ? blob : Buffer.concat([this.#rest, blob]);
     const end = Math.max(0, all.length - CHECKSUM_BYTES);
     this.#hash.update(all.subarray(0, end));
-    this.#rest = all.subarray(end);
+    this.#rest = Buffer.from(all.subarray(end));
   }
 
   check(): void {

@@ -3,7 +3,7 @@
  * bytes: a magic of 16 bytes, then the tables sorted by name (`dumpTables`).
  */
 import { equalBytes, LatticeError, utf8 } from "@lattice/model";
-import { dumpTables, TableRestore } from "@lattice/mvcc";
+import { dumpTables, TableRestore, type DumpOptions } from "@lattice/mvcc";
 import type { Storage, TableReader } from "@lattice/storage";
 
 export const STATE_MAGIC = "lattice state 1\n";
@@ -14,9 +14,10 @@ const MAGIC = utf8(STATE_MAGIC);
 export function* encodeState(
   tables: readonly string[],
   table: (name: string) => TableReader,
+  options?: DumpOptions,
 ): Generator<Uint8Array> {
   yield MAGIC;
-  yield* dumpTables(table, tables.toSorted());
+  yield* dumpTables(table, tables.toSorted(), options);
 }
 
 /**

@@ -4,6 +4,8 @@ import { etcdserverpb, EtcdError, EtcdErrors } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import { crc32 } from "@lattice/model";
 import { NOBODY } from "@lattice/raft";
+import { STATE_TABLES } from "../machine/etcd-machine.ts";
+import { encodeState } from "../machine/state-stream.ts";
 import { wantedFormat } from "../restore/snapshot-format.ts";
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../services/etcd-version.ts";
 import type { Snapshot } from "../services/maintenance-service.ts";
@@ -73,10 +75,10 @@ export async function openSnapshot(
     const { openEtcdSnapshot } = await import("../restore/etcd-snapshot.ts");
     return await openEtcdSnapshot(machine.storage.view(), { log, signal: call.signal });
   }
-  const view = machine.view();
+  const view = machine.storage.view();
   return {
     sizeBytes: space.size.usedBytes,
-    pieces: () => view.pieces(),
-    [Symbol.asyncDispose]: () => view[Symbol.asyncDispose](),
+    pieces: () => encodeState(STATE_TABLES, (name) => view.table(name), { reusesPiece: true }),
+    [Symbol.asyncDispose]: async () => view.close(),
   };
 }

@@ -20,7 +20,7 @@ import {
   OWN_TABLES,
   SCHEDULED_COMPACTION,
 } from "./etcd-buckets.ts";
-import { ENCODED_BYTES_PER_STEP, NAMED_USERS_MAX } from "./limits.ts";
+import { MEASURED_BYTES_PER_STEP, NAMED_USERS_MAX } from "./limits.ts";
 
 export interface EtcdSnapshotOptions {
   readonly log: Log;
@@ -39,7 +39,7 @@ export async function openEtcdSnapshot(
     warnOfPasswords(table, log);
     return {
       sizeBytes: layout.bytes,
-      pieces: () => pieces(buckets, layout),
+      pieces: () => encodeBolt(buckets, layout, { reusesPiece: true }),
       [Symbol.asyncDispose]: async () => view.close(),
     };
   } catch (error) {
@@ -53,24 +53,10 @@ async function measure(buckets: readonly BucketSource[], signal: AbortSignal): P
   for (let pausedAt = 0; ;) {
     const { done, value } = steps.next();
     if (done === true) return value;
-    if (value - pausedAt < ENCODED_BYTES_PER_STEP) continue;
+    if (value - pausedAt < MEASURED_BYTES_PER_STEP) continue;
     pausedAt = value;
     await nextTurn(undefined, { signal });
   }
-}
-
-async function* pieces(buckets: readonly BucketSource[], layout: BoltLayout): AsyncGenerator<Uint8Array> {
-  const pages: Uint8Array[] = [];
-  let bytes = 0;
-  for (const page of encodeBolt(buckets, layout)) {
-    pages.push(page);
-    bytes += page.length;
-    if (bytes < ENCODED_BYTES_PER_STEP) continue;
-    yield Buffer.concat(pages.splice(0));
-    bytes = 0;
-    await nextTurn();
-  }
-  yield Buffer.concat(pages);
 }
 
 function bucketsOf(table: ReadTable): BucketSource[] {

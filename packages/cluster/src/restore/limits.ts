@@ -1,7 +1,9 @@
 /** Limits of saving and restoring snapshots. */
 
-/** Bytes of etcd's database that a member encodes before other work gets a turn: a millisecond or two. */
-export const ENCODED_BYTES_PER_STEP = 64 << 10;
+/** Bytes of etcd's database that a member measures before other work gets a turn: a millisecond or two. */
+export const MEASURED_BYTES_PER_STEP = 256 << 10;
+/** Bytes of a snapshot file that are read at once. */
+export const READ_BYTES = 512 << 10;
 /** Bytes of etcd's database that are restored in one transaction. */
 export const RESTORED_BYTES_PER_STEP = 1 << 20;
 /** Users that a warning names. */

@@ -3,11 +3,11 @@
  * file is read twice, first for the checksum and then for the state.
  */
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
 import { isBoltFile } from "@lattice/bbolt";
 import { LatticeError, utf8, equalBytes } from "@lattice/model";
 import { STATE_MAGIC } from "../machine/state-stream.ts";
+import { READ_BYTES } from "./limits.ts";
 import type { SnapshotFormat } from "./snapshot-format.ts";
 
 const SECTOR_BYTES = 512;
@@ -50,12 +50,19 @@ export async function openSnapshotFile(
   return { path, format, bytes, checksum: checksum.toString("hex") };
 }
 
-/** Includes the padding. */
+/** Includes the padding. Each piece overwrites the one before it. */
 export async function* contentOf({
   path,
   bytes,
 }: Pick<SnapshotFile, "path" | "bytes">): AsyncGenerator<Uint8Array> {
-  for await (const piece of createReadStream(path, { end: bytes - 1 })) yield piece as Buffer;
+  await using file = await opened(path);
+  const buffer = Buffer.allocUnsafe(READ_BYTES);
+  for (let at = 0; at < bytes;) {
+    const { bytesRead } = await file.read(buffer, 0, Math.min(READ_BYTES, bytes - at), at);
+    if (bytesRead === 0) throw new LatticeError("corrupt", `${path} became shorter while it was read`);
+    at += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
 }
 
 function formatOf(head: Buffer): SnapshotFormat | undefined {

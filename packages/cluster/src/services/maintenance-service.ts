@@ -1,11 +1,13 @@
 /** etcd's Maintenance service: status, alarms, hashes, snapshots, and transfer of leadership. */
 import { createHash } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { CallContext, Method, StreamCall } from "@lattice/grpc-front";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import { SNAPSHOT_PIECE_BYTES } from "../limits.ts";
 import { RequestKind } from "../machine/request.ts";
+import { encodeSnapshotResponse } from "../wire/snapshot-response.ts";
 import type { MemberPort, ServiceMethods } from "./member-port.ts";
 import { refuseDowngrade } from "./refuse-downgrade.ts";
 import { asGrpcError, unaryMethod } from "./unary-method.ts";
@@ -33,7 +35,8 @@ export interface MaintenanceServiceOptions {
 export interface Snapshot extends AsyncDisposable {
   /** Approximate size, for the progress display of clients. */
   readonly sizeBytes: number;
-  pieces(): AsyncIterable<Uint8Array>;
+  /** Each piece takes one short step, and may overwrite the one before it. */
+  pieces(): Iterable<Uint8Array>;
 }
 
 const { AlarmRequest_AlarmAction: Action } = etcdserverpb;
@@ -110,7 +113,10 @@ async function sendSnapshot(
     await gate.admitAdministrator(call);
     await using snapshot = await openSnapshot(call);
     const sender = new SnapshotSender(member, call, snapshot.sizeBytes);
-    for await (const piece of snapshot.pieces()) await sender.send(piece);
+    for (const piece of snapshot.pieces()) {
+      await sender.send(piece);
+      await nextTurn();
+    }
     await sender.end();
   } catch (error) {
     throw asGrpcError(error);
@@ -149,8 +155,9 @@ class SnapshotSender {
     if (this.#call.signal.aborted) throw EtcdError.of("requestCancelled");
     this.#sentBytes += blob.length;
     const header = this.#member.header();
-    const message = { header, remainingBytes: BigInt(remaining), blob, version: "" };
-    const hasRoom = this.#call.send(etcdserverpb.SnapshotResponse.toBinary(message));
+    const hasRoom = this.#call.send(
+      encodeSnapshotResponse({ header, remainingBytes: BigInt(remaining), blob }),
+    );
     if (!hasRoom) await this.#call.drained();
   }
 }

@@ -36,12 +36,9 @@ export function* encodeLongRangeResponse(
   range: LongRange,
   partBytes: number,
 ): Generator<Uint8Array> {
-  let start = header;
-  for (const keyValues of range.portions(partBytes)) {
-    yield joined(start, keyValues, NOTHING);
-    start = NOTHING;
-  }
-  yield joined(start, [], endOf(range));
+  yield header;
+  yield* range.fields(partBytes);
+  yield endOf(range);
 }
 
 function joined(start: Uint8Array, keyValues: readonly Uint8Array[], end: Uint8Array): Uint8Array {
