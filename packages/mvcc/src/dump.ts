@@ -101,10 +101,10 @@ interface Rows {
  * storage.
  */
 export class TableRestore {
-  readonly #storage: Storage;
+  readonly #storage: Pick<Storage, "transaction">;
   readonly #parser = new DumpParser();
 
-  constructor(storage: Storage) {
+  constructor(storage: Pick<Storage, "transaction">) {
     this.#storage = storage;
   }
 

@@ -38,6 +38,11 @@ export function stateFiles(directory: string): string[] {
   return names.map((name) => stateFile(directory, name));
 }
 
+/** Where a new member has its state. */
+export function firstStateFile(directory: string): string {
+  return stateFile(directory, "1");
+}
+
 function stateFile(directory: string, name: string): string {
   return join(directory, name, "state.db");
 }

@@ -29,7 +29,7 @@ export class StateReader {
   /** The bytes of the magic so far. Undefined once it is complete. */
   #magic: Uint8Array | undefined = new Uint8Array();
 
-  constructor(storage: Storage) {
+  constructor(storage: Pick<Storage, "transaction">) {
     this.#restore = new TableRestore(storage);
   }
 

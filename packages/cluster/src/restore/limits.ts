@@ -6,6 +6,10 @@ export const MEASURED_BYTES_PER_STEP = 256 << 10;
 export const READ_BYTES = 512 << 10;
 /** Bytes of etcd's database that are restored in one transaction. */
 export const RESTORED_BYTES_PER_STEP = 1 << 20;
+/** The same for its history. Keys come in any order there, and each transaction writes all the pages that they touch. */
+export const REPLAYED_BYTES_PER_STEP = 16 << 20;
+/** Keeps the number of tiny rows in a step bounded. */
+export const ITEM_OVERHEAD_BYTES = 64;
 /** Users that a warning names. */
 export const NAMED_USERS_MAX = 10;
 /** Bytes of a key that an error shows. */

@@ -1,28 +1,21 @@
 /** Fills an empty state from etcd's database. */
 import { LatticeError } from "@lattice/model";
 import { keyOf, KeySpace, type KeySpaceWriter, type StoredChange } from "@lattice/mvcc";
-import type { CheckpointedStorage } from "@lattice/storage";
+import type { LmdbLoader } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../auth/auth-rows.ts";
-import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
 import type { EtcdDatabase, OwnRow } from "./etcd-database.ts";
-import { RESTORED_BYTES_PER_STEP } from "./limits.ts";
+import { ITEM_OVERHEAD_BYTES, REPLAYED_BYTES_PER_STEP, RESTORED_BYTES_PER_STEP } from "./limits.ts";
 import { portions } from "./portions.ts";
 import { keyText } from "./unfit-change.ts";
 
-export async function loadEtcdDatabase(
+export function loadEtcdDatabase(
   database: EtcdDatabase,
-  { storage, quotaBytes }: { readonly storage: CheckpointedStorage; readonly quotaBytes: number },
-): Promise<void> {
-  for (const changes of portions(
-    database.changes(),
-    ({ keyValue }) => keyValue.length,
-    RESTORED_BYTES_PER_STEP,
-  )) {
-    writeKeys(storage, (keys) => changes.forEach((change) => keys.replay(change)));
-    const mayExceed = storage.size().used + storage.bytesPending() > quotaBytes;
-    await (mayExceed ? storage.checkpoint() : checkpointIfDue(storage));
-    if (storage.size().used > quotaBytes) throw overQuota(changes.at(-1)!, quotaBytes);
-  }
+  { storage, quotaBytes }: { readonly storage: LmdbLoader; readonly quotaBytes: number },
+): void {
+  const changes = database.changes();
+  const bytesMax = Math.min(REPLAYED_BYTES_PER_STEP, Math.max(RESTORED_BYTES_PER_STEP, quotaBytes / 64));
+  for (let last; (last = writeKeys(storage, (keys) => replaySome(keys, changes, bytesMax)));)
+    if (storage.size().used > quotaBytes) throw overQuota(last, quotaBytes);
   writeKeys(storage, (keys) => {
     keys.skipTo(database.revision);
     if (database.compactRevision >= 0) keys.compact({ revision: BigInt(database.compactRevision) });
@@ -32,18 +25,31 @@ export async function loadEtcdDatabase(
       for (const { id, ttlSeconds } of leases) keys.grantLease({ id, ttl: BigInt(ttlSeconds) });
       keys.checkpointLeases(leases);
     });
-    await checkpointIfDue(storage);
   }
-  await loadRows(database, storage);
-  await storage.checkpoint();
+  loadRows(database, storage);
 }
 
-export function writeKeys(storage: CheckpointedStorage, body: (keys: KeySpaceWriter) => void): void {
+/** Returns the last change that it stored, or undefined if none was left. */
+function replaySome(
+  keys: KeySpaceWriter,
+  changes: Iterator<StoredChange>,
+  bytesMax: number,
+): StoredChange | undefined {
+  let last: StoredChange | undefined;
+  for (let bytes = 0; bytes < bytesMax; bytes += ITEM_OVERHEAD_BYTES + last.keyValue.length) {
+    const next = changes.next();
+    if (next.done === true) break;
+    keys.replay((last = next.value));
+  }
+  return last;
+}
+
+export function writeKeys<T>(storage: LmdbLoader, body: (keys: KeySpaceWriter) => T): T {
   const keys = new KeySpace((name) => storage.table(name));
-  storage.transaction((table) => keys.write(table, body));
+  return storage.transaction((table) => keys.write(table, body));
 }
 
-async function loadRows(database: EtcdDatabase, storage: CheckpointedStorage): Promise<void> {
+function loadRows(database: EtcdDatabase, storage: LmdbLoader): void {
   storage.transaction((table) => {
     writeEnabled(table, database.isAuthEnabled);
     writeRevision(table, database.authRevision);
@@ -51,7 +57,6 @@ async function loadRows(database: EtcdDatabase, storage: CheckpointedStorage): P
   const bytesOf = ({ key, value }: OwnRow): number => key.length + value.length;
   for (const rows of portions(plainRows(database), bytesOf, RESTORED_BYTES_PER_STEP)) {
     storage.transaction((table) => rows.forEach((row) => table(row.table).put(row.key, row.value)));
-    await checkpointIfDue(storage);
   }
 }
 
@@ -59,10 +64,6 @@ function* plainRows(database: EtcdDatabase): Generator<OwnRow> {
   for (const [key, value] of database.roles()) yield { table: ROLE_TABLE, key, value };
   for (const [key, value] of database.users()) yield { table: USER_TABLE, key, value };
   yield* database.ownRows();
-}
-
-async function checkpointIfDue(storage: CheckpointedStorage): Promise<void> {
-  if (storage.bytesPending() > STATE_STAGED_BYTES_MAX) await storage.checkpoint();
 }
 
 function overQuota({ keyValue, main }: StoredChange, quotaBytes: number): LatticeError {

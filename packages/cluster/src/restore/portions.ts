@@ -1,3 +1,5 @@
+import { ITEM_OVERHEAD_BYTES } from "./limits.ts";
+
 /** Groups items into portions of at most `bytesMax`. A larger item is a portion of its own. */
 export function* portions<T>(
   items: Iterable<T>,
@@ -17,6 +19,3 @@ export function* portions<T>(
   }
   if (portion.length > 0) yield portion;
 }
-
-/** Keeps the number of tiny items in a portion bounded. */
-const ITEM_OVERHEAD_BYTES = 64;

@@ -12,19 +12,14 @@ import { LatticeError, u64be } from "@lattice/model";
 import { KeySpace } from "@lattice/mvcc";
 import { logIndex, NOBODY, term, type EntryId, type MemberId, type Membership } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
-import {
-  makeDirectory,
-  openLmdbStorage,
-  type CheckpointedStorage,
-  type Table,
-  type TableReader,
-} from "@lattice/storage";
+import { LmdbLoader, makeDirectory, type Table, type TableReader } from "@lattice/storage";
 import { QUOTA_BYTES_DEFAULT } from "../limits.ts";
 import { ALARMS_TABLE } from "../machine/alarm-rows.ts";
 import { STATE_TABLES } from "../machine/etcd-machine.ts";
 import { encodeMember, MEMBERS_TABLE, type MemberRow } from "../machine/member-rows.ts";
 import { META_TABLE, readApplied, writeApplied, writeMembership } from "../machine/meta-rows.ts";
-import { StateDirectory } from "../machine/state-directory.ts";
+import { firstStateFile } from "../machine/state-directory.ts";
+import { StateReader } from "../machine/state-stream.ts";
 import { LATEST_VERSION, readVersion } from "../machine/version-row.ts";
 import { firstMembers, isLockFile, lockDirectory } from "../member/claim-directory.ts";
 import { writeMemberFile } from "../member/member-file.ts";
@@ -149,23 +144,14 @@ interface WrittenState {
 
 async function writeState(path: string, state: NewState): Promise<WrittenState> {
   const { snapshot, rows, membership, bumpRevision = 0, quotaBytes = QUOTA_BYTES_DEFAULT } = state;
-  const open = (file: string) =>
-    openLmdbStorage({ path: file, tables: STATE_TABLES, durability: "checkpoint", checksums: true });
-  const directory = new StateDirectory({
-    directory: path,
-    tables: STATE_TABLES,
-    open,
-    prepare: async () => {},
-  });
+  await using storage = new LmdbLoader({ path: firstStateFile(path), tables: STATE_TABLES });
   if (snapshot.format === "lattice") {
-    // A temporary id. The transaction below replaces it.
-    await directory.stage({ index: logIndex(INDEX_MIN), term: FIRST_TERM }, contentOf(snapshot));
-    directory.adopt();
-  }
-  await using storage = directory.openCurrent();
-  if (snapshot.format === "etcd") {
+    const reader = new StateReader(storage);
+    for await (const piece of contentOf(snapshot)) reader.add(piece);
+    reader.end();
+  } else {
     using database = new EtcdDatabase(snapshot.path);
-    await loadEtcdDatabase(database, { storage, quotaBytes });
+    loadEtcdDatabase(database, { storage, quotaBytes });
   }
   requireVersion(storage.table(STORES_TABLE));
   if (bumpRevision > 0) bump(storage, bumpRevision);
@@ -177,11 +163,11 @@ async function writeState(path: string, state: NewState): Promise<WrittenState> 
     writeMembership(table(META_TABLE), membership);
     writeApplied(table(META_TABLE), id);
   });
-  await storage.checkpoint();
+  storage.finish();
   return { id, revision: new KeySpace((name) => storage.table(name)).revision };
 }
 
-function bump(storage: CheckpointedStorage, amount: number): void {
+function bump(storage: LmdbLoader, amount: number): void {
   writeKeys(storage, (keys) => {
     const revision = keys.revision + amount;
     if (!Number.isInteger(revision) || revision > BUMPED_REVISION_MAX)

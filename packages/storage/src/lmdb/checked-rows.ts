@@ -6,8 +6,10 @@
  * Every read asks both. They share no page, so damage to a value, a key or a page makes them disagree, also about a row
  * that seems to be missing.
  */
-import { crc32, equalBytes } from "@lattice/model";
+import { equalBytes } from "@lattice/model";
 import { mismatch } from "./fault.ts";
+import { rowChecksum } from "./row-checksum.ts";
+import { copyOf, type RowCursor } from "./row-cursor.ts";
 import type { LmdbRow, PlainRows, Reading, Rows, Span } from "./rows.ts";
 
 export const SUMS_PREFIX = "@sums/";
@@ -27,8 +29,8 @@ export class CheckedRows implements Rows {
     this.#sums = sums;
   }
 
-  get(key: Uint8Array, reading?: Reading): Uint8Array | undefined {
-    const value = this.#rows.get(key, reading);
+  get(key: Uint8Array, reading?: Reading, into?: Uint8Array): Uint8Array | undefined {
+    const value = this.#rows.get(key, reading, into);
     const sum = this.#sums.peek(key, reading);
     if (value === undefined ? sum !== undefined : sum === undefined || !isSumOf(sum, value)) throw mismatch();
     return value;
@@ -40,16 +42,21 @@ export class CheckedRows implements Rows {
     return isPresent;
   }
 
-  *scan(span: Span, reading?: Reading): Generator<LmdbRow, void> {
-    const sums = this.#sums.scan(span, reading);
+  *scan(span: Span, reading?: Reading, into?: Uint8Array): Generator<LmdbRow, void> {
+    const rows = this.#rows.cursor(span, reading);
+    let sums: RowCursor | undefined;
     try {
-      for (const row of this.#rows.scan(span, reading)) {
-        if (!isMatch(row, sums.next().value ?? undefined)) throw mismatch();
-        yield row;
+      sums = this.#sums.cursor(span, reading);
+      while (rows.next()) {
+        const { key } = rows;
+        const value = copyOf(rows.value, into);
+        if (!sums.next(key) || sums.key !== key || !isSumOf(sums.value, value)) throw mismatch();
+        yield { key, value };
       }
-      if (sums.next().done !== true) throw mismatch();
+      if (sums.next()) throw mismatch();
     } finally {
-      sums.return();
+      sums?.close();
+      rows.close();
     }
   }
 
@@ -63,6 +70,12 @@ export class CheckedRows implements Rows {
     this.grownBytes += key.length + value.length - this.#bytesOf(key);
     this.#rows.put(key, value);
     this.#sums.put(key, sumOf(value));
+  }
+
+  append(key: Uint8Array, value: Uint8Array): void {
+    this.grownBytes += key.length + value.length;
+    this.#rows.append(key, value);
+    this.#sums.append(key, sumOf(value));
   }
 
   remove(key: Uint8Array): void {
@@ -79,7 +92,7 @@ export class CheckedRows implements Rows {
 
 /** Returns a view that the next call overwrites. */
 export function sumOf(value: Uint8Array): Uint8Array {
-  scratchView.setUint32(0, crc32(value), true);
+  scratchView.setUint32(0, rowChecksum(value), true);
   scratchView.setUint32(4, value.length, true);
   return scratch;
 }
@@ -90,7 +103,9 @@ export function isMatch(row: LmdbRow, sum: LmdbRow | undefined): boolean {
 }
 
 function isSumOf(sum: Uint8Array, value: Uint8Array): boolean {
-  return sum.length === SUM_BYTES && readU32(sum, 4) === value.length && readU32(sum, 0) === crc32(value);
+  return (
+    sum.length === SUM_BYTES && readU32(sum, 4) === value.length && readU32(sum, 0) === rowChecksum(value)
+  );
 }
 
 function readU32(bytes: Uint8Array, at: number): number {

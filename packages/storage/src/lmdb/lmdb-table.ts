@@ -68,8 +68,8 @@ export class LmdbTable {
     this.#reading = options.transaction ? { transaction: options.transaction } : CURRENT;
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    if (key.length <= KEY_PART_BYTES) return this.#rows.get(key, this.#reading);
+  get(key: Uint8Array, into?: Uint8Array): Uint8Array | undefined {
+    if (key.length <= KEY_PART_BYTES) return this.#rows.get(key, this.#reading, into);
     return this.#continued.get(this.#lastPart(key), this.#reading);
   }
 
@@ -81,6 +81,12 @@ export class LmdbTable {
   /** Requires a write transaction. */
   put(key: Uint8Array, value: Uint8Array): void {
     if (key.length <= KEY_PART_BYTES) this.#rows.put(key, value);
+    else this.#putLong(key, value);
+  }
+
+  /** Like `put`, for a key that is greater than all others. */
+  append(key: Uint8Array, value: Uint8Array): void {
+    if (key.length <= KEY_PART_BYTES) this.#rows.append(key, value);
     else this.#putLong(key, value);
   }
 
@@ -99,11 +105,12 @@ export class LmdbTable {
   *range(range: Range): Generator<LmdbRow> {
     const lower = range.gte ?? range.gt;
     const upper = range.lte ?? range.lt;
-    const walk = this.#walk(this.#level(NOTHING), {
+    const span = {
       lower: lower && { key: lower, included: range.gt === undefined },
       upper: upper && { key: upper, included: range.lt === undefined },
       reverse: range.reverse === true,
-    });
+    };
+    const walk = this.#walk(this.#level(NOTHING), span, range.into);
     this.#options.ranges.add(walk);
     try {
       yield* walk;
@@ -190,7 +197,7 @@ export class LmdbTable {
     return first.done === true;
   }
 
-  *#walk(level: Level, span: Span): Generator<LmdbRow> {
+  *#walk(level: Level, span: Span, into?: Uint8Array): Generator<LmdbRow> {
     const { id, path } = level;
     const lower = span.lower && cutBound(span.lower);
     const upper = span.upper && cutBound(span.upper);
@@ -199,7 +206,7 @@ export class LmdbTable {
       upper: upper ? { key: concatBytes(id, upper.key), included: upper.included } : endOf(id),
       reverse: span.reverse,
     };
-    for (const row of level.rows.scan(within, this.#reading)) {
+    for (const row of level.rows.scan(within, this.#reading, into)) {
       const isMark = row.key.length > id.length + KEY_PART_BYTES;
       if (!isMark && id.length === 0) yield row;
       else if (!isMark) yield { key: concatBytes(path, row.key.subarray(id.length)), value: row.value };

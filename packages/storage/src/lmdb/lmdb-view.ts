@@ -85,8 +85,8 @@ class ViewTable implements TableReader {
     this.#count = options.table.count();
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    return this.#read(key, () => this.#rows.get(key));
+  get(key: Uint8Array, into?: Uint8Array): Uint8Array | undefined {
+    return this.#read(key, () => this.#rows.get(key, into));
   }
 
   has(key: Uint8Array): boolean {

@@ -10,6 +10,7 @@ import { copyBytes } from "@lattice/model";
 import type { Range } from "../storage.ts";
 import { ChangeBuffer, NONE } from "./change-buffer.ts";
 import type { JournalRow } from "./journal-frame.ts";
+import { copyOf } from "./row-cursor.ts";
 
 /** The fixed cost of a key besides its bytes, because a merge takes time for each. */
 const KEY_COST_BYTES = 80;
@@ -56,9 +57,9 @@ export class Memtable {
   }
 
   /** Returns a copy, or undefined for a deletion. */
-  valueAt(place: number): Uint8Array | undefined {
+  valueAt(place: number, into?: Uint8Array): Uint8Array | undefined {
     const value = this.changes.value(place);
-    return value && copyBytes(value);
+    return value && copyOf(value, into);
   }
 
   set(key: Uint8Array, value: Uint8Array | undefined): void {

@@ -62,14 +62,14 @@ export class OverlayTable implements Table {
     return this.#changes;
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
+  get(key: Uint8Array, into?: Uint8Array): Uint8Array | undefined {
     this.#transactor.assertReadable();
     const written = this.#written.find(key);
-    if (written !== NONE) return this.#written.valueAt(written);
+    if (written !== NONE) return this.#written.valueAt(written, into);
     const frozen = this.#frozen?.find(key) ?? NONE;
-    if (frozen !== NONE) return this.#frozen!.valueAt(frozen);
+    if (frozen !== NONE) return this.#frozen!.valueAt(frozen, into);
     try {
-      return this.#stored.get(key);
+      return this.#stored.get(key, into);
     } catch (error) {
       throw this.#fault(error, key);
     }

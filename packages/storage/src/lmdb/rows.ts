@@ -1,6 +1,6 @@
 /** One database of an LMDB file: keys of up to 1,978 bytes, in order. */
-import { compareBytes, copyBytes } from "@lattice/model";
 import type { Database, RootDatabase, Transaction } from "lmdb";
+import { copyOf, ROW_OPTIONS, RowCursor } from "./row-cursor.ts";
 
 export type Root = RootDatabase<Uint8Array, Uint8Array>;
 
@@ -25,14 +25,16 @@ export interface Reading {
   readonly transaction?: Transaction;
 }
 
-/** It must only be written in `transactionSync`. */
+/** It must only be written in `transactionSync`. See `TableReader.get` for `into`. */
 export interface Rows {
-  get(key: Uint8Array, reading?: Reading): Uint8Array | undefined;
+  get(key: Uint8Array, reading?: Reading, into?: Uint8Array): Uint8Array | undefined;
   has(key: Uint8Array, reading?: Reading): boolean;
-  scan(span: Span, reading?: Reading): Generator<LmdbRow, void>;
+  scan(span: Span, reading?: Reading, into?: Uint8Array): Generator<LmdbRow, void>;
   /** The latest rows, whatever transaction is open. */
   count(): number;
   put(key: Uint8Array, value: Uint8Array): void;
+  /** The key must be greater than all others. This fills pages completely. */
+  append(key: Uint8Array, value: Uint8Array): void;
   remove(key: Uint8Array): void;
 }
 
@@ -51,27 +53,17 @@ interface Binding extends Database<Uint8Array, Uint8Array> {
 
 export const EVERYTHING: Span = { lower: undefined, upper: undefined, reverse: false };
 
-/** The encoder makes ranges yield plain arrays. The binding would allocate a Buffer for each value, whose `slice` does not copy. */
-const OPTIONS = {
-  encoding: "binary",
-  keyEncoding: "binary",
-  encoder: { encode: (value: Uint8Array): Uint8Array => value, decode: copyOf },
-} as const;
-
-/** Up to this size, a loop is faster than a native copy. */
-const LOOP_BYTES = 64;
-
 export class PlainRows implements Rows {
   readonly #database: Binding;
 
   /** Creates the database if it does not exist. */
   constructor(root: Root, name: string) {
-    this.#database = root.openDB<Uint8Array, Uint8Array>({ name, ...OPTIONS });
+    this.#database = root.openDB<Uint8Array, Uint8Array>({ name, ...ROW_OPTIONS });
   }
 
-  get(key: Uint8Array, reading?: Reading): Uint8Array | undefined {
+  get(key: Uint8Array, reading?: Reading, into?: Uint8Array): Uint8Array | undefined {
     const shared = this.peek(key, reading);
-    return shared && copyOf(shared);
+    return shared && copyOf(shared, into);
   }
 
   /** Returns a view of a buffer that the next read overwrites. */
@@ -83,28 +75,17 @@ export class PlainRows implements Rows {
     return this.peek(key, reading) !== undefined;
   }
 
-  /** Missing bounds are passed as `undefined`. If they were omitted, the binding would use the key 00 as a bound, and exclude it in reverse. */
-  *scan(span: Span, reading?: Reading): Generator<LmdbRow, void> {
-    const from = span.reverse ? span.upper : span.lower;
-    const to = span.reverse ? span.lower : span.upper;
-    if (span.upper?.key.length === 0) return;
-    const cursor = this.#database
-      .getRange({
-        start: orNone(from),
-        end: orNone(to),
-        inclusiveEnd: to?.included === true,
-        reverse: span.reverse,
-        ...reading,
-      })
-      [Symbol.iterator]();
+  *scan(span: Span, reading?: Reading, into?: Uint8Array): Generator<LmdbRow, void> {
+    const cursor = this.cursor(span, reading);
     try {
-      let at = cursor.next();
-      if (!at.done && from && !from.included && compareBytes(at.value.key, from.key) === 0)
-        at = cursor.next();
-      for (; !at.done; at = cursor.next()) yield { key: copyOf(at.value.key), value: at.value.value };
+      while (cursor.next()) yield { key: cursor.key, value: copyOf(cursor.value, into) };
     } finally {
-      cursor.return?.();
+      cursor.close();
     }
+  }
+
+  cursor(span: Span, reading?: Reading): RowCursor {
+    return new RowCursor(this.#database, span, reading);
   }
 
   count(): number {
@@ -119,7 +100,6 @@ export class PlainRows implements Rows {
     this.#database.putSync(key, value);
   }
 
-  /** The key must be greater than all others. This fills pages completely. */
   append(key: Uint8Array, value: Uint8Array): void {
     this.#database.putSync(key, value, { append: true });
   }
@@ -139,17 +119,4 @@ export class PlainRows implements Rows {
 
 export function pagesOf({ treeBranchPageCount, treeLeafPageCount, overflowPages }: TreeStats): number {
   return treeBranchPageCount + treeLeafPageCount + overflowPages;
-}
-
-function orNone(bound: Bound | undefined): Uint8Array | undefined {
-  return bound && bound.key.length > 0 ? bound.key : undefined;
-}
-
-/** Copies a value by its `length`, which the binding overrides and the copy constructor would ignore. */
-function copyOf(shared: Uint8Array): Uint8Array {
-  const { length } = shared;
-  if (length > LOOP_BYTES) return copyBytes(new Uint8Array(shared.buffer, shared.byteOffset, length));
-  const copy = new Uint8Array(length);
-  for (let at = 0; at < length; at++) copy[at] = shared[at]!;
-  return copy;
 }
