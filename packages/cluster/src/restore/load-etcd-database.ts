@@ -3,6 +3,7 @@ import { LatticeError } from "@lattice/model";
 import { keyOf, KeySpace, type KeySpaceWriter, type StoredChange } from "@lattice/mvcc";
 import type { LmdbLoader } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../auth/auth-rows.ts";
+import { countedBytesOf } from "../machine/counted-bytes.ts";
 import type { EtcdDatabase, OwnRow } from "./etcd-database.ts";
 import { ITEM_OVERHEAD_BYTES, REPLAYED_BYTES_PER_STEP, RESTORED_BYTES_PER_STEP } from "./limits.ts";
 import { portions } from "./portions.ts";
@@ -15,7 +16,7 @@ export function loadEtcdDatabase(
   const changes = database.changes();
   const bytesMax = Math.min(REPLAYED_BYTES_PER_STEP, Math.max(RESTORED_BYTES_PER_STEP, quotaBytes / 64));
   for (let last; (last = writeKeys(storage, (keys) => replaySome(keys, changes, bytesMax)));)
-    if (storage.size().used > quotaBytes) throw overQuota(last, quotaBytes);
+    if (countedBytesOf(storage.size()) > quotaBytes) throw overQuota(last, quotaBytes);
   writeKeys(storage, (keys) => {
     keys.skipTo(database.revision);
     if (database.compactRevision >= 0) keys.compact({ revision: BigInt(database.compactRevision) });
@@ -35,6 +36,7 @@ function replaySome(
   changes: Iterator<StoredChange>,
   bytesMax: number,
 ): StoredChange | undefined {
+  keys.packBlocks();
   let last: StoredChange | undefined;
   for (let bytes = 0; bytes < bytesMax; bytes += ITEM_OVERHEAD_BYTES + last.keyValue.length) {
     const next = changes.next();
