@@ -80,14 +80,13 @@ export class KeyCounts {
     return { count: count + scanned.count, rest: next && rangeOf({ start: next, end }) };
   }
 
-  /** Runs `write`, which must report what it does to the keys with `add` and `forget`. */
-  follow<T>(write: () => T): T {
-    if (this.#sections.length === 1) return write();
-    this.#forgetIfStale();
-    this.#seen = undefined;
-    const result = write();
-    this.#see();
-    return result;
+  /** Until `afterWrite`, the writer must report what it does to the keys with `add` and `forget`. */
+  beforeWrite(): void {
+    if (this.#sections.length > 1) this.#forgetIfStale();
+  }
+
+  afterWrite(): void {
+    if (this.#sections.length > 1) this.#see();
   }
 
   /** A key was created (1) or deleted (-1) at this revision. */

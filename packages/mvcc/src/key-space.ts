@@ -66,11 +66,9 @@ export class KeySpace {
       tailMemory: this.#tailMemory,
       counts: this.#counts,
     });
-    return this.#counts.follow(() => {
-      const result = body(writer);
-      writer.end();
-      return result;
-    });
+    const result = body(writer);
+    writer.end();
+    return result;
   }
 
   range(request: etcdserverpb.RangeRequest): etcdserverpb.RangeResponse | EtcdError {

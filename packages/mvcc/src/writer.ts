@@ -64,6 +64,7 @@ export class KeySpaceWriter {
   /** Only for `KeySpace`, which also calls `end`. */
   constructor(tables: WritableTables, options: WriterOptions) {
     this.#options = options;
+    options.counts.beforeWrite();
     this.#tables = tables;
     this.#stateTable = tables(STATE_TABLE);
     this.#keys = tables(KEYS_TABLE);
@@ -94,6 +95,7 @@ export class KeySpaceWriter {
 
   /** Writes what is buffered. */
   end(): void {
+    this.#options.counts.afterWrite();
     this.#history.settle();
     const { main: tailMain, sub: tailSub } = this.#history.tailId;
     writeState(this.#stateTable, { ...this.#state, revision: this.#revision, tailMain, tailSub });
