@@ -19,6 +19,9 @@ const V8_FLAGS = [
   // collection, which doubles the 99th percentile.
   "--min-semi-space-size=8",
   "--minor-gc-task-trigger=98",
+  // V8 collects young objects when their buffers reach a multiple of this size. Otherwise long answers would cause full
+  // collections.
+  "--scavenger-max-new-space-capacity-mb=8",
   // Only a full collection frees the entries of a compacted log. V8 would let four times the heap pile up first.
   "--heap-growing-percent=80",
   // Objects of a batch would be taken for long-lived ones.

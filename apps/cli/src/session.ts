@@ -41,6 +41,7 @@ export interface SessionOptions {
   readonly unread: AbortSignal;
   /** The value of `--store` or LATTICE_STORE. */
   readonly store: string | undefined;
+  readonly keepHeapSmall?: World["keepHeapSmall"] | undefined;
   readonly files: StateFiles;
   readonly connect: () => Promise<LatticeClient>;
   readonly reflect: (descriptors: Uint8Array) => Promise<Reflection>;

@@ -16,7 +16,7 @@ export interface World {
   readonly unread: AbortSignal;
   /** From now on, errors when writing output are ignored. */
   outliveReader(): void;
-  /** Tunes the garbage collector for a node that has started, if the process is its own. */
+  /** Tunes the garbage collector for a node that has started or a long download, if the process is its own. */
   readonly keepHeapSmall?: () => void;
   readonly node: NodeAccess;
   /** Returns a function that removes the handler. */

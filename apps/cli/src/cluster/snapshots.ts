@@ -15,9 +15,7 @@ export function save(context: Context, args: CommandArguments): Promise<void> {
   return withCluster(context, args, async (call) => {
     const part = `${path}.part`;
     try {
-      const bytes = await receive(call, part, (size) =>
-        context.progress(`cluster snapshot save: ${counted(size, "byte")}`),
-      );
+      const bytes = await receive(context, call, part);
       await rename(part, path);
       syncDirectory(dirname(path));
       if (context.output.json) context.output.document({ file: path, size: bytes });
@@ -38,18 +36,20 @@ async function warnIfLeaderless({ output }: Context, { client, options }: Cluste
 }
 
 async function receive(
+  { session, progress }: Context,
   { client, options }: ClusterCall,
   path: string,
-  tell: (size: number) => void,
 ): Promise<number> {
   const file = await open(path, "w", 0o600);
   try {
     const end = new TrailingChecksum();
     for await (const { blob } of client.maintenance.snapshot({}, options)) {
+      // Each message is garbage at once. By now all code is loaded.
+      if (end.bytes === 0) session.options.keepHeapSmall?.();
       // The command has nothing else to do, and a write in another thread costs more.
       writeFileSync(file.fd, blob);
       end.add(blob);
-      tell(end.bytes);
+      progress(`cluster snapshot save: ${counted(end.bytes, "byte")}`);
     }
     end.check();
     await file.sync();

@@ -31,6 +31,7 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
       ? new ReplConsole(world, invocation.color)
       : streamConsole(world, invocation.color);
   const session = new Session({
+    keepHeapSmall: world.keepHeapSmall,
     mode: invocation.mode,
     console,
     json: invocation.json,
