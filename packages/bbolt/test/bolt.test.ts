@@ -66,6 +66,24 @@ it("rows are read as they were written, at any page size", () => {
   );
 });
 
+it("values and pieces may be overwritten by the next, and the file is the same", () => {
+  const rows = numbered(Array.from({ length: 500 }, (_, at) => (at * 37) % 3_000));
+  const shared = Buffer.alloc(3_000);
+  const lent = () =>
+    rows.values().map(([key, value]): Row => [key, shared.subarray(0, Buffer.from(value).copy(shared))]);
+  const buckets = [
+    { name: "rows", rows: lent },
+    { name: "empty", rows: () => [] },
+  ];
+  const steps = measureBolt(buckets, PAGE);
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  const copies = Array.from(encodeBolt(buckets, step.value, { reusesPiece: true }), (piece) =>
+    Buffer.from(piece),
+  );
+  expect(Buffer.concat(copies).equals(encode(rows))).toBe(true);
+});
+
 it("every branch has at least two children", () => {
   for (let count = 1; count < 70; count++) {
     const bytes = encode(numbered(Array<number>(count).fill(350), 100));
