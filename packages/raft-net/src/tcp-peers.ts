@@ -22,6 +22,7 @@ import type {
   PeerNetwork,
   RefusedBecause,
 } from "./peer-network.ts";
+import { PeerTraffic } from "./peer-traffic.ts";
 import { createTlsServer, type PeerCredentials } from "./tls.ts";
 
 export interface TcpPeersOptions {
@@ -32,6 +33,10 @@ export interface TcpPeersOptions {
   /** Required to listen with TLS, and used to connect. */
   readonly credentials?: PeerCredentials | undefined;
   readonly events: PeerEvents;
+  /** Former members, which are refused for good with this text, however long their logs are. */
+  readonly banned?: { readonly members: readonly MemberId[]; readonly text: string } | undefined;
+  /** Called about once a second for each connected member. */
+  readonly roundTrip?: ((member: MemberId, durationMs: number) => void) | undefined;
 }
 
 /** Newer than any log entry, so the refusal is final. */
@@ -59,6 +64,7 @@ export class TcpPeers implements PeerNetwork {
   readonly #servers: Server[] = [];
   readonly #methods = new Map<string, Method>();
   readonly #ways = new Map<MemberId, Way>();
+  readonly #traffic = new Map<MemberId, PeerTraffic>();
   readonly #guests = new Set<Guest>();
   readonly #house: Household;
   readonly #beat: NodeJS.Timeout;
@@ -72,6 +78,7 @@ export class TcpPeers implements PeerNetwork {
       cluster: options.cluster,
       id: options.id,
       methods: this.#methods,
+      traffic: this.#traffic,
       judge: (hello, guest) => this.#judge(hello, guest),
       received: (message) => options.events.received(message),
       left: (guest) => this.#guests.delete(guest),
@@ -93,6 +100,11 @@ export class TcpPeers implements PeerNetwork {
     return [...this.#ways].filter(([, { stream }]) => stream.isUp).map(([id]) => id);
   }
 
+  /** For all other members, connected or not. */
+  get traffic(): ReadonlyMap<MemberId, Readonly<PeerTraffic>> {
+    return this.#traffic;
+  }
+
   async listen(address: PeerAddress): Promise<void> {
     const server = this.#serverFor(address);
     this.#servers.push(server);
@@ -111,11 +123,12 @@ export class TcpPeers implements PeerNetwork {
     for (const [id, way] of this.#ways) {
       if (peers.has(id)) continue;
       this.#ways.delete(id);
+      this.#traffic.delete(id);
       way.stream.close();
       way.bulk.close();
     }
     for (const [id, addresses] of peers) {
-      if (id === this.#options.id) continue;
+      if (id === this.#options.id || this.#options.banned?.members.includes(id) === true) continue;
       const way = this.#ways.get(id);
       way?.stream.setAddresses(addresses);
       way?.bulk.setAddresses(addresses);
@@ -204,9 +217,11 @@ export class TcpPeers implements PeerNetwork {
   }
 
   #judge(hello: Hello, guest: Guest): RefusalNote | undefined {
-    const { cluster, id } = this.#options;
+    const { cluster, id, banned } = this.#options;
     const isMember = (member: MemberId) => this.#ways.has(member);
     const refusal = judgeHello(hello, { cluster, id, asOf: this.#asOf, isMember });
+    if (refusal?.why === Why.NOT_A_MEMBER && banned?.members.includes(hello.from) === true)
+      return { ...refusal, asOf: LAST_INDEX, text: banned.text };
     if (refusal !== undefined || hello.lane === Lane.INTRODUCTION) return refusal;
     for (const other of this.#guests) {
       // The member has reconnected, so its old connection is dead.
@@ -226,12 +241,15 @@ export class TcpPeers implements PeerNetwork {
   }
 
   #wayTo(to: MemberId, addresses: readonly PeerAddress[]): Way {
-    const { cluster, id: from, credentials, events } = this.#options;
-    const common = { cluster, from, to, addresses, credentials };
+    const { cluster, id: from, credentials, events, roundTrip } = this.#options;
+    const traffic = new PeerTraffic();
+    this.#traffic.set(to, traffic);
+    const common = { cluster, from, to, addresses, credentials, traffic };
     const refused = (note: RefusalNote) => this.#refused(note);
     const stream = new Link({
       ...common,
       lane: Lane.STREAM,
+      roundTrip: roundTrip && ((durationMs) => roundTrip(to, durationMs)),
       connected: () => events.connected?.(to),
       lost: () => events.lost(to),
       refused,

@@ -1,14 +1,15 @@
 /** Starts a member of a cluster: claims its directory, then runs it. */
 import { LatticeError } from "@lattice/model";
 import type { ClaimedDirectory } from "@lattice/storage";
-import type { EtcdMachine } from "../machine/etcd-machine.ts";
+import { takeSeatOrRecover } from "../recovery/force-new-cluster.ts";
 import { checkEndpoints } from "./check-endpoints.ts";
-import { lockDirectory, takeSeat, type Seat } from "./claim-directory.ts";
+import { lockDirectory, type Seat } from "./claim-directory.ts";
 import { openMachine } from "./open-machine.ts";
 import type { ClusterMemberOptions } from "./options.ts";
 import { replaceDamaged } from "./replace-damaged.ts";
 import { runMember } from "./run-member.ts";
 import type { ClusterMember } from "./running-member.ts";
+import type { TimedMachine } from "./timed-machine.ts";
 import { timingOf, type Timing } from "./timing.ts";
 
 /**
@@ -20,7 +21,7 @@ export async function startClusterMember(given: ClusterMemberOptions): Promise<C
   const lock = lockDirectory(options.dataDirectory);
   try {
     await checkEndpoints(options);
-    const seat = await soundSeat(options, await takeSeat(options));
+    const seat = await soundSeat(options, await takeSeatOrRecover(options));
     return await start(options, seat, lock);
   } catch (error) {
     lock.release();
@@ -41,7 +42,7 @@ async function start(
   seat: Seat,
   lock: ClaimedDirectory,
 ): Promise<ClusterMember> {
-  let machine: EtcdMachine | undefined;
+  let machine: TimedMachine | undefined;
   try {
     machine = openMachine(options);
     return await runMember({ options, seat, lock, machine });
