@@ -10,6 +10,8 @@ export const KEY_BYTES_MAX = 32_768;
 export const ELEMENTS_MAX = 0xffff;
 /** A page is read whole, with its overflow. bbolt keeps up to four rows together, however large they are. */
 export const NODE_BYTES_MAX = 256 << 20;
+/** This much may be read before the size of a page is known. */
+export const LIKELY_BYTES_MAX = 64 << 10;
 /** Levels of a tree. A branch has at least two children, so no real file comes near this. */
 export const DEPTH_MAX = 64;
 /** A leaf that is less full than this takes the next row too, and overflows. */

@@ -1,7 +1,7 @@
 /** Reads the pages of an open file, and trusts nothing in them. */
 import { fstatSync, readSync } from "node:fs";
 import { LatticeError } from "@lattice/model";
-import { NODE_BYTES_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN } from "./limits.ts";
+import { LIKELY_BYTES_MAX, NODE_BYTES_MAX, PAGE_BYTES_MAX, PAGE_BYTES_MIN } from "./limits.ts";
 import { decodeMeta, META_BYTES, META_PAGE_COUNT, type Meta } from "./meta.ts";
 import { readHeader } from "./page.ts";
 
@@ -9,6 +9,8 @@ export class PageReader {
   readonly meta: Meta;
   readonly #descriptor: number;
   readonly #path: string;
+  /** Neighbours often have the same overflow, and then need only one read. */
+  #likelyPages = 1;
 
   constructor(descriptor: number, path: string) {
     this.#descriptor = descriptor;
@@ -22,14 +24,14 @@ export class PageReader {
   page(id: number): Buffer {
     const { pageBytes, pageCount } = this.meta;
     if (id < META_PAGE_COUNT || id >= pageCount) throw this.damaged(`it has no data page ${id}`);
-    const first = this.#readAll(id * pageBytes, pageBytes);
+    const first = this.#readAll(id * pageBytes, Math.min(this.#likelyPages, pageCount - id) * pageBytes);
     const { id: ownId, overflow } = readHeader(first);
     if (ownId !== id) throw this.damaged(`page ${id} has the number ${ownId}`);
-    if (overflow === 0) return first;
     const bytes = (1 + overflow) * pageBytes;
     if (id + overflow >= pageCount) throw this.damaged(`page ${id} continues beyond the end of the file`);
     if (bytes > NODE_BYTES_MAX) throw this.damaged(`page ${id} claims ${bytes} bytes`);
-    return this.#readAll(id * pageBytes, bytes);
+    this.#likelyPages = bytes <= LIKELY_BYTES_MAX ? 1 + overflow : 1;
+    return bytes <= first.length ? first.subarray(0, bytes) : this.#readAll(id * pageBytes, bytes);
   }
 
   damaged(how: string): LatticeError {

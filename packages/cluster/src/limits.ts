@@ -13,8 +13,8 @@ export const SHORT_RANGE_BYTES = 64 << 10;
  * receives it.
  */
 export const HELD_RANGE_BYTES = 1 << 20;
-/** The size of such a part. */
-export const RANGE_PART_BYTES = 64 << 10;
+/** The size of such a part. Each takes a turn of the event loop, but from 128 KiB on it would need a memory map. */
+export const RANGE_PART_BYTES = 120 << 10;
 /** etcd's `--max-txn-ops`. */
 export const TXN_OPS_MAX = 128;
 /** A higher `--max-txn-ops` allows this many elements for each: 5 for a compare and both branches, and some spare. */

@@ -37,8 +37,11 @@ export interface Block {
   readonly bytes: Uint8Array;
 }
 
+const BLOCK_KEY_BYTES = 12;
+
 /** All histories share the block of the last `peek`, because each write starts a new history. */
 const peekBuffer = new Uint8Array(REUSED_BLOCK_BYTES);
+const peekKey = new Uint8Array(BLOCK_KEY_BYTES);
 let peekCount = 0;
 
 export class History {
@@ -64,7 +67,7 @@ export class History {
     if (last?.count === peekCount && last.main === main && last.sub === sub)
       return changeIn(last.bytes, place);
     const count = ++peekCount;
-    this.#peeked = { main, sub, count, bytes: this.#table.get(blockKey(main, sub), peekBuffer) };
+    this.#peeked = { main, sub, count, bytes: this.#table.get(blockKey(main, sub, peekKey), peekBuffer) };
     return changeIn(this.#peeked.bytes, place);
   }
 
@@ -230,7 +233,7 @@ function roomOfPages(length: number): number {
 
 /** Views of the old buffer stay valid. */
 function grown({ bytes, length }: Tail, lengthMin: number): Uint8Array {
-  const larger = new Uint8Array(roomOfPages(lengthMin));
+  const larger = new Uint8Array(roomOfPages(Math.min(2 * lengthMin, PACKED_BLOCK_BYTES_MAX)));
   larger.set(bytes.subarray(0, length));
   return larger;
 }
@@ -253,8 +256,7 @@ function changeIn(block: Uint8Array | undefined, place: Place): Change | undefin
   return at === undefined ? undefined : readChange(block!, at, place.blockMain);
 }
 
-function blockKey(main: number, sub: number): Uint8Array {
-  const key = new Uint8Array(12);
+function blockKey(main: number, sub: number, key = new Uint8Array(BLOCK_KEY_BYTES)): Uint8Array {
   writeU64be(key, main, 0);
   key[8] = sub >>> 24;
   key[9] = sub >>> 16;

@@ -121,7 +121,8 @@ export class KeyCounts {
     const rowsMax = KEYS_PER_SECTION * (section.known === undefined ? 1 : 2);
     const scanned = scan(reading, { span, revision, rowsMax });
     const read = { start: span.start, end: scanned.next ?? span.end };
-    const isWhole = isSameKey(read.start, section.start) && isSameKey(read.end, this.#sections[at + 1]?.start);
+    const isWhole =
+      isSameKey(read.start, section.start) && isSameKey(read.end, this.#sections[at + 1]?.start);
     if (section.known === undefined) {
       // Short ranges are cheap to read, and there can be any number of them.
       const isWorthIt = isWhole || scanned.rowCount >= KEYS_PER_SECTION / 4;

@@ -62,7 +62,11 @@ const place = fc.nat(120);
 const change = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant("put"), from: place, count: fc.nat(40) }) },
   { weight: 4, arbitrary: fc.record({ kind: fc.constant("delete"), from: place, count: fc.nat(12) }) },
-  fc.record({ kind: fc.constantFrom("compact", "fail", "roll back", "erase"), from: place, count: fc.nat(9) }),
+  fc.record({
+    kind: fc.constantFrom("compact", "fail", "roll back", "erase"),
+    from: place,
+    count: fc.nat(9),
+  }),
 );
 const read = fc.record({
   kind: fc.constant("read"),
@@ -139,7 +143,8 @@ it("a count after writes reads only the ends of its range", () => {
   world.put(0, 800);
   world.read({ ...ALL, countOnly: true });
   world.write((writer) => {
-    for (let index = 0; index < 800; index += 4) writer.deleteRange(DeleteRangeRequest.create({ key: keyAt(index) }));
+    for (let index = 0; index < 800; index += 4)
+      writer.deleteRange(DeleteRangeRequest.create({ key: keyAt(index) }));
   });
   world.rowsRead = 0;
   expect(world.read({ ...ALL, countOnly: true }).count).toBe(600);
