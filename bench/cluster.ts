@@ -23,8 +23,22 @@ interface Extent {
   readonly savedBytes: number;
 }
 
-const FULL: Extent = { rounds: 5, share: 1, failovers: 10, puts: 300_000, countedKeys: 500_000, savedBytes: 1e9 };
-const QUICK: Extent = { rounds: 3, share: 0.3, failovers: 3, puts: 60_000, countedKeys: 100_000, savedBytes: 2e8 };
+const FULL: Extent = {
+  rounds: 5,
+  share: 1,
+  failovers: 10,
+  puts: 300_000,
+  countedKeys: 500_000,
+  savedBytes: 1e9,
+};
+const QUICK: Extent = {
+  rounds: 3,
+  share: 0.3,
+  failovers: 3,
+  puts: 60_000,
+  countedKeys: 100_000,
+  savedBytes: 2e8,
+};
 /**
  * Rounds that do not count. After them, files have reached their size and V8 has compiled the code, which
  * takes about 10,000 puts.
@@ -85,7 +99,9 @@ function mayRun(names: readonly string[], only: string | undefined): boolean {
   }
   const needsLoad = only === undefined || !["lists", "counts", "snapshots"].includes(only);
   const missing = [
-    ...(needsLoad && versionOf("h2load", "--version") === undefined ? ["h2load (Debian: nghttp2-client)"] : []),
+    ...(needsLoad && versionOf("h2load", "--version") === undefined
+      ? ["h2load (Debian: nghttp2-client)"]
+      : []),
     ...(names.includes("etcd") && versionOf("etcd", "--version") === undefined
       ? ["etcd (Debian: etcd-server)"]
       : []),
@@ -160,7 +176,10 @@ async function reportAllLists(pair: Pair, { rounds }: Extent): Promise<void> {
     }
   }
   for (const [{ name }, figures] of results) reportLists(name, figures);
-  const [a, b] = pair.map((each) => median(results.get(each)!.map(({ listMs }) => listMs))) as [number, number];
+  const [a, b] = pair.map((each) => median(results.get(each)!.map(({ listMs }) => listMs))) as [
+    number,
+    number,
+  ];
   printPair("time for the lists", `${a.toFixed(0)} ms`, `${b.toFixed(0)} ms`, b / a, "≤ 0.8");
 }
 

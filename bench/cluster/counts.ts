@@ -27,7 +27,8 @@ export async function measureFirstCount({ cluster }: Contestant, keyCount: numbe
 export async function measureCounts({ cluster }: Contestant, keyCount: number): Promise<SecondsByJob> {
   const { address, pid } = await cluster.leader();
   using client = new EtcdClient(address);
-  const seconds = async (body: () => Promise<void>) => (await measureProcessors([pid], body)).use.serverSeconds;
+  const seconds = async (body: () => Promise<void>) =>
+    (await measureProcessors([pid], body)).use.serverSeconds;
   const figures = new Map<string, number>();
   const counting = await seconds(async () => {
     for (let done = 0; done < COUNTS; done++) await count(client, keyCount, done);

@@ -56,7 +56,15 @@ export async function measureLists({ cluster }: Contestant): Promise<ListFigures
   const failureCount =
     answers.filter((isWell) => !isWell).length + ofSame.failureCount + ofOther.failureCount;
   const { serverSeconds } = use;
-  return { listMs, serverSeconds, smallMs: ofSame.ms, otherMs: ofOther.ms, failureCount, peakBytes, restBytes };
+  return {
+    listMs,
+    serverSeconds,
+    smallMs: ofSame.ms,
+    otherMs: ofOther.ms,
+    failureCount,
+    peakBytes,
+    restBytes,
+  };
 }
 
 export function reportLists(name: string, rounds: readonly ListFigures[]): void {

@@ -29,7 +29,12 @@ export async function measureProcessors<T>(
   return { result, use: { serverSeconds, childSeconds, foreignCores: Math.max(0, foreign / seconds) } };
 }
 
-function reading(pids: readonly number[]): { machine: number; servers: number; own: number; children: number } {
+function reading(pids: readonly number[]): {
+  machine: number;
+  servers: number;
+  own: number;
+  children: number;
+} {
   const busy = readFileSync("/proc/stat", "utf8").split("\n")[0]!.trim().split(/\s+/).slice(1).map(Number);
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0, steal = 0] = busy;
   const machine = (user + nice + system + irq + softIrq + steal) / TICKS_PER_SECOND;
