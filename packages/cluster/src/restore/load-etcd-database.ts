@@ -1,4 +1,5 @@
 /** Fills an empty state from etcd's database. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
 import { keyOf, KeySpace, type KeySpaceWriter, type StoredChange } from "@lattice/mvcc";
 import type { LmdbLoader } from "@lattice/storage";
@@ -9,14 +10,16 @@ import { ITEM_OVERHEAD_BYTES, REPLAYED_BYTES_PER_STEP, RESTORED_BYTES_PER_STEP }
 import { portions } from "./portions.ts";
 import { keyText } from "./unfit-change.ts";
 
-export function loadEtcdDatabase(
+export async function loadEtcdDatabase(
   database: EtcdDatabase,
   { storage, quotaBytes }: { readonly storage: LmdbLoader; readonly quotaBytes: number },
-): void {
+): Promise<void> {
   const changes = database.changes();
   const bytesMax = Math.min(REPLAYED_BYTES_PER_STEP, Math.max(RESTORED_BYTES_PER_STEP, quotaBytes / 64));
-  for (let last; (last = writeKeys(storage, (keys) => replaySome(keys, changes, bytesMax)));)
+  for (let last; (last = writeKeys(storage, (keys) => replaySome(keys, changes, bytesMax)));) {
     if (countedBytesOf(storage.size()) > quotaBytes) throw overQuota(last, quotaBytes);
+    await nextTurn();
+  }
   writeKeys(storage, (keys) => {
     keys.skipTo(database.revision);
     if (database.compactRevision >= 0) keys.compact({ revision: BigInt(database.compactRevision) });

@@ -151,7 +151,7 @@ async function writeState(path: string, state: NewState): Promise<WrittenState> 
     reader.end();
   } else {
     using database = new EtcdDatabase(snapshot.path);
-    loadEtcdDatabase(database, { storage, quotaBytes });
+    await loadEtcdDatabase(database, { storage, quotaBytes });
   }
   requireVersion(storage.table(STORES_TABLE));
   if (bumpRevision > 0) bump(storage, bumpRevision);
