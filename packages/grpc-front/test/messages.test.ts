@@ -96,7 +96,7 @@ describe("frames", () => {
         expect(pieces.reduce((sum, { length }) => sum + length, 0)).toBe(written);
         const parser = new RawFrames();
         // The parser would decode the payload of HEADERS.
-        const frames = pieces.flatMap((piece) => parser.read(relabelled(Buffer.from(piece))));
+        const frames = parser.read(relabelled(Buffer.concat(pieces)));
         expect(writer.bytes).toBe(0);
         expect(frames.length).toBeGreaterThanOrEqual(steps.length);
       }),
