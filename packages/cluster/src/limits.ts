@@ -13,8 +13,8 @@ export const SHORT_RANGE_BYTES = 64 << 10;
  * receives it.
  */
 export const HELD_RANGE_BYTES = 1 << 20;
-/** The size of such a part. */
-export const RANGE_PART_BYTES = 64 << 10;
+/** The size of such a part. Each takes a turn of the event loop, but from 128 KiB on it would need a memory map. */
+export const RANGE_PART_BYTES = 120 << 10;
 /** etcd's `--max-txn-ops`. */
 export const TXN_OPS_MAX = 128;
 /** A higher `--max-txn-ops` allows this many elements for each: 5 for a compare and both branches, and some spare. */
@@ -83,8 +83,8 @@ export const LEARNERS_MAX = 1;
  */
 export const HEALTHY_MS = 5_000;
 
-/** Size of a snapshot message to clients, as in etcd. */
-export const SNAPSHOT_PIECE_BYTES = 32 << 10;
+/** Size of a snapshot message to clients. Each message costs both sides, but from 128 KiB on it would need a memory map. */
+export const SNAPSHOT_PIECE_BYTES = 96 << 10;
 /** Bytes of a received state that are written before other work gets a turn. */
 export const STATE_STAGED_BYTES_MAX = 8 << 20;
 /** Changes that one request checks when it removes compacted history: a few milliseconds. */
