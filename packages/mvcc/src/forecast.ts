@@ -11,6 +11,7 @@
 import type { EtcdError, etcdserverpb } from "@lattice/etcd-proto";
 import { bytesKey } from "@lattice/model";
 import type { Table } from "@lattice/storage";
+import { KeyCounts } from "./key-counts.ts";
 import { isInRange, keyRange, type KeyRange } from "./key-range.ts";
 import { decodeKeyRow } from "./key-row.ts";
 import { LeasesWriter } from "./leases.ts";
@@ -64,6 +65,7 @@ export class Forecast {
       findBefore: refuse,
       longRanges: new LongRanges(),
       tailMemory: {},
+      counts: new KeyCounts(() => tables(KEYS_TABLE)),
       pace: new Pace(),
     });
   }

@@ -35,5 +35,4 @@ export class StepTurns {
       throw asGrpcError(error);
     }
   }
-
 }

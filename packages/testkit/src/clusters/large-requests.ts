@@ -14,7 +14,8 @@ export interface LargeRequest {
 
 const LEASE = 0x1a46en;
 const LEASE_TTL_S = 3_600n;
-const ALL = { key: Buffer.from("large/"), rangeEnd: Buffer.from("large0") };
+/** These keys come after all others. */
+const ALL = { key: Buffer.from("~/"), rangeEnd: Buffer.from("~0") };
 const KEYS_PER_TXN = 125;
 const TXNS_AT_ONCE = 8;
 const RETRY_MS = 100;
@@ -36,7 +37,7 @@ export const largeRequests: readonly LargeRequest[] = [
   large("sorted range", calls.range, { ...ALL, ...byValue, limit: 10n }),
   large("read-only txn", calls.txn, { compare: [exist], success: [range()] }),
   large("keys of a lease", calls.leaseTimeToLive, { id: LEASE, keys: true }),
-  large("txn: range, put", calls.txn, { success: [range(), put({ key: Buffer.from("large") })] }),
+  large("txn: range, put", calls.txn, { success: [range(), put({ key: Buffer.from("~") })] }),
   { ...large("delete", calls.deleteRange, ALL), deletes: true },
   { ...large("delete, prev_kv", calls.deleteRange, { ...ALL, prevKv: true }), deletes: true },
   { ...large("revoke", calls.leaseRevoke, { id: LEASE }), deletes: true },
@@ -51,7 +52,7 @@ export async function fillLarge(
   if (ttl < 0n) await client.call(calls.leaseGrant, { id: LEASE, ttl: LEASE_TTL_S }, { deadlineMs });
   let next = 0;
   const putNext = (): pb.RequestOp => {
-    const key = Buffer.from(`large/${String(next++).padStart(8, "0")}`);
+    const key = Buffer.from(`~/${String(next++).padStart(8, "0")}`);
     return put({ key, value: Buffer.alloc(valueBytes, String((next * 7_919) % 10_007)), lease: LEASE });
   };
   const fill = async (): Promise<void> => {

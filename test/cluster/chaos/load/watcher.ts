@@ -34,7 +34,8 @@ export interface Gap {
   readonly to: number;
 }
 
-const EVERYTHING = Uint8Array.of(0);
+/** All keys except those of huge requests. Their events would hold up this process, which carries the members' traffic. */
+const WATCHED = { key: Uint8Array.of(0), rangeEnd: Buffer.from("~") };
 const RETRY_MS = 50;
 /** A member is lost if it does not answer several progress requests. */
 const PROGRESS_MS = 1_000;
@@ -100,8 +101,7 @@ export class Watcher {
 
   #request(): pb.WatchCreateRequest {
     return pb.WatchCreateRequest.create({
-      key: EVERYTHING,
-      rangeEnd: EVERYTHING,
+      ...WATCHED,
       startRevision: BigInt(this.progress + 1),
     });
   }
