@@ -67,6 +67,11 @@ export interface StreamCall extends CallContext {
    * is full: wait for `drained` before you send more.
    */
   send(message: Uint8Array): boolean;
+  /**
+   * Sends a message that is too large to buffer, at the client's pace. Send nothing else meanwhile. If it rejects, the
+   * message is incomplete, and the handler must fail. Calls without a network may lack it.
+   */
+  sendLong?(message: AnswerParts): Promise<void>;
   /** Resolves when the buffer has space again, or when the call is over. */
   drained(): Promise<void>;
   /**

@@ -11,6 +11,7 @@
 import { assert } from "@lattice/model";
 import type {
   Answer,
+  AnswerParts,
   LongAnswer,
   Metadata,
   Method,
@@ -292,7 +293,7 @@ export abstract class GrpcCall implements StreamCall {
     let response: Answer | void;
     try {
       response = await answer;
-      if (typeof response === "function") response = await this.#sendLong(response);
+      if (typeof response === "function") response = await this.#answerLong(response);
       else if (this.#queue === undefined && !(response instanceof Uint8Array)) throw new TypeError(NO_BYTES);
     } catch (error) {
       this.#end(statusOf(error));
@@ -301,10 +302,12 @@ export abstract class GrpcCall implements StreamCall {
     this.#end(OK, response ?? undefined);
   }
 
-  async #sendLong(open: LongAnswer): Promise<void> {
+  async #answerLong(open: LongAnswer): Promise<void> {
     await this.takePlace();
-    if (this.#isOver) return;
-    const { length, parts } = await open();
+    if (!this.#isOver) await this.sendLong(await open());
+  }
+
+  async sendLong({ length, parts }: AnswerParts): Promise<void> {
     if (this.#isOver) return;
     let left = length;
     this.counts?.countSent(length);

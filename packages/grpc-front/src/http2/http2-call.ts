@@ -66,13 +66,10 @@ export class Http2Call extends GrpcCall {
   #message: Uint8Array | undefined;
   /** Sent bytes of the current message, including its prefix. */
   #sentBytes = 0;
-  /**
-   * Where messages start: 0, or after the prefix for parts of a long answer, whose prefix is a part of its
-   * own.
-   */
-  #startBytes = 0;
+  /** Whether the current message is a part of a long one, whose prefix is a part of its own. */
+  #isPart = false;
   /** Messages after the current one. Most calls have none. */
-  #others: Fifo<Uint8Array> | undefined;
+  #others: Fifo<{ readonly message: Uint8Array; readonly isPart: boolean }> | undefined;
   #unsentBytes = 0;
   #drained: PromiseWithResolvers<void> | undefined;
   /** When the client stopped receiving the answer. */
@@ -159,7 +156,7 @@ export class Http2Call extends GrpcCall {
    * the connection has sent any data since the last time.
    */
   look({ nowMs, isMoving }: { readonly nowMs: number; readonly isMoving: boolean }): void {
-    const isAnswer = this.status !== undefined || this.#startBytes > 0;
+    const isAnswer = this.status !== undefined || this.#isPart;
     const isHeldBack = this.sendWindowBytes <= 0 || !isMoving;
     if (this.#message === undefined || !isAnswer || !isHeldBack) this.#untakenMs = undefined;
     else if (this.#untakenMs === undefined) this.#untakenMs = nowMs;
@@ -185,8 +182,8 @@ export class Http2Call extends GrpcCall {
     this.#untakenMs = undefined;
     if (this.#sentBytes < PREFIX_BYTES + this.#message!.length) return;
     this.#unsentBytes -= MESSAGE_OVERHEAD_BYTES + this.#message!.length;
-    this.#sentBytes = this.#startBytes;
-    this.#message = this.#others?.shift();
+    const next = this.#others?.shift();
+    this.#begin(next?.message, next?.isPart === true);
     this.#countAnswer();
     if (this.#hasRoom) this.#wake();
   }
@@ -198,9 +195,7 @@ export class Http2Call extends GrpcCall {
   }
 
   protected sendPart(part: Uint8Array): boolean {
-    this.#startBytes = PREFIX_BYTES;
-    if (this.#message === undefined) this.#sentBytes = PREFIX_BYTES;
-    this.#queue(part);
+    this.#queue(part, true);
     this.#host.callWrites(this);
     return this.#hasRoom;
   }
@@ -247,11 +242,17 @@ export class Http2Call extends GrpcCall {
     this.#keptAnswerBytes = this.#unsentBytes;
   }
 
-  #queue(message: Uint8Array): void {
+  #queue(message: Uint8Array, isPart = false): void {
     this.#unsentBytes += MESSAGE_OVERHEAD_BYTES + message.length;
-    if (this.#message === undefined) this.#message = message;
-    else (this.#others ??= new Fifo()).push(message);
+    if (this.#message === undefined) this.#begin(message, isPart);
+    else (this.#others ??= new Fifo()).push({ message, isPart });
     this.#countAnswer();
+  }
+
+  #begin(message: Uint8Array | undefined, isPart: boolean): void {
+    this.#message = message;
+    this.#isPart = isPart;
+    this.#sentBytes = isPart ? PREFIX_BYTES : 0;
   }
 
   #wake(): void {

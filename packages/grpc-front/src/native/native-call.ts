@@ -60,7 +60,7 @@ export class NativeCall extends GrpcCall {
 
   send(message: Uint8Array): boolean {
     if (this.isOver || this.#stream.destroyed) return false;
-    if (this.isPlain) return this.#sendPlain(message);
+    if (this.isPlain) return this.#write(message);
     this.counts?.countSent(message.length);
     this.#sendHead();
     return this.#stream.write(framed(message));
@@ -83,8 +83,7 @@ export class NativeCall extends GrpcCall {
   protected sendPart(part: Uint8Array): boolean {
     if (this.#stream.destroyed) return false;
     this.#sendHead();
-    this.#expectTaken();
-    return this.#stream.write(part);
+    return this.#write(part);
   }
 
   protected finish(status: Status, response?: Uint8Array): void {
@@ -121,7 +120,7 @@ export class NativeCall extends GrpcCall {
 
   protected handled(): void {}
 
-  #sendPlain(part: Uint8Array): boolean {
+  #write(part: Uint8Array): boolean {
     if (this.#stream.write(part)) return true;
     this.#expectTaken();
     return false;

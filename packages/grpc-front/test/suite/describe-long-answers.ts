@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { LONG_ANSWERS_MAX } from "../../src/limits.ts";
 import { GrpcCode, GrpcError, type LongAnswer, type OpenFront } from "../../src/index.ts";
-import { GrpcClient } from "../grpc-client.ts";
+import { GrpcClient, readAll } from "../grpc-client.ts";
 import { RawClient } from "../raw-client.ts";
 import { callHeaders, data, headers, message, reset, setting, windowUpdate } from "../raw-frames.ts";
-import { ECHO, opened, unary } from "./opened.ts";
+import { ECHO, opened, stream, unary } from "./opened.ts";
 
 const LONG = "/test.Echo/Long";
 const PART = Buffer.alloc(10_000, 7);
@@ -55,6 +55,22 @@ export function describeLongAnswers(open: OpenFront): void {
         expect(response!.equals(Buffer.alloc(count * PART.length, 7))).toBe(true);
       }
       expect(made.leftCount).toBe(2);
+    });
+
+    it("can be one of the messages of a stream", async () => {
+      await using front = await opened(open, {
+        [LONG]: stream(async (each) => {
+          for (const count of [100, 1]) {
+            each.send(Buffer.from("before"));
+            await each.sendLong!(await new Made().answer(count)());
+            each.send(Buffer.from("after!!"));
+          }
+        }),
+      });
+      using client = new GrpcClient(front.port);
+      const { code, messages } = await readAll(client.stream(LONG));
+      expect(code).toBe(GrpcCode.OK);
+      expect(messages.map(({ length }) => length)).toEqual([6, 100 * PART.length, 7, 6, PART.length, 7]);
     });
 
     it("is produced as its client receives it, and others are answered meanwhile", async () => {
