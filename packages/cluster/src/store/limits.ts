@@ -20,3 +20,5 @@ export const CHANGES_PENDING_MAX = 1_024;
 export const RUNS_MAX = 20;
 /** Pending ops of one store. */
 export const PENDING_OPS_MAX = 4_096;
+/** Decoded ops that streams share while they resume, counted by their encoded size. */
+export const SHARED_OP_BYTES_MAX = 16 << 20;

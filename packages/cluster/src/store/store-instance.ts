@@ -20,9 +20,9 @@ import {
 } from "@lattice/store";
 import type { StoreChange } from "./apply-store-request.ts";
 import { Commander } from "./commander.ts";
-import { readOp } from "./compose-op.ts";
 import { CHANGES_PENDING_MAX } from "./limits.ts";
 import { NO_PRESENCE } from "./no-presence.ts";
+import { ResumedOps } from "./resumed-ops.ts";
 import type { StoreOp, StoreOutcome } from "./store-request.ts";
 import type { StoreState } from "./store-state.ts";
 
@@ -48,6 +48,7 @@ export class StoreInstance {
   readonly #ports: StorePorts;
   readonly #commander: Commander;
   readonly #caches: Caches;
+  readonly #resumed: ResumedOps;
   readonly #changes = new Broadcast<Change<unknown> | Gap>({
     pendingMax: CHANGES_PENDING_MAX,
     gap: ({ position }) => ({ kind: "gap", position }),
@@ -56,6 +57,7 @@ export class StoreInstance {
   constructor(state: StoreState, ports: StorePorts) {
     this.state = state;
     this.#ports = ports;
+    this.#resumed = new ResumedOps(state);
     const requireSchema = (schema: number): void => ports.requireSchema(state.type.type, schema);
     this.#caches = new Caches({
       read: { table: (name) => state.read.table(name) },
@@ -87,6 +89,7 @@ export class StoreInstance {
     if (method.kind !== "stream")
       throw new LatticeError("invalid-argument", `${method.info.name} is not a stream: use call`);
     await this.#ports.readBarrier();
+    await this.#resumed.turn();
     yield* method.run(this.#streamContext(), request, signal);
   }
 
@@ -164,13 +167,6 @@ export class StoreInstance {
     const from = readSeqBe(position, ID_BYTES) + 1;
     // Returns undefined if this member is behind the position, or no longer has the ops after it.
     if (from > last + 1 || from < firstSeq) return undefined;
-    return this.#readOps(from);
-  }
-
-  *#readOps(from: number): Generator<Op<unknown>> {
-    for (const placed of this.state.placedOps({ from })) {
-      const op = readOp(this.state.type, placed);
-      if (op !== undefined) yield op;
-    }
+    return this.#resumed.from(from);
   }
 }
