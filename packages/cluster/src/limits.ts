@@ -49,11 +49,16 @@ export const QUEUED_WATCH_BYTES_MAX = 1 << 20;
  * catching up can still start and cancel watches.
  */
 export const FULL_WATCH_REQUESTS_MAX = 1_000;
-/**
- * Revisions read from the history per turn of the event loop, for all lagging watches together: a few
- * milliseconds.
- */
-export const LAGGING_REVISIONS_MAX = 1_000;
+/** Encoded events that watches at the same position hold. Beyond it, a revision is measured, and sent in parts. */
+export const HELD_EVENT_BYTES_MAX = 8 << 20;
+/** The size of such a part. */
+export const WATCH_PART_BYTES = 128 << 10;
+/** Recent parts, which watches of the same keys share. */
+export const SHARED_PART_BYTES_MAX = 32 << 20;
+/** Applied events that wait for the current watches. Beyond it, these read from the history. */
+export const WATCH_BACKLOG_BYTES_MAX = 64 << 20;
+/** How often lagging watches check whether a snapshot has finished replacing the state. */
+export const CLOSED_STATE_POLL_MS = 10;
 /** Interval of progress reports for watches without events, as in etcd. */
 export const WATCH_PROGRESS_MS = 10 * 60_000;
 /** Streams that require a leader end after this many election timeouts without one, as in etcd. */

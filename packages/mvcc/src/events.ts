@@ -1,8 +1,7 @@
 /** Reads the history for watchers, revision by revision. */
-import { changesFrom } from "./history.ts";
+import { changesFrom, type BlockId } from "./history.ts";
 import { KeyEvent, type FindBefore } from "./key-event.ts";
 import { isInRange, type KeyRange } from "./key-range.ts";
-import { keyOf } from "./key-value.ts";
 import type { Reading } from "./reading.ts";
 
 /** The changes of one request within a range. */
@@ -21,15 +20,19 @@ export function* eventsFrom(
 ): Generator<RevisionEvents> {
   let revision = from - 1;
   let events: KeyEvent[] = [];
-  for (const change of changesFrom(reading.history, { main: from, sub: 0 })) {
-    if (change.main > revision) {
+  for (const event of eachEventFrom(reading, { main: from, sub: 0 }, findBefore)) {
+    if (event.revision > revision) {
       if (revision >= from) yield { revision, events };
-      revision = change.main;
+      revision = event.revision;
       events = [];
     }
-    if (!isInRange(range, keyOf(change.keyValue))) continue;
-    const { isDelete, keyValue, previous } = change;
-    events.push(new KeyEvent({ revision, isDelete, keyValue, previous }, findBefore));
+    if (isInRange(range, event.key)) events.push(event);
   }
   if (revision >= from) yield { revision, events };
+}
+
+/** Yields the events of all keys one by one, so that the caller can stop within a revision. */
+export function* eachEventFrom(reading: Reading, from: BlockId, findBefore: FindBefore): Generator<KeyEvent> {
+  for (const { main, sub, isDelete, keyValue, previous } of changesFrom(reading.history, from))
+    yield new KeyEvent({ revision: main, sub, isDelete, keyValue, previous }, findBefore);
 }

@@ -10,6 +10,8 @@ const TYPE_DELETE = Uint8Array.of(0x08, 0x01);
 
 export interface KeyEventParts {
   readonly revision: number;
+  /** Numbers the changes of a revision. */
+  readonly sub: number;
   readonly isDelete: boolean;
   /** The encoded `mvccpb.KeyValue` of the change. */
   readonly keyValue: Uint8Array;
@@ -21,6 +23,7 @@ export type FindBefore = (revision: number, previous: Place | undefined) => Uint
 
 export class KeyEvent {
   readonly revision: number;
+  readonly sub: number;
   readonly key: Uint8Array;
   readonly isDelete: boolean;
   readonly #keyValue: Uint8Array;
@@ -29,13 +32,19 @@ export class KeyEvent {
   #plain: Uint8Array | undefined;
   #withPrevious: Uint8Array | undefined;
 
-  constructor({ revision, isDelete, keyValue, previous }: KeyEventParts, findBefore: FindBefore) {
+  constructor({ revision, sub, isDelete, keyValue, previous }: KeyEventParts, findBefore: FindBefore) {
     this.revision = revision;
+    this.sub = sub;
     this.key = keyOf(keyValue);
     this.isDelete = isDelete;
     this.#keyValue = keyValue;
     this.#previous = previous;
     this.#findBefore = findBefore;
+  }
+
+  /** The size of its key and value, as they are stored. */
+  get sizeBytes(): number {
+    return this.#keyValue.length;
   }
 
   /**

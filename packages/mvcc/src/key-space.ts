@@ -4,7 +4,7 @@
  * long range still has to read.
  */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
-import { eventsFrom, type RevisionEvents } from "./events.ts";
+import { eachEventFrom, eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
 import { changesFrom, type TailMemory } from "./history.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
@@ -118,6 +118,11 @@ export class KeySpace {
       range: keyRange(keys),
       findBefore: this.#findBefore,
     });
+  }
+
+  /** Like `eventsFrom`, for all keys and one by one. It can start within a revision. */
+  eachEventFrom(from: { readonly main: number; readonly sub: number }): Iterable<KeyEvent> {
+    return eachEventFrom(this.#readings.current(), from, this.#findBefore);
   }
 
   /** All stored changes in order, including compacted ones that are not swept yet. Use it on a view. */

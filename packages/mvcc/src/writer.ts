@@ -350,7 +350,9 @@ export class KeySpaceWriter {
     if (version === 1) this.createdKeyCount += 1;
     this.#reading.revision = main;
     const { onEvent, findBefore } = this.#options;
-    onEvent?.(new KeyEvent({ revision: main, isDelete, keyValue: stored.keyValue, previous }, findBefore));
+    onEvent?.(
+      new KeyEvent({ revision: main, sub, isDelete, keyValue: stored.keyValue, previous }, findBefore),
+    );
   }
 
   #endRequest(): void {

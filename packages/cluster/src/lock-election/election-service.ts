@@ -2,7 +2,7 @@
  * etcd's Election service. The owner of the oldest claim under a name leads, and the value of that claim is
  * its proclamation.
  */
-import { mvccpb, v3electionpb, type etcdserverpb } from "@lattice/etcd-proto";
+import { etcdserverpb, mvccpb, v3electionpb } from "@lattice/etcd-proto";
 import { GrpcError, type Method, type StreamCall } from "@lattice/grpc-front";
 import { equalBytes } from "@lattice/model";
 import { decodeMessage } from "../services/unary-method.ts";
@@ -146,7 +146,8 @@ async function* proclamations(client: LocalClient, key: Uint8Array, revision: bi
 }
 
 async function awaitClaim(client: LocalClient, name: Uint8Array, revision: bigint): Promise<void> {
-  const request = { ...queueRange(name), startRevision: revision + 1n };
+  const { NODELETE } = etcdserverpb.WatchCreateRequest_FilterType;
+  const request = { ...queueRange(name), startRevision: revision + 1n, filters: [NODELETE] };
   for await (const { events } of client.watch(request)) {
     if (events.some(({ type }) => type === mvccpb.Event_EventType.PUT)) return;
   }

@@ -71,7 +71,7 @@ async function obey(options: WatchServiceOptions, call: StreamCall, stream: Watc
   for await (const bytes of call.requests) {
     countWhileFull = stream.isFull ? countWhileFull + 1 : 0;
     if (countWhileFull > FULL_WATCH_REQUESTS_MAX) {
-      await call.drained();
+      await stream.drained();
       countWhileFull = 0;
     }
     const { requestUnion: request } = decodeMessage(etcdserverpb.WatchRequest, bytes);

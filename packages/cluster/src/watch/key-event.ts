@@ -1,8 +1,16 @@
-/** A change of a key, as watchers receive it. */
-export interface KeyEvent {
+/** A place in the history. */
+export interface Position {
   readonly revision: number;
+  /** Numbers the changes of a revision. */
+  readonly sub: number;
+}
+
+/** A change of a key, as watchers receive it. */
+export interface KeyEvent extends Position {
   readonly key: Uint8Array;
   readonly isDelete: boolean;
+  /** The size of its key and value. */
+  readonly sizeBytes: number;
   /**
    * The field `events` of a `WatchResponse`, with tag and length. Optionally includes the previous value of
    * the key.
@@ -10,8 +18,10 @@ export interface KeyEvent {
   encoded(withPrevious: boolean): Uint8Array;
 }
 
-/** The events of one revision: all, or those in the range of a watch. */
-export interface RevisionEvents {
-  readonly revision: number;
-  readonly events: readonly KeyEvent[];
+export function startOf(revision: number): Position {
+  return { revision, sub: 0 };
+}
+
+export function isBefore(a: Position, b: Position): boolean {
+  return a.revision < b.revision || (a.revision === b.revision && a.sub < b.sub);
 }

@@ -1,11 +1,16 @@
+import { LatticeError } from "@lattice/model";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
-import type { RevisionEvents } from "./key-event.ts";
-import type { KeyRange } from "./range-index.ts";
-import type { WatchHistory } from "./watch-hub.ts";
+import type { KeyEvent, Position } from "./key-event.ts";
 
-const NO_BYTES = new Uint8Array();
-/** etcd's range end for "all keys from `key` on". */
-const ZERO = Uint8Array.of(0);
+/** Access to past events. */
+export interface WatchHistory {
+  /** False while a snapshot replaces the state. Nothing can be read then. */
+  readonly isOpen: boolean;
+  /** The first revision at which a watch can start. Earlier history is compacted. */
+  readonly firstRevision: number;
+  /** The events of all keys. Must be read synchronously. */
+  events(from: Position): Iterable<KeyEvent>;
+}
 
 /** The events that are still in the key space, for watches that start in the past or have fallen behind. */
 export class KeyHistory implements WatchHistory {
@@ -15,12 +20,19 @@ export class KeyHistory implements WatchHistory {
     this.#machine = machine;
   }
 
+  get isOpen(): boolean {
+    try {
+      return this.firstRevision > 0;
+    } catch (error) {
+      return LatticeError.from(error).code !== "closed";
+    }
+  }
+
   get firstRevision(): number {
     return Math.max(1, this.#machine.keys.compactRevision);
   }
 
-  events({ key, end }: KeyRange, from: number): Iterable<RevisionEvents> {
-    const rangeEnd = end === undefined ? NO_BYTES : end.length === 0 ? ZERO : end;
-    return this.#machine.keys.eventsFrom(from, { key, rangeEnd });
+  events({ revision, sub }: Position): Iterable<KeyEvent> {
+    return this.#machine.keys.eachEventFrom({ main: revision, sub });
   }
 }

@@ -1,9 +1,8 @@
 /**
  * Finds the ranges that contain a key. Equal ranges share a place, since many clients watch the same keys.
  *
- * Single keys are in a map. The other ranges are in an array sorted by their beginning, which serves as a
- * balanced tree: each node knows the greatest end below it. The first search after a change rebuilds it. So a
- * search takes logarithmic time plus the matches, and a series of changes costs one rebuild.
+ * Single keys are in a map. The other ranges are in a search tree that random ranks keep balanced (a treap), and each
+ * node knows the greatest end below it. So changes take logarithmic time, and searches that plus the matches.
  */
 import { bytesKey, compareBytes } from "@lattice/model";
 
@@ -13,122 +12,117 @@ export interface KeyRange {
   readonly end: Uint8Array | undefined;
 }
 
-interface Place<T> {
-  readonly begin: Uint8Array;
+interface Span {
+  readonly key: Uint8Array;
   /** Empty means no upper bound. */
   readonly end: Uint8Array;
-  readonly members: Set<T>;
 }
 
-interface Node<T> {
-  readonly place: Place<T>;
-  /** The greatest end in the subtree. Empty means no upper bound. */
+interface Node<T> extends Span {
+  readonly members: Set<T>;
+  /** At least that of its children. */
+  readonly rank: number;
+  left: Tree<T>;
+  right: Tree<T>;
+  /** The greatest end in the subtree. */
   furthest: Uint8Array;
+}
+
+type Tree<T> = Node<T> | undefined;
+
+export function contains({ key: first, end }: KeyRange, key: Uint8Array): boolean {
+  const order = compareBytes(key, first);
+  return end === undefined ? order === 0 : order >= 0 && isBefore(key, end);
 }
 
 export class RangeIndex<T> {
   readonly #single = new Map<string, Set<T>>();
-  readonly #places = new Map<string, Place<T>>();
-  #tree: Node<T>[] | undefined;
+  #tree: Tree<T>;
 
-  add(range: KeyRange, member: T): void {
-    if (range.end === undefined) {
-      const key = bytesKey(range.key);
-      const members = this.#single.get(key);
-      if (members === undefined) this.#single.set(key, new Set([member]));
-      else members.add(member);
+  add({ key, end }: KeyRange, member: T): void {
+    if (end === undefined) {
+      const name = bytesKey(key);
+      this.#single.set(name, (this.#single.get(name) ?? new Set<T>()).add(member));
       return;
     }
-    const name = placeName(range.key, range.end);
-    const place = this.#places.get(name);
-    if (place !== undefined) place.members.add(member);
-    else {
-      this.#places.set(name, { begin: range.key, end: range.end, members: new Set([member]) });
-      this.#tree = undefined;
+    let node = find(this.#tree, { key, end });
+    if (node === undefined) {
+      const rank = Math.random();
+      node = { key, end, members: new Set(), rank, left: undefined, right: undefined, furthest: end };
+      const [before, after] = split(this.#tree, node);
+      this.#tree = join(join(before, node), after);
     }
+    node.members.add(member);
   }
 
-  delete(range: KeyRange, member: T): void {
-    if (range.end === undefined) {
-      const key = bytesKey(range.key);
-      const members = this.#single.get(key);
-      members?.delete(member);
-      if (members?.size === 0) this.#single.delete(key);
-      return;
-    }
-    const name = placeName(range.key, range.end);
-    const place = this.#places.get(name);
-    place?.members.delete(member);
-    if (place?.members.size !== 0) return;
-    this.#places.delete(name);
-    this.#tree = undefined;
+  delete({ key, end }: KeyRange, member: T): void {
+    const members =
+      end === undefined ? this.#single.get(bytesKey(key)) : find(this.#tree, { key, end })?.members;
+    members?.delete(member);
+    if (members?.size !== 0) return;
+    if (end === undefined) this.#single.delete(bytesKey(key));
+    else this.#tree = join(...split(this.#tree, { key, end }));
   }
 
   get isEmpty(): boolean {
-    return this.#single.size === 0 && this.#places.size === 0;
+    return this.#single.size === 0 && this.#tree === undefined;
   }
 
-  /** Visits each member whose range contains the key once. */
+  /** Visits each member whose range contains the key once. `visit` may delete members. */
   forEachAt(key: Uint8Array, visit: (member: T) => void): void {
     if (this.#single.size > 0) this.#single.get(bytesKey(key))?.forEach(visit);
-    if (this.#places.size === 0) return;
-    this.#tree ??= this.#build();
-    this.#search(this.#tree, { from: 0, to: this.#tree.length, key, visit });
-  }
-
-  /** All members. The index must not change during the iteration. */
-  *[Symbol.iterator](): Iterator<T> {
-    for (const members of this.#single.values()) yield* members;
-    for (const { members } of this.#places.values()) yield* members;
-  }
-
-  #build(): Node<T>[] {
-    const places = [...this.#places.values()].sort((a, b) => compareBytes(a.begin, b.begin));
-    const tree = places.map((place) => ({ place, furthest: place.end }));
-    widen(tree, 0, tree.length);
-    return tree;
-  }
-
-  #search(tree: readonly Node<T>[], search: Search<T>): void {
-    const { from, to, key, visit } = search;
-    if (from >= to) return;
-    const middle = (from + to) >>> 1;
-    const { place, furthest } = tree[middle]!;
-    if (!isBefore(key, furthest)) return;
-    this.#search(tree, { ...search, to: middle });
-    if (compareBytes(place.begin, key) > 0) return;
-    if (isBefore(key, place.end)) place.members.forEach(visit);
-    this.#search(tree, { ...search, from: middle + 1 });
+    if (this.#tree === undefined) return;
+    const found: Set<T>[] = [];
+    search(this.#tree, key, found);
+    for (const members of found) members.forEach(visit);
   }
 }
 
-interface Search<T> {
-  readonly from: number;
-  readonly to: number;
-  readonly key: Uint8Array;
-  readonly visit: (member: T) => void;
+function search<T>(tree: Tree<T>, key: Uint8Array, found: Set<T>[]): void {
+  if (tree === undefined || !isBefore(key, tree.furthest)) return;
+  search(tree.left, key, found);
+  if (compareBytes(tree.key, key) > 0) return;
+  if (isBefore(key, tree.end)) found.push(tree.members);
+  search(tree.right, key, found);
 }
 
-/** Sets `furthest` of each node in the subtree, and returns that of its root. */
-function widen<T>(tree: readonly Node<T>[], from: number, to: number): Uint8Array | undefined {
-  if (from >= to) return undefined;
-  const middle = (from + to) >>> 1;
-  const node = tree[middle]!;
-  for (const end of [widen(tree, from, middle), widen(tree, middle + 1, to)]) {
-    if (end !== undefined && isBeyond(end, node.furthest)) node.furthest = end;
-  }
-  return node.furthest;
+function find<T>(tree: Tree<T>, span: Span): Tree<T> {
+  if (tree === undefined) return undefined;
+  const order = compareSpans(span, tree);
+  return order === 0 ? tree : find(order < 0 ? tree.left : tree.right, span);
 }
 
-function isBeyond(a: Uint8Array, b: Uint8Array): boolean {
-  if (b.length === 0) return false;
-  return a.length === 0 || compareBytes(a, b) > 0;
+/** Returns the nodes before and after the span, without the node of the span itself. */
+function split<T>(tree: Tree<T>, span: Span): [Tree<T>, Tree<T>] {
+  if (tree === undefined) return [undefined, undefined];
+  const order = compareSpans(span, tree);
+  if (order === 0) return [tree.left, tree.right];
+  const [before, after] = split(order < 0 ? tree.left : tree.right, span);
+  return order < 0 ? [before, link(tree, after, tree.right)] : [link(tree, tree.left, before), after];
+}
+
+function join<T>(before: Tree<T>, after: Tree<T>): Tree<T> {
+  if (before === undefined || after === undefined) return before ?? after;
+  return before.rank > after.rank
+    ? link(before, before.left, join(before.right, after))
+    : link(after, join(before, after.left), after.right);
+}
+
+function link<T>(node: Node<T>, left: Tree<T>, right: Tree<T>): Node<T> {
+  node.left = left;
+  node.right = right;
+  node.furthest = further(further(node.end, left), right);
+  return node;
+}
+
+function further<T>(end: Uint8Array, tree: Tree<T>): Uint8Array {
+  return tree !== undefined && end.length > 0 && isBefore(end, tree.furthest) ? tree.furthest : end;
+}
+
+function compareSpans(a: Span, b: Span): number {
+  return compareBytes(a.key, b.key) || compareBytes(a.end, b.end);
 }
 
 function isBefore(key: Uint8Array, end: Uint8Array): boolean {
   return end.length === 0 || compareBytes(key, end) < 0;
-}
-
-function placeName(begin: Uint8Array, end: Uint8Array): string {
-  return `${begin.length}:${bytesKey(begin)}${bytesKey(end)}`;
 }

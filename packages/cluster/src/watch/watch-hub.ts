@@ -1,45 +1,54 @@
 /**
- * Distributes events to watches.
+ * Distributes events to watches, in short steps.
  *
- * A watch is either *synced* and receives events as they are applied, or it *lags* and reads the history
- * until it has caught up. It lags if it starts in the past, if its client is too slow, or after the state was
- * replaced. So slow clients need no queue beside the history.
+ * Watches at the same position form a scan. The *live* scan gets events as they are applied. A watch *lags* if it starts
+ * in the past, if its client was too slow, or after the state was replaced. Its scan then reads the history until it
+ * merges with the live one. So slow clients need no queue beside the history.
  *
  * Invariants, for each watch
  *  1. It receives every event of its range from its first revision on, once and in order.
  *  2. All events of a revision are in one response. If the watch accepts fragments, no other response of the
- *     watch comes between them.
- *  3. While it is synced, it has received everything up to the revision of the hub.
+ *     stream comes between them.
+ *  3. While it is current, it has received everything up to the revision of the hub.
  *  4. A progress report names a revision only after everything up to it was sent, and none before the
  *     first revision that the client asked for.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
-import { LAGGING_REVISIONS_MAX, WATCH_RESPONSE_BYTES } from "../limits.ts";
-import type { KeyEvent, RevisionEvents } from "./key-event.ts";
-import { RangeIndex, type KeyRange } from "./range-index.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { CLOSED_STATE_POLL_MS } from "../limits.ts";
+import { StepTurns } from "../services/step-turns.ts";
+import { Backlog } from "./backlog.ts";
+import { isBefore, startOf, type KeyEvent } from "./key-event.ts";
+import type { WatchHistory } from "./key-history.ts";
+import { LaggingScans } from "./lagging-scans.ts";
+import { LongRevisions } from "./long-revisions.ts";
+import { Scan, type Stretch } from "./scan.ts";
 import type { WatchStream } from "./watch-stream.ts";
 import type { Watcher } from "./watcher.ts";
+import { MOVE_WORK, STEP_WORK, workOfReading } from "./work.ts";
 
-/** Access to past events. */
-export interface WatchHistory {
-  /** The first revision at which a watch can start. Earlier history is compacted. */
-  readonly firstRevision: number;
-  /** Events of `range` from revision `from` on, grouped by revision. Must be read synchronously. */
-  events(range: KeyRange, from: number): Iterable<RevisionEvents>;
-}
+/** Scans must outrun the writes. So a step grows by the work of reading what was published, up to this much. */
+const EXTRA_WORK_MAX = 2 * STEP_WORK;
 
 export class WatchHub {
+  readonly longRevisions: LongRevisions;
   readonly #history: WatchHistory;
-  readonly #synced = new RangeIndex<Watcher>();
+  readonly #backlog = new Backlog();
+  readonly #lagging: LaggingScans;
+  /** Streams that wait until their watches are current. */
+  readonly #waiting = new Set<WatchStream>();
+  #live: Scan;
   #revision: number;
-  readonly #served = new Set<WatchStream>();
   #isServing = false;
-  #revisionsLeft = 0;
+  #extraWork = 0;
   #watcherCount = 0;
 
   constructor(history: WatchHistory, revision: number) {
     this.#history = history;
     this.#revision = revision;
+    this.#live = new Scan(history, startOf(revision + 1));
+    this.#lagging = new LaggingScans(history);
+    const turns = new StepTurns();
+    this.longRevisions = new LongRevisions(history, () => this.#turn(turns));
   }
 
   /** Everything up to this revision has been published. */
@@ -52,11 +61,11 @@ export class WatchHub {
   }
 
   get laggingCount(): number {
-    return this.#watcherCount - [...this.#synced].length;
+    return this.#watcherCount - this.#live.watchers.size;
   }
 
-  get firstRevision(): number {
-    return this.#history.firstRevision;
+  isCurrent(watcher: Watcher): boolean {
+    return watcher.scan === this.#live && !this.#isLiveBehind;
   }
 
   /**
@@ -64,98 +73,135 @@ export class WatchHub {
    * afterwards.
    */
   publish(events: readonly KeyEvent[], revision: number): void {
+    const wasBehind = this.#isLiveBehind;
     this.#revision = revision;
-    if (events.length === 0 || this.#synced.isEmpty) return;
-    const touched: Watcher[] = [];
-    for (const event of events) this.#offer(event, touched);
-    for (const watcher of touched) {
-      if (!watcher.hasPending) continue;
-      if (watcher.stream.isFull) this.#fallBehind(watcher, watcher.next);
-      else watcher.stream.tell(watcher);
-    }
+    if (events.length > 0) this.#backlog.push(events);
+    for (let at = 0; this.#isServing && at < events.length && this.#extraWork < EXTRA_WORK_MAX; at++)
+      this.#extraWork += workOfReading(events[at]!);
+    if (this.#backlog.isOverflowing) this.#fallBehind();
+    else if (!wasBehind) this.#stepLive(STEP_WORK);
+    this.#serve();
   }
 
-  /**
-   * A snapshot has replaced the state with a later one. Synced watches read what they missed from the
-   * history.
-   */
+  /** A snapshot has replaced the state with a later one. Watches read what they missed from the history. */
   replaced(revision: number): void {
-    const next = this.#revision + 1;
     this.#revision = revision;
-    for (const watcher of [...this.#synced]) this.#fallBehind(watcher, Math.max(next, watcher.next));
+    this.#fallBehind();
+    this.#serve();
   }
 
   begin(watcher: Watcher): void {
     this.#watcherCount += 1;
-    if (watcher.next > this.#revision) this.#synced.add(watcher.options.range, watcher);
-    else watcher.stream.lags(watcher);
+    this.resume(watcher);
+  }
+
+  /** Continues a watch that has no scan, from its next revision. */
+  resume(watcher: Watcher): void {
+    if (isBefore(startOf(watcher.next), this.#live.position)) this.#lagging.join(watcher);
+    else this.#live.add(watcher);
+    if (watcher.scan === this.#live && this.#waiting.has(watcher.stream)) this.#start();
+    else this.#serve();
   }
 
   end(watcher: Watcher): void {
     this.#watcherCount -= 1;
-    this.#synced.delete(watcher.options.range, watcher);
+    watcher.scan?.delete(watcher);
   }
 
-  /** Serves the lagging watches of a stream that has buffer space. Streams take turns. */
-  serve(stream: WatchStream): void {
-    this.#served.add(stream);
+  /** While a stream waits, it is asked to `reportIfCurrent` after each step. */
+  setWaiting(stream: WatchStream, isWaiting: boolean): void {
+    if (isWaiting) this.#waiting.add(stream);
+    else this.#waiting.delete(stream);
+  }
+
+  get #isLiveBehind(): boolean {
+    return this.#live.position.revision <= this.#revision || this.#live.hasPending;
+  }
+
+  get #hasWork(): boolean {
+    return this.#isLiveBehind || !this.#lagging.isEmpty;
+  }
+
+  #fallBehind(): void {
+    this.#backlog.clear();
+    this.#lagging.push(this.#live);
+    this.#live = new Scan(this.#history, startOf(this.#revision + 1));
+  }
+
+  #serve(): void {
+    if (this.#hasWork) this.#start();
+  }
+
+  #start(): void {
     if (!this.#isServing) void this.#serveAll();
   }
 
-  /**
-   * Collects the next events for a lagging watch. Returns true if it has caught up; it is synced from then
-   * on. Reads at most as many revisions as are left in this turn.
-   */
-  catchUp(watcher: Watcher): boolean {
-    for (const { revision, events } of this.#history.events(watcher.options.range, watcher.next)) {
-      if (this.#revisionsLeft-- <= 0 || watcher.pendingBytes > WATCH_RESPONSE_BYTES) return false;
-      for (const event of events) if (watcher.wants(event)) watcher.add(event, revision);
-      watcher.pendingTo = revision;
-      if (!watcher.hasPending) watcher.next = revision + 1;
-    }
-    watcher.pendingTo = this.#revision;
-    // The watch may start at a revision that this member has not reached yet.
-    if (!watcher.hasPending) watcher.next = Math.max(watcher.next, this.#revision + 1);
-    this.#synced.add(watcher.options.range, watcher);
-    return true;
-  }
-
-  /** Reads the history in turns, so that lagging watches do not block other work. */
   async #serveAll(): Promise<void> {
     this.#isServing = true;
-    while (this.#served.size > 0) {
-      await nextTurn();
-      this.#revisionsLeft = LAGGING_REVISIONS_MAX;
-      for (const stream of this.#served) {
-        this.#served.delete(stream);
-        // If there is more to do, the stream queues up again behind the others.
-        if (stream.advance()) this.#served.add(stream);
-        // A search counts as a revision even if it finds nothing.
-        if (--this.#revisionsLeft <= 0) break;
+    const turns = new StepTurns();
+    do {
+      await this.#turn(turns);
+      const work = STEP_WORK + this.#extraWork;
+      this.#extraWork = 0;
+      if (this.#isLiveBehind) this.#stepLive(work);
+      for (const lane of ["last", "first", "oldest"] as const) {
+        for (let left = work; left > 0 && !this.#lagging.isEmpty;)
+          left -= MOVE_WORK + this.#stepLagging(this.#lagging[lane]!, left);
       }
-    }
+      for (const stream of this.#waiting) stream.reportIfCurrent();
+    } while (this.#hasWork);
     this.#isServing = false;
   }
 
-  #offer(event: KeyEvent, touched: Watcher[]): void {
-    const { revision } = event;
-    this.#synced.forEachAt(event.key, (watcher) => {
-      if (revision < watcher.next || !watcher.wants(event)) return;
-      if (watcher.stream.isFull) {
-        this.#fallBehind(watcher, revision);
-        return;
-      }
-      if (watcher.pendingBytes > WATCH_RESPONSE_BYTES && watcher.pendingTo < revision)
-        watcher.stream.tell(watcher);
-      if (!watcher.hasPending) touched.push(watcher);
-      watcher.add(event, revision);
-    });
+  /** Resolves in a later turn of the event loop in which the history can be read, or nobody needs it. */
+  async #turn(turns: StepTurns): Promise<void> {
+    await turns.next();
+    while (this.#watcherCount > 0 && !this.#history.isOpen) await sleep(CLOSED_STATE_POLL_MS);
   }
 
-  #fallBehind(watcher: Watcher, from: number): void {
-    this.#synced.delete(watcher.options.range, watcher);
-    watcher.next = from;
-    watcher.dropPending();
-    watcher.stream.lags(watcher);
+  #stepLive(work: number): void {
+    const end = startOf(this.#revision + 1);
+    this.#step(this.#live, { events: () => this.#backlog.events(), end }, work);
+    if (!isBefore(this.#live.position, end)) this.#backlog.clear();
+  }
+
+  /** Returns the work that it did. */
+  #stepLagging(scan: Scan, work: number): number {
+    const next = this.#lagging.after(scan);
+    const end = (next ?? this.#live).position;
+    const done = this.#step(scan, { events: (from) => this.#history.events(from), end }, work);
+    if (scan.watchers.size === 0) this.#lagging.delete(scan);
+    else if (isBefore(scan.position, end)) return done;
+    else if (next !== undefined) this.#lagging.merge(scan, next);
+    else {
+      this.#lagging.delete(scan);
+      this.#live = this.#live.merge(scan);
+    }
+    return done;
+  }
+
+  #step(scan: Scan, stretch: Stretch, work: number): number {
+    try {
+      const isRead = scan !== this.#live && scan.watchers.size > 0;
+      const isCompacted = isRead && scan.position.revision < this.#history.firstRevision;
+      return isCompacted ? this.#disband(scan, work) : scan.step(stretch, work);
+    } catch (error) {
+      for (const { stream } of scan.watchers) stream.fail(error);
+      return work;
+    }
+  }
+
+  /** Ends the watches of a scan whose history is gone, except those that start later. */
+  #disband(scan: Scan, workMax: number): number {
+    const { firstRevision } = this.#history;
+    let work = 0;
+    for (const watcher of scan.watchers) {
+      scan.delete(watcher);
+      if (watcher.next < firstRevision) watcher.stream.compacted(watcher, firstRevision);
+      else this.resume(watcher);
+      work += 4 * MOVE_WORK;
+      if (work >= workMax) break;
+    }
+    return work;
   }
 }

@@ -3,16 +3,14 @@
  * until its buffer has space. Its watches then continue from the history.
  */
 import { type EtcdError, EtcdErrors, etcdserverpb } from "@lattice/etcd-proto";
+import { GrpcCode, GrpcError, type AnswerParts } from "@lattice/grpc-front";
 import { QUEUED_WATCH_BYTES_MAX, WATCH_FRAGMENT_BYTES } from "../limits.ts";
 import type { HeaderWriter } from "../wire/header-writer.ts";
+import { Fragments } from "./fragments.ts";
+import { CompactedMeanwhile } from "./long-revisions.ts";
 import type { WatchHub } from "./watch-hub.ts";
-import { Watcher, type WatcherOptions } from "./watcher.ts";
-
-/** The call to which responses are written. */
-export interface WatchSink {
-  send(message: Uint8Array): boolean;
-  drained(): Promise<void>;
-}
+import { WatchOutput, type WatchSink } from "./watch-output.ts";
+import { Watcher, type LongRevision, type WatcherOptions, type WholeRevisions } from "./watcher.ts";
 
 export interface WatchStreamOptions {
   readonly hub: WatchHub;
@@ -32,29 +30,39 @@ const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 const ALL_WATCHES = -1n;
 /** As in etcd, the error for a compacted start revision has no revision in its header. */
 const NO_REVISION = 0;
-const FRAGMENT = Uint8Array.of(0x38, 1);
+const CUT_BY_COMPACTION = "a compaction removed a large revision while it was sent: resume the watch";
 
 export class WatchStream {
   readonly #options: WatchStreamOptions;
   readonly #watchers = new Map<bigint, Watcher>();
-  readonly #lagging = new Set<Watcher>();
+  readonly #output: WatchOutput;
+  /** Watches that wait until the client has received more. */
+  readonly #parked = new Set<Watcher>();
+  /** Watches that have a long revision to send, in order. The first one is being sent. */
+  readonly #long = new Map<Watcher, LongRevision>();
   #nextId = 0n;
   #isClosed = false;
-  #isDraining = false;
-  #queuedBytes = 0;
   #wantsProgress = false;
 
   constructor(options: WatchStreamOptions) {
     this.#options = options;
+    const { sink, queuedBytesMax = QUEUED_WATCH_BYTES_MAX } = options;
+    this.#output = new WatchOutput({ sink, queuedBytesMax, onRoom: () => this.#resume() });
   }
 
   get isFull(): boolean {
-    return this.#queuedBytes > (this.#options.queuedBytesMax ?? QUEUED_WATCH_BYTES_MAX);
+    return this.#output.isFull;
+  }
+
+  /** Resolves when the client has received most of what was sent. */
+  drained(): Promise<void> {
+    return this.#output.drained();
   }
 
   /** `from` 0 starts with the next event. `id` 0 chooses a free id. */
   create(id: bigint, options: WatcherOptions): void {
     const { hub } = this.#options;
+    if (this.#isClosed) return;
     const refusal = this.#refusal(id, options);
     if (refusal !== undefined) {
       this.#refuse(refusal);
@@ -63,8 +71,8 @@ export class WatchStream {
     const watcher = new Watcher(this, id === 0n ? this.#freeId() : id, options);
     if (options.from === 0) watcher.next = hub.revision + 1;
     this.#watchers.set(watcher.id, watcher);
-    this.#control({ watchId: watcher.id, created: true });
     hub.begin(watcher);
+    this.#control({ watchId: watcher.id, created: true });
   }
 
   /** Responds with a watch that was created and canceled at once. */
@@ -85,7 +93,7 @@ export class WatchStream {
       this.#forget(watcher);
       this.#control({ watchId: watcher.id, canceled: true, cancelReason: reasonOf(why) });
     }
-    this.#maybeReport();
+    this.reportIfCurrent();
   }
 
   cancel(id: bigint): void {
@@ -93,7 +101,7 @@ export class WatchStream {
     if (watcher === undefined) return;
     this.#forget(watcher);
     this.#control({ watchId: id, canceled: true });
-    this.#maybeReport();
+    this.reportIfCurrent();
   }
 
   /**
@@ -102,53 +110,80 @@ export class WatchStream {
    */
   reportProgress(): void {
     this.#wantsProgress = true;
-    this.#maybeReport();
+    this.#options.hub.setWaiting(this, true);
+    this.reportIfCurrent();
   }
 
   /** Reports progress to each watch that wants it and received nothing since the last report. */
   reportIdle(): void {
     for (const watcher of this.#watchers.values()) {
-      const isIdle = !watcher.wasTold && !this.#lagging.has(watcher) && this.#hasBegun(watcher);
+      const isIdle = !watcher.wasTold && this.#options.hub.isCurrent(watcher) && this.#hasBegun(watcher);
       if (watcher.options.wantsProgress && isIdle) this.#control({ watchId: watcher.id });
       watcher.wasTold = false;
     }
   }
 
-  /** Sends the pending events of a watch. */
-  tell(watcher: Watcher): void {
-    const revision = watcher.pendingTo;
-    const isSplit = watcher.options.maySplit && watcher.pendingBytes > WATCH_FRAGMENT_BYTES;
-    const events = isSplit ? this.#split(watcher) : watcher.takePending();
-    if (events.length > 0) this.#send(this.#encode(watcher, revision, events));
+  /**
+   * Clients apply the report to all watches that they know. So it must follow the cancellation of a watch
+   * that lagged, or that watch would seem to have missed nothing.
+   */
+  reportIfCurrent(): void {
+    const { hub } = this.#options;
+    if (!this.#wantsProgress || this.#parked.size > 0) return;
+    for (const watcher of this.#watchers.values()) if (!hub.isCurrent(watcher)) return;
+    this.#wantsProgress = false;
+    hub.setWaiting(this, false);
+    if (this.#watchers.size > 0 && this.#watchers.values().every((watcher) => this.#hasBegun(watcher)))
+      this.#control({ watchId: ALL_WATCHES });
+  }
+
+  tell(watcher: Watcher, { revision, events, bytes }: WholeRevisions): void {
     watcher.wasTold = true;
-  }
-
-  lags(watcher: Watcher): void {
-    this.#lagging.add(watcher);
-    if (!this.#isDraining) this.#options.hub.serve(this);
-  }
-
-  /** Lets one lagging watch catch up. Returns whether there is more to do and buffer space for it. */
-  advance(): boolean {
-    const [watcher] = this.#lagging;
-    if (watcher === undefined || this.#isDraining) return false;
-    this.#lagging.delete(watcher);
-    try {
-      this.#advance(watcher);
-    } catch (error) {
-      this.#lagging.clear();
-      this.#wantsProgress = false;
-      this.#options.failed(error);
+    const head = this.#head(watcher, revision);
+    if (!watcher.options.maySplit || bytes <= WATCH_FRAGMENT_BYTES) {
+      this.#output.send(Buffer.concat([...head, ...events]));
+      return;
     }
-    this.#maybeReport();
-    return this.#lagging.size > 0 && !this.#isDraining;
+    const fragments = new Fragments(head);
+    for (const event of events) {
+      const full = fragments.add(event);
+      if (full !== undefined) this.#output.send(Buffer.concat(full));
+    }
+    this.#output.send(Buffer.concat(fragments.last()));
+  }
+
+  /** Takes a watch that has left its scan. It continues after the revision was sent. */
+  tellLong(watcher: Watcher, long: LongRevision): void {
+    this.#long.set(watcher, long);
+    if (this.#long.size === 1) this.#sendAllLong().catch((error: unknown) => this.fail(error));
+  }
+
+  /** Takes a watch that has left its scan because the stream is full. */
+  park(watcher: Watcher): void {
+    this.#parked.add(watcher);
+  }
+
+  /** Ends a watch whose next revision is gone. */
+  compacted(watcher: Watcher, firstRevision: number): void {
+    this.#forget(watcher);
+    this.#control(
+      { watchId: watcher.id, canceled: true, compactRevision: BigInt(firstRevision) },
+      NO_REVISION,
+    );
+  }
+
+  fail(error: unknown): void {
+    this.close();
+    const isCut = error instanceof CompactedMeanwhile;
+    this.#options.failed(isCut ? new GrpcError(GrpcCode.UNAVAILABLE, CUT_BY_COMPACTION) : error);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const watcher of this.#watchers.values()) this.#options.hub.end(watcher);
-    this.#watchers.clear();
-    this.#lagging.clear();
+    this.#wantsProgress = false;
+    this.#output.close();
+    this.#options.hub.setWaiting(this, false);
+    for (const watcher of this.#watchers.values()) this.#forget(watcher);
   }
 
   #refusal(id: bigint, { range: { key, end } }: WatcherOptions): string | undefined {
@@ -168,35 +203,48 @@ export class WatchStream {
 
   #forget(watcher: Watcher): void {
     this.#watchers.delete(watcher.id);
-    this.#lagging.delete(watcher);
+    this.#parked.delete(watcher);
     this.#options.hub.end(watcher);
   }
 
-  #advance(watcher: Watcher): void {
-    const { hub } = this.#options;
-    if (watcher.next < hub.firstRevision) {
-      this.#forget(watcher);
-      this.#control(
-        { watchId: watcher.id, canceled: true, compactRevision: BigInt(hub.firstRevision) },
-        NO_REVISION,
-      );
-      return;
-    }
-    // It queues up behind the others, so that all make progress.
-    if (!hub.catchUp(watcher)) this.#lagging.add(watcher);
-    if (watcher.hasPending) this.tell(watcher);
+  #resume(): void {
+    for (const watcher of this.#parked) this.#options.hub.resume(watcher);
+    this.#parked.clear();
   }
 
-  /**
-   * Clients apply the report to all watches that they know. So it must follow the cancellation of a watch
-   * that lagged, or that watch would seem to have missed nothing.
-   */
-  #maybeReport(): void {
-    if (!this.#wantsProgress || this.#lagging.size > 0) return;
-    this.#wantsProgress = false;
-    const watchers = [...this.#watchers.values()];
-    if (watchers.length > 0 && watchers.every((watcher) => this.#hasBegun(watcher)))
-      this.#control({ watchId: ALL_WATCHES });
+  async #sendAllLong(): Promise<void> {
+    const { hub } = this.#options;
+    using _ = hub.longRevisions.use();
+    for (const [watcher, long] of this.#long) {
+      await this.#output.drained();
+      // An outdated revision is measured again, or the watch ends as compacted.
+      if (this.#has(watcher) && !(await hub.longRevisions.isOutdated(long)) && this.#has(watcher)) {
+        await this.#output.sendLong(this.#longResponses(watcher, long));
+        watcher.next = long.revision + 1;
+        watcher.wasTold = true;
+      }
+      this.#long.delete(watcher);
+      if (this.#has(watcher)) hub.resume(watcher);
+    }
+  }
+
+  async *#longResponses(watcher: Watcher, long: LongRevision): AsyncGenerator<AnswerParts> {
+    const head = this.#head(watcher, long.revision);
+    const parts = this.#options.hub.longRevisions.parts(watcher, long);
+    if (!watcher.options.maySplit) {
+      yield { length: lengthOf(head) + long.bytes, parts: chain(head, parts) };
+      return;
+    }
+    const fragments = new Fragments(head);
+    for await (const part of parts) {
+      const full = fragments.add(part);
+      if (full !== undefined) yield { length: lengthOf(full), parts: full };
+    }
+    yield { length: lengthOf(fragments.last()), parts: fragments.last() };
+  }
+
+  #has(watcher: Watcher): boolean {
+    return this.#watchers.get(watcher.id) === watcher;
   }
 
   /** A client resumes after the revision of a report, so an earlier one would move its start back. */
@@ -204,26 +252,10 @@ export class WatchStream {
     return options.from <= this.#options.hub.revision;
   }
 
-  /** Sends all fragments except the last, and returns that one. */
-  #split(watcher: Watcher): readonly Uint8Array[] {
-    const revision = watcher.pendingTo;
-    let fragment: Uint8Array[] = [];
-    let bytes = 0;
-    for (const event of watcher.takePending()) {
-      if (bytes + event.length > WATCH_FRAGMENT_BYTES && fragment.length > 0) {
-        this.#send(this.#encode(watcher, revision, [FRAGMENT, ...fragment]));
-        fragment = [];
-        bytes = 0;
-      }
-      fragment.push(event);
-      bytes += event.length;
-    }
-    return fragment;
-  }
-
-  #encode(watcher: Watcher, revision: number, fields: readonly Uint8Array[]): Uint8Array {
+  /** The fields of a response that come before its events. */
+  #head(watcher: Watcher, revision: number): readonly Uint8Array[] {
     const { header, term } = this.#options;
-    return Buffer.concat([header.field(revision, term()), watcher.idField, ...fields]);
+    return [header.field(revision, term()), watcher.idField];
   }
 
   #control(fields: Partial<etcdserverpb.WatchResponse>, revision: number = this.#options.hub.revision): void {
@@ -232,22 +264,20 @@ export class WatchStream {
       header: header.message(revision, term()),
       ...fields,
     });
-    this.#send(etcdserverpb.WatchResponse.toBinary(message));
+    this.#output.send(etcdserverpb.WatchResponse.toBinary(message));
   }
+}
 
-  #send(message: Uint8Array): void {
-    if (this.#isClosed) return;
-    const { sink } = this.#options;
-    const hasRoom = sink.send(message);
-    if (!hasRoom || this.#isDraining) this.#queuedBytes += message.length;
-    if (hasRoom || this.#isDraining) return;
-    this.#isDraining = true;
-    void sink.drained().then(() => {
-      this.#isDraining = false;
-      this.#queuedBytes = 0;
-      if (this.#lagging.size > 0) this.#options.hub.serve(this);
-    });
-  }
+async function* chain(
+  head: readonly Uint8Array[],
+  rest: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  yield Buffer.concat(head);
+  yield* rest;
+}
+
+function lengthOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** etcd uses grpc-go's text of the error here. */

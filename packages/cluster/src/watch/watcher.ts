@@ -2,6 +2,7 @@ import type { EtcdError } from "@lattice/etcd-proto";
 import { VARINT64_BYTES_MAX, writeVarint64 } from "@lattice/mvcc";
 import type { KeyEvent } from "./key-event.ts";
 import type { KeyRange } from "./range-index.ts";
+import type { Scan } from "./scan.ts";
 import type { WatchStream } from "./watch-stream.ts";
 
 export interface WatcherOptions {
@@ -17,23 +18,49 @@ export interface WatcherOptions {
   readonly refusal?: () => EtcdError | undefined;
 }
 
+/** The events of a watch in a revision that is too large to hold. They are measured, and read again to send them. */
+export interface LongRevision {
+  readonly revision: number;
+  readonly firstSub: number;
+  lastSub: number;
+  bytes: number;
+  /** The first revision of the history when they were measured. */
+  readonly firstRevision: number;
+}
+
+/** The encoded events of whole revisions, up to `revision`. */
+export interface WholeRevisions {
+  readonly revision: number;
+  readonly events: readonly Uint8Array[];
+  readonly bytes: number;
+}
+
 const WATCH_ID = 0x10;
 
-/** One watch of a stream, and its position. */
+/** One watch of a stream, its position, and the events that were collected for it but not sent yet. */
 export class Watcher {
   readonly id: bigint;
   /** The encoded field `watch_id` of its responses. */
   readonly idField: Uint8Array;
   readonly stream: WatchStream;
   readonly options: WatcherOptions;
-  /** Earlier revisions were sent or are not wanted. A synced watch may also have received later ones. */
+  /** Undefined while it waits for its client. */
+  scan: Scan | undefined;
+  /** Earlier revisions were sent or are not wanted. Its scan may have found nothing in later ones. */
   next: number;
   /** Whether anything was sent since the last progress report. */
   wasTold = false;
-  #pending: Uint8Array[] = [];
-  pendingBytes = 0;
-  #pendingFrom = 0;
-  pendingTo = 0;
+  #events: Uint8Array[] = [];
+  /** The revisions of the first pending event, and of the last one that is known to be whole. */
+  #from = 0;
+  #wholeTo = 0;
+  #wholeCount = 0;
+  #wholeBytes = 0;
+  /** The revision that may get more events, or 0. */
+  #openRevision = 0;
+  #openSub = 0;
+  #openBytes = 0;
+  #long: LongRevision | undefined;
 
   constructor(stream: WatchStream, id: bigint, options: WatcherOptions) {
     this.stream = stream;
@@ -48,32 +75,70 @@ export class Watcher {
   }
 
   get hasPending(): boolean {
-    return this.#pending.length > 0;
+    return this.#events.length > 0 || this.#long !== undefined;
   }
 
-  add(event: KeyEvent, revision: number): void {
-    const bytes = event.encoded(this.options.wantsPrevious);
-    if (this.#pending.length === 0) this.#pendingFrom = revision;
-    this.#pending.push(bytes);
-    this.pendingBytes += bytes.length;
-    this.pendingTo = revision;
+  get wholeBytes(): number {
+    return this.#wholeBytes;
   }
 
-  /** Returns all pending events, up to revision `pendingTo`. */
-  takePending(): Uint8Array[] {
-    const pending = this.#pending;
-    this.#pending = [];
-    this.pendingBytes = 0;
-    this.next = this.pendingTo + 1;
-    return pending;
+  get openBytes(): number {
+    return this.#openBytes;
   }
 
-  /** Drops pending events. The watch reads them from the history later. */
-  dropPending(): void {
-    if (this.#pending.length === 0) return;
-    this.#pending = [];
-    this.pendingBytes = 0;
-    this.next = this.#pendingFrom;
+  /** If it is set, the watch holds no events. */
+  get long(): LongRevision | undefined {
+    return this.#long;
+  }
+
+  /** Notes that all revisions before this one are whole. */
+  reach(revision: number): void {
+    if (this.#openRevision === 0 || this.#openRevision >= revision) return;
+    this.#wholeTo = this.#openRevision;
+    this.#wholeCount = this.#events.length;
+    this.#wholeBytes += this.#openBytes;
+    this.#openRevision = this.#openBytes = 0;
+  }
+
+  /** `reach` must have been called with the revision of the event. */
+  add({ revision, sub }: KeyEvent, encoded: Uint8Array): void {
+    if (this.#long !== undefined) {
+      this.#long.lastSub = sub;
+      this.#long.bytes += encoded.length;
+      return;
+    }
+    if (this.#events.length === 0) this.#from = revision;
+    if (this.#openRevision === 0) {
+      this.#openRevision = revision;
+      this.#openSub = sub;
+    }
+    this.#events.push(encoded);
+    this.#openBytes += encoded.length;
+  }
+
+  /** Only measures the revision of its last event from now on. It must hold no whole revisions. */
+  measure({ revision, sub: lastSub }: KeyEvent, firstRevision: number): void {
+    const long = { revision, firstSub: this.#openSub, lastSub, bytes: this.#openBytes, firstRevision };
+    this.rewind(revision);
+    this.#long = long;
+  }
+
+  takeWhole(): WholeRevisions {
+    const events = this.#events;
+    const whole = { revision: this.#wholeTo, events, bytes: this.#wholeBytes };
+    this.#events = this.#wholeCount === events.length ? [] : events.splice(this.#wholeCount);
+    this.#from = this.#openRevision;
+    this.#wholeCount = this.#wholeBytes = 0;
+    this.next = this.#wholeTo + 1;
+    return whole;
+  }
+
+  /** Drops pending events. The watch continues with the first of them, or with `revision` if it has none. */
+  rewind(revision: number): void {
+    this.next = this.hasPending ? this.#from : Math.max(this.next, revision);
+    this.#events = [];
+    this.#long = undefined;
+    this.#wholeCount = this.#wholeBytes = this.#openRevision = this.#openBytes = 0;
   }
 }
 

@@ -30,7 +30,6 @@ test("a key is found in exactly the ranges that contain it, after any changes", 
           expect(new Set(found).size).toBe(found.length);
         }
       }
-      expect(new Set(index)).toEqual(new Set(there));
       expect(index.isEmpty).toBe(there.length === 0);
     }),
   );

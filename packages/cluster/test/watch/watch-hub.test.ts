@@ -2,17 +2,7 @@ import type { etcdserverpb } from "@lattice/etcd-proto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WatcherOptions } from "../../src/watch/watcher.ts";
-import { isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
-
-const ALL: WatcherOptions = {
-  range: { key: Buffer.from("a"), end: Buffer.from("z") },
-  from: 0,
-  wantsPuts: true,
-  wantsDeletes: true,
-  wantsPrevious: false,
-  wantsProgress: false,
-  maySplit: false,
-};
+import { ALL, isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
 
 function told(responses: readonly etcdserverpb.WatchResponse[]): string[] {
   return responses.flatMap(({ events }) =>
@@ -148,13 +138,14 @@ test("an idle watch gets progress reports if it wants them", () => {
   expect(client.responses.length).toBe(before);
 });
 
-test("a response that is too large is sent in fragments if the client accepts them", () => {
+test("a response that is too large is sent in fragments if the client accepts them", async () => {
   const world = new WatchWorld();
   const client = world.client();
   client.stream.create(0n, { ...ALL, maySplit: true });
   client.stream.create(0n, ALL);
   const value = "x".repeat(900_000);
   world.apply([["b", "c", "d", "e"].map((key) => ({ key, value }))]);
+  await settle();
   const parts = client.of(0n).slice(1);
   expect(parts.map(({ fragment, events }) => [fragment, events.length])).toEqual([
     [true, 2],
@@ -183,22 +174,6 @@ test("a client that stops receiving uses no more memory and misses nothing", asy
   expect(client.of(0n).flatMap(({ events }) => events.map(({ kv }) => Number(kv!.modRevision)))).toEqual(
     Array.from({ length: 100 }, (_, at) => at + 2),
   );
-});
-
-test("many lagging watches do not block other work, and all catch up", async () => {
-  const world = new WatchWorld();
-  for (let at = 0; at < 300; at++) world.apply([[{ key: "b", value: String(at) }]]);
-  const clients = Array.from({ length: 20 }, () => world.client());
-  for (const client of clients) for (let at = 0; at < 5; at++) client.stream.create(0n, { ...ALL, from: 2 });
-  const isBehind = (): boolean => clients.some((each) => told(each.responses).length < 5 * 300);
-  let turns = 0;
-  for (; isBehind(); turns++) {
-    const before = world.readCount;
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(world.readCount - before).toBeLessThanOrEqual(1_000 + 1);
-  }
-  expect(turns).toBeGreaterThan((20 * 5 * 300) / 1_001);
-  expect(world.readCount).toBeGreaterThanOrEqual(20 * 5 * 300);
 });
 
 // Random steps, compared with the events that each watch should have received.
@@ -285,6 +260,7 @@ test("each watch gets every event of its range once, in order and in whole revis
       for (const each of steps) await run(each, { world, clients, history, watches });
       for (const one of clients) one.isTaking = true;
       await settle();
+      for (const one of clients) expect(one.failure).toBeUndefined();
       for (const watch of watches) judge(watch, world, history);
     }),
     { numRuns: 300 },

@@ -3,6 +3,7 @@ import {
   GrpcCode,
   GrpcError,
   statusOf,
+  type AnswerParts,
   type HttpExchange,
   type LongAnswer,
   type Metadata,
@@ -43,6 +44,7 @@ export class GatewayCall implements StreamCall {
   readonly #cutOff = Promise.withResolvers<never>();
   #requests: AsyncIterable<Uint8Array> | undefined;
   #hasHead = false;
+  #isWithinMessage = false;
   #isOver = false;
 
   constructor(options: GatewayCallOptions) {
@@ -73,6 +75,13 @@ export class GatewayCall implements StreamCall {
       this.#cut(error as Error);
       return false;
     }
+  }
+
+  async sendLong(message: AnswerParts): Promise<void> {
+    if (this.#isOver) return;
+    this.#write(`{"result":`);
+    await this.#writeLong(message);
+    if (!this.#isOver) this.#write("}\n");
   }
 
   drained(): Promise<void> {
@@ -115,15 +124,19 @@ export class GatewayCall implements StreamCall {
   }
 
   async #sendLong(open: LongAnswer): Promise<void> {
-    const { info, method } = this.#options;
     await this.takePlace();
-    if (this.#isOver) return;
-    const { length, parts } = await open();
+    if (!this.#isOver) await this.#writeLong(await open());
+  }
+
+  async #writeLong({ length, parts }: AnswerParts): Promise<void> {
+    const { info, method } = this.#options;
+    this.#isWithinMessage = true;
     method.counts?.countSent(length);
     for await (const text of longResponseJson(info.O, parts)) {
       if (this.#isOver) return;
       if (!this.#write(text)) await this.drained();
     }
+    this.#isWithinMessage = false;
   }
 
   async #runStream(handle: StreamHandler): Promise<void> {
@@ -163,7 +176,7 @@ export class GatewayCall implements StreamCall {
     const { exchange } = this.#options;
     const isStreaming = this.#requests !== undefined;
     if (!this.#hasHead) reply(exchange, isStreaming ? streamErrorReply(status) : errorReply(status));
-    else if (isStreaming) exchange.send(Buffer.from(streamErrorReply(status).body));
+    else if (isStreaming && !this.#isWithinMessage) exchange.send(Buffer.from(streamErrorReply(status).body));
     else throw new GrpcError(status.code, status.message);
   }
 }
