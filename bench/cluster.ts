@@ -6,6 +6,7 @@ import { contestantNames, isContestant, startContestant, type Contestant } from 
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
+import { measureResume, WATCH_COUNT } from "./cluster/resume.ts";
 import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
 import { withScratch } from "./scratch.ts";
@@ -58,6 +59,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
       if (wants("failover") && Number(values.members) >= 3) await reportFailover([first, second], extent);
       if (wants("footprint")) await reportFootprint([first, second], extent);
       if (wants("lists")) await reportAllLists([first, second], extent);
+      if (wants("watches")) await reportResume([first, second]);
     } finally {
       for (const { cluster } of contestants) await cluster.end();
     }
@@ -151,6 +153,19 @@ async function reportAllLists(pair: Pair, { rounds }: Extent): Promise<void> {
     }
   }
   for (const [{ name }, figures] of results) reportLists(name, figures);
+}
+
+async function reportResume(pair: Pair): Promise<void> {
+  const [a, b] = [await measureResume(pair[0]), await measureResume(pair[1])];
+  printPair(
+    `${WATCH_COUNT} watches resume`,
+    `${a.ms.toFixed(0)} ms`,
+    `${b.ms.toFixed(0)} ms`,
+    b.ms / a.ms,
+    "≤ 1",
+  );
+  if (Math.min(a.servedCount, b.servedCount) < WATCH_COUNT)
+    console.log(`${"".padStart(WIDTHS[0]!)} served in time: ${a.servedCount} and ${b.servedCount}`);
 }
 
 async function reportFailover(pair: Pair, { failovers }: Extent): Promise<void> {

@@ -1,0 +1,59 @@
+/**
+ * Idle watches resume after a graceful restart of their member, from before many puts to other keys. Measures the time
+ * until each has its next event.
+ */
+import { calls, EtcdClient } from "@lattice/testkit/clusters";
+import type { Contestant } from "./contestant.ts";
+
+export const WATCH_COUNT = 2_000;
+const PUT_COUNT = 20_000;
+const IN_FLIGHT = 100;
+const CONNECTION_COUNT = 20;
+const PATIENCE_MS = 45_000;
+
+export interface ResumeFigures {
+  readonly ms: number;
+  /** The watches that got their event in time. */
+  readonly servedCount: number;
+}
+
+export async function measureResume({ cluster }: Contestant): Promise<ResumeFigures> {
+  const member = await cluster.leader();
+  const keyOf = (at: number): Buffer => Buffer.from(`idle/${at}`);
+  const startRevision = (await putAll(member.address, 1, () => Buffer.from("other"))) + 1n;
+  await putAll(member.address, PUT_COUNT, (at) => Buffer.from(`other/${at}`));
+  await member.end("SIGTERM");
+  member.start();
+  await cluster.untilServing(member);
+  await putAll(member.address, WATCH_COUNT, keyOf);
+
+  const clients = Array.from({ length: CONNECTION_COUNT }, () => new EtcdClient(member.address));
+  let servedCount = 0;
+  const resume = async (at: number): Promise<void> => {
+    const watch = clients[at % CONNECTION_COUNT]!.watch({ deadlineMs: PATIENCE_MS });
+    watch.send({
+      requestUnion: { oneofKind: "createRequest", createRequest: { key: keyOf(at), startRevision } },
+    });
+    await watch.next();
+    if ((await watch.next())?.events.length === 1) servedCount += 1;
+  };
+  const start = performance.now();
+  await Promise.allSettled(Array.from({ length: WATCH_COUNT }, (_, at) => resume(at)));
+  const ms = performance.now() - start;
+  for (const client of clients) client.close();
+  return { ms, servedCount };
+}
+
+/** Returns the revision of a put, which is the last one if there is only one. */
+async function putAll(address: string, count: number, keyOf: (at: number) => Uint8Array): Promise<bigint> {
+  using client = new EtcdClient(address);
+  let [next, revision] = [0, 0n];
+  const work = async (): Promise<void> => {
+    while (next < count) {
+      const { header } = await client.call(calls.put, { key: keyOf(next++), value: Buffer.alloc(100) });
+      revision = header!.revision;
+    }
+  };
+  await Promise.all(Array.from({ length: IN_FLIGHT }, work));
+  return revision;
+}
