@@ -159,11 +159,11 @@ peer-transport-security:
 });
 
 test("with --data, etcd's flags count and its variables do not", async () => {
-  const options = await read("--name a --data d --max-txn-ops 9", {
+  const options = await read("--name a --data d --max-txn-ops 9 --max-concurrent-streams 4294967295", {
     ETCD_NAME: "b",
     ETCD_FORCE_NEW_CLUSTER: "true",
   });
-  expect(options).toMatchObject({ name: "a", txnOpsMax: 9, initial: undefined });
+  expect(options).toMatchObject({ name: "a", txnOpsMax: 9, streamsMax: 2 ** 32 - 1, initial: undefined });
   expect(options.warnings).toEqual([expect.stringContaining("ETCD_NAME, ETCD_FORCE_NEW_CLUSTER")]);
 });
 

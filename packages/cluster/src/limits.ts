@@ -59,10 +59,17 @@ export const SHARED_PART_BYTES_MAX = 32 << 20;
 export const WATCH_BACKLOG_BYTES_MAX = 64 << 20;
 /** How often lagging watches check whether a snapshot has finished replacing the state. */
 export const CLOSED_STATE_POLL_MS = 10;
+/** A member admits this many watches for each call that it admits. A watch takes much less memory. */
+export const WATCHES_PER_CALL = 8;
 /** Interval of progress reports for watches without events, as in etcd. */
 export const WATCH_PROGRESS_MS = 10 * 60_000;
 /** Streams that require a leader end after this many election timeouts without one, as in etcd. */
 export const NO_LEADER_TIMEOUTS = 3;
+
+/** Connections to the addresses for metrics, all together. They do not count as those of clients. */
+export const MONITORING_CONNECTIONS_MAX = 64;
+/** A limit that is met again is logged again after this time. */
+export const LIMIT_LOG_MS = 60_000;
 
 /** After this many election timeouts without a leader, a member logs what to do. */
 export const LEADERLESS_TIMEOUTS = 5;

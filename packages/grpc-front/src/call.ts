@@ -4,6 +4,7 @@
  */
 import type { X509Certificate } from "node:crypto";
 import type { CallCounts } from "./call-counts.ts";
+import type { FrontLimits } from "./front-limits.ts";
 import type { HttpHandler } from "./plain/exchange.ts";
 
 /**
@@ -124,6 +125,8 @@ export interface GrpcFrontOptions {
    * MiB.
    */
   readonly requestBytesMax?: number;
+  /** Default: this front alone may use what the machine can bear. */
+  readonly limits?: FrontLimits;
 }
 
 export interface GrpcFront extends AsyncDisposable {

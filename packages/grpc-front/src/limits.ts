@@ -29,6 +29,19 @@ export const CONNECTION_BYTES_SHARE = 8 << 20;
  * refused.
  */
 export const FRONT_BYTES_MAX = 512 << 20;
+/** Open files that clients cannot take: for the log, the state, other members and monitoring. At most half of all. */
+export const RESERVED_FILES = 1_024;
+/** Sockets beyond the limit of connections: for those whose protocol is not known yet, and for health checks. */
+export const SPARE_SOCKET_COUNT = 64;
+/** Connections that are checked when an idle one must make room. */
+export const IDLE_SEARCH_COUNT = 1_000;
+/** The heap that is set aside for a connection and for a call. With a watch, they take less than half of it. */
+export const HEAP_BYTES_PER_CONNECTION = 32 << 10;
+export const HEAP_BYTES_PER_CALL = 32 << 10;
+/** The calls that each connection may have regardless of the others. */
+export const CONNECTION_CALLS_SHARE = 4;
+/** Connections that wait to be accepted. The system lowers it to its own limit (`net.core.somaxconn`). */
+export const LISTEN_BACKLOG = 65_535;
 /** An answer is dropped if the client receives none of it for this long. */
 export const ANSWER_TIMEOUT_MS = 60_000;
 /** Overhead of a buffered message. Without it, a client could have any number of empty messages buffered. */

@@ -2,6 +2,7 @@
 import { lstat, unlink } from "node:fs/promises";
 import { connect, createServer, type AddressInfo, type ListenOptions, type Server } from "node:net";
 import { LatticeError } from "@lattice/model";
+import { LISTEN_BACKLOG } from "./limits.ts";
 
 /** The limit of macOS, which is the lowest. Some versions of Node cut longer paths silently. */
 const SOCKET_PATH_BYTES_MAX = 103;
@@ -51,7 +52,7 @@ function bind(server: Server, where: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     const fail = (error: NodeJS.ErrnoException): void => reject(listenError(error, where));
     server.once("error", fail);
-    server.listen(where, () => {
+    server.listen({ ...where, backlog: LISTEN_BACKLOG }, () => {
       server.off("error", fail);
       resolve();
     });

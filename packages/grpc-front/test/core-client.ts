@@ -1,5 +1,5 @@
 /** A connection without a socket, its client, and a manual clock. */
-import type { Method } from "../src/index.ts";
+import { FrontLimits, type FrontLimit, type Method } from "../src/index.ts";
 import { ByteBudget } from "../src/byte-budget.ts";
 import { FrameWriter } from "../src/http2/frame-writer.ts";
 import { Http2Connection } from "../src/http2/http2-connection.ts";
@@ -23,7 +23,11 @@ import {
 } from "./raw-frames.ts";
 import { ECHO, unary } from "./suite/opened.ts";
 
+export const STREAM_COUNT_MAX = 4_096;
+
 export class CoreClient {
+  /** The limits that were met. */
+  readonly met = new Set<FrontLimit>();
   nowMs = 1_000;
   readonly budget = new ByteBudget({ bytesMax: FRONT_BYTES_MAX });
   readonly connection: Http2Connection;
@@ -39,6 +43,7 @@ export class CoreClient {
       requestBytesMax,
       peer: new Peer(new Socket()),
       budget: this.budget,
+      limits: new FrontLimits({ streamsMax: STREAM_COUNT_MAX, onMet: (limit) => this.met.add(limit) }),
       now: () => this.nowMs,
       onOutput: () => {},
     });

@@ -13,12 +13,11 @@ import {
   REQUEST_BYTES_KEPT_MAX,
   RESET_MEMORY_COUNT,
   SILENCE_MS,
-  STREAM_COUNT_MAX,
   STREAM_WINDOW_BYTES,
 } from "../src/http2/limits.ts";
 import { GrpcCode } from "../src/index.ts";
 import { ANSWER_BYTES_MAX, ANSWER_TIMEOUT_MS } from "../src/limits.ts";
-import { call, CoreClient } from "./core-client.ts";
+import { call, CoreClient, STREAM_COUNT_MAX } from "./core-client.ts";
 import {
   ACK,
   block,
@@ -122,6 +121,7 @@ describe("requests without a purpose are limited", () => {
     expect(client.goodbye).toBe(Code.ENHANCE_YOUR_CALM);
     expect(count).toBeLessThanOrEqual(FAVOUR_COUNT_MAX + 2);
     expect(client.answer(1).hasEnded).toBe(false);
+    expect([...client.met]).toEqual(["useless-frames"]);
   });
 
   it("concurrent calls", () => {
@@ -135,6 +135,17 @@ describe("requests without a purpose are limited", () => {
     // When a call ends, there is space for another.
     client.send(reset(1), call(99_999));
     expect(client.answer(99_999).trailers.get("grpc-status")).toBeUndefined();
+  });
+
+  it("but a client may cancel all calls that have lasted", () => {
+    const client = CoreClient.hello(waits);
+    const ids = Array.from({ length: FAVOUR_COUNT_MAX + 50 }, (_, index) => 2 * index + 1);
+    client.send(...ids.map((streamId) => call(streamId, [], WAIT)));
+    client.connection.look();
+    client.connection.look();
+    client.send(...ids.map((streamId) => reset(streamId)));
+    expect(client.goodbye).toBeUndefined();
+    expect([...client.met]).toEqual([]);
   });
 
   it("handlers whose client is gone", () => {

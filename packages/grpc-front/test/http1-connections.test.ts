@@ -3,10 +3,15 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ByteBudget } from "../src/byte-budget.ts";
-import type { HttpHandler } from "../src/index.ts";
+import { FrontLimits, type HttpHandler } from "../src/index.ts";
 import { ANSWER_BYTES_MAX, ANSWER_TIMEOUT_MS } from "../src/limits.ts";
 import { Http1Connections, type Http1ConnectionsOptions } from "../src/plain/http1-connections.ts";
-import { FIRST_REQUEST_TIMEOUT_MS, IDLE_TIMEOUT_MS, PIPELINED_COUNT_MAX } from "../src/plain/limits.ts";
+import {
+  FIRST_REQUEST_TIMEOUT_MS,
+  IDLE_TIMEOUT_MS,
+  PIPELINED_COUNT_MAX,
+  SPARE_CONNECTION_MS,
+} from "../src/plain/limits.ts";
 import { aborted } from "./suite/opened.ts";
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nhost: h\r\n\r\n`;
@@ -28,6 +33,7 @@ async function listening(
 ): Promise<() => Promise<[Socket, Socket]>> {
   const connections = new Http1Connections({
     handle,
+    limits: new FrontLimits(),
     budget: new ByteBudget({ bytesMax: Infinity }),
     acceptHttp2: (socket) => socket.pipe(socket),
     ...options,
@@ -102,14 +108,19 @@ test("a client that receives nothing is disconnected", async () => {
   expect((await aborted(signal)).message).toBe("context canceled");
 });
 
-test("at the limit, a new connection replaces an idle one, but never a busy one", async () => {
-  const dial = await listening({ countMax: 1 });
-  const [, idle] = await dial();
-  const [client, busy] = await dial();
-  client.write(get("/wait"));
-  await once(client, "data");
-  const [, late] = await dial();
-  expect([idle.destroyed, busy.destroyed, late.destroyed]).toEqual([true, false, true]);
+test("at the limit, a new connection replaces an idle one, or else stays only briefly", async () => {
+  useFakeTimeouts();
+  const dial = await listening({ limits: new FrontLimits({ connectionsMax: 1 }) });
+  const sockets: Socket[] = [];
+  for (const path of ["/", "/wait", "/wait"]) {
+    const [client, accepted] = await dial();
+    client.write(get(path));
+    await once(client, "data");
+    sockets.push(accepted);
+  }
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, false, false]);
+  vi.advanceTimersByTime(SPARE_CONNECTION_MS);
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, false, true]);
 });
 
 test.each([

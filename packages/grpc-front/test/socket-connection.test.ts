@@ -3,6 +3,7 @@ import { Duplex } from "node:stream";
 import type { Socket } from "node:net";
 import { expect, it, vi } from "vitest";
 import { ByteBudget } from "../src/byte-budget.ts";
+import { FrontLimits } from "../src/front-limits.ts";
 import { FrameWriter } from "../src/http2/frame-writer.ts";
 import { BACKLOG_BYTES_MAX, LINGER_MS, STALL_TIMEOUT_MS, WRITE_BYTES_MAX } from "../src/http2/limits.ts";
 import { SocketConnection } from "../src/http2/socket-connection.ts";
@@ -74,6 +75,7 @@ class Setup {
       requestBytesMax: 1_000,
       peer: { remote: "", commonName: undefined },
       budget: new ByteBudget({ bytesMax: 1 << 30 }),
+      limits: new FrontLimits(),
       now: () => this.nowMs,
       schedule: () => {
         this.isScheduled = true;

@@ -10,6 +10,8 @@ import { FRAME_BYTES_MAX, PING_AFTER_MS, QUEUED_BYTES_MAX, SILENT_MS_MAX } from 
 import { readPacket, writePacket, type Packet } from "./packet.ts";
 
 export interface ConnectionOptions {
+  /** A packet was dropped because the queue is full. */
+  readonly overflowed?: () => void;
   readonly socket: Socket;
   /** The ids for received messages: the other member and this one, as far as known. */
   readonly between: () => { readonly from: MemberId; readonly to: MemberId };
@@ -48,7 +50,11 @@ export class Connection {
    * `too-large` for packets over the frame limit.
    */
   send(packet: Packet): boolean {
-    if (this.#isClosed || this.#out.length + this.#socket.writableLength > QUEUED_BYTES_MAX) return false;
+    if (this.#isClosed) return false;
+    if (this.#out.length + this.#socket.writableLength > QUEUED_BYTES_MAX) {
+      this.#options.overflowed?.();
+      return false;
+    }
     const out = this.#out;
     const start = out.skip(HEADER_BYTES);
     try {

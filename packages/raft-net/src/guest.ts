@@ -13,7 +13,7 @@ import {
   OPEN_CALLS_MAX,
 } from "./limits.ts";
 import type { Packet } from "./packet.ts";
-import type { CallHandler, ClusterId, HandleOptions } from "./peer-network.ts";
+import type { CallHandler, ClusterId, HandleOptions, PeerLimit } from "./peer-network.ts";
 
 export interface Method extends HandleOptions {
   readonly handler: CallHandler;
@@ -24,6 +24,7 @@ export interface Household {
   readonly cluster: ClusterId;
   readonly id: MemberId;
   readonly methods: ReadonlyMap<string, Method>;
+  readonly limitMet: (limit: PeerLimit) => void;
   /** Returns undefined to accept the connection. */
   readonly judge: (hello: Hello, guest: Guest) => RefusalNote | undefined;
   readonly received: (message: Message) => void;
@@ -41,6 +42,7 @@ export class Guest {
     this.#house = house;
     this.#connection = new Connection({
       socket,
+      overflowed: () => house.limitMet("peer-queue"),
       between: () => ({ from: this.member, to: house.id }),
       bytesMax: () => (this.isStranger ? HELLO_BYTES_MAX : FRAME_BYTES_MAX),
       received: (packet) => this.#received(packet),
@@ -127,8 +129,10 @@ export class Guest {
     if (known === undefined) throw noSuchMethod(method);
     if (this.isStranger && known.isOpen !== true)
       throw new LatticeError("permission-denied", `only members of the cluster can call "${method}"`);
-    if (this.#openCalls > OPEN_CALLS_MAX)
+    if (this.#openCalls > OPEN_CALLS_MAX) {
+      this.#house.limitMet("peer-calls");
       throw new LatticeError("resource-exhausted", "too many calls are in progress; try again later");
+    }
     return known.handler(request, { member: this.member });
   }
 }

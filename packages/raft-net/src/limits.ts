@@ -6,8 +6,8 @@ export const FRAME_BYTES_MAX = 64 << 20;
 export const HELLO_BYTES_MAX = 4096;
 /** If more waits for a slow connection, messages are dropped and calls fail. */
 export const QUEUED_BYTES_MAX = 32 << 20;
-/** Pending calls of a connection. */
-export const OPEN_CALLS_MAX = 10_000;
+/** Pending calls of a connection. A follower passes on the renewals of all its clients, which can come at once. */
+export const OPEN_CALLS_MAX = 100_000;
 /** Connections before the hello, and from non-members. */
 export const STRANGERS_MAX = 256;
 

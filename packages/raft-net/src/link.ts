@@ -16,7 +16,7 @@ import { Lane, VERSION, Why, type RefusalNote } from "./hello.ts";
 import { BULK_IDLE_MS, BULK_WAITING_MAX, FRAME_BYTES_MAX, HELLO_MS_MAX, RETRY_MS } from "./limits.ts";
 import { OpenCalls, type CallRequest } from "./open-calls.ts";
 import type { Packet } from "./packet.ts";
-import type { ClusterId, PeerAddress } from "./peer-network.ts";
+import type { ClusterId, PeerAddress, PeerLimit } from "./peer-network.ts";
 import { dial, type PeerCredentials } from "./tls.ts";
 
 export interface LinkOptions {
@@ -24,6 +24,7 @@ export interface LinkOptions {
   readonly from: MemberId;
   readonly to: MemberId;
   readonly lane: Lane;
+  readonly limitMet: (limit: PeerLimit) => void;
   readonly addresses: readonly PeerAddress[];
   readonly credentials: PeerCredentials | undefined;
   readonly connected: () => void;
@@ -54,7 +55,7 @@ export class Link {
   constructor(options: LinkOptions) {
     this.#options = options;
     this.#addresses = options.addresses;
-    this.#calls = new OpenCalls(options.to);
+    this.#calls = new OpenCalls(options.to, () => options.limitMet("peer-calls"));
     if (options.lane === Lane.STREAM) this.#dial();
   }
 
@@ -146,6 +147,7 @@ export class Link {
     const { cluster, from, to, lane } = this.#options;
     const connection = new Connection({
       socket,
+      overflowed: () => this.#options.limitMet("peer-queue"),
       between: () => ({ from: to, to: from }),
       bytesMax: () => FRAME_BYTES_MAX,
       received: (packet) => {

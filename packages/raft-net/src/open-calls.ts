@@ -17,11 +17,13 @@ export interface CallRequest {
 }
 
 export class OpenCalls {
+  readonly #onFull: (() => void) | undefined;
   readonly #to: MemberId;
   readonly #open = new TransientMap<number, OpenCall>();
   #nextNumber = 0;
 
-  constructor(to: MemberId) {
+  constructor(to: MemberId, onFull?: () => void) {
+    this.#onFull = onFull;
     this.#to = to;
   }
 
@@ -34,6 +36,7 @@ export class OpenCalls {
         reject(new LatticeError("cancelled", "the call was cancelled"));
       };
       if (signal.aborted) return onAbort();
+      if (this.#open.size >= OPEN_CALLS_MAX) this.#onFull?.();
       if (this.#open.size >= OPEN_CALLS_MAX || !send({ kind: "call", number, method, request })) {
         return reject(notSent(this.#to, "too many calls to it are waiting; try again later"));
       }

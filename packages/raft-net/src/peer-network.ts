@@ -61,7 +61,11 @@ export interface PeerEvents extends RaftTransportEvents {
   readonly refused: (by: MemberId, because: RefusedBecause, text: string) => void;
   /** Either member connected to the other, which may have restarted since the last time. */
   readonly connected?: ((member: MemberId) => void) | undefined;
+  /** A packet was dropped, a call was refused, or a non-member's connection was. */
+  readonly limitMet?: ((limit: PeerLimit) => void) | undefined;
 }
+
+export type PeerLimit = "peer-queue" | "peer-calls" | "peer-strangers";
 
 export interface PeerNetwork extends RaftTransport {
   readonly cluster: ClusterId;

@@ -73,6 +73,7 @@ export class TcpPeers implements PeerNetwork {
       id: options.id,
       methods: this.#methods,
       judge: (hello, guest) => this.#judge(hello, guest),
+      limitMet: (limit) => options.events.limitMet?.(limit),
       received: (message) => options.events.received(message),
       left: (guest) => this.#guests.delete(guest),
     };
@@ -199,6 +200,7 @@ export class TcpPeers implements PeerNetwork {
 
   #welcome(socket: Socket): void {
     const strangers = [...this.#guests].filter(({ isStranger }) => isStranger).length;
+    if (strangers >= STRANGERS_MAX) this.#house.limitMet("peer-strangers");
     if (this.#closed !== undefined || strangers >= STRANGERS_MAX) socket.destroy();
     else this.#guests.add(new Guest(socket, this.#house));
   }
@@ -227,7 +229,7 @@ export class TcpPeers implements PeerNetwork {
 
   #wayTo(to: MemberId, addresses: readonly PeerAddress[]): Way {
     const { cluster, id: from, credentials, events } = this.#options;
-    const common = { cluster, from, to, addresses, credentials };
+    const common = { cluster, from, to, addresses, credentials, limitMet: this.#house.limitMet };
     const refused = (note: RefusalNote) => this.#refused(note);
     const stream = new Link({
       ...common,

@@ -14,6 +14,7 @@ import {
   type PeerEvents,
   type TcpPeers,
 } from "../src/index.ts";
+import { QUEUED_BYTES_MAX, STRANGERS_MAX } from "../src/limits.ts";
 import { writePacket, type Packet } from "../src/packet.ts";
 import { CLUSTER, TcpNetwork } from "./tcp-network.ts";
 
@@ -283,6 +284,20 @@ describe("with TLS", () => {
       code: "unavailable",
     });
   });
+});
+
+it("a full queue and too many strangers are reported", async () => {
+  await using network = new TcpNetwork();
+  const met = new Set<string>();
+  const ann = await network.join(ANN, { ...inbox(), limitMet: (limit) => met.add(limit) });
+  await network.join(BOB, inbox());
+  await until(() => ann.connected.includes(BOB));
+  const calls = [QUEUED_BYTES_MAX, 1].map((bytes) => ann.call(BOB, "none", Buffer.alloc(bytes), NOW()));
+  await Promise.allSettled(calls);
+  expect([...met]).toEqual(["peer-queue"]);
+  for (let at = 0; at <= STRANGERS_MAX; at++)
+    connect(ann.addresses[0]!.port, "127.0.0.1").on("error", () => {});
+  await until(() => met.has("peer-strangers"));
 });
 
 it("an address that is in use is refused", async () => {

@@ -13,6 +13,8 @@ interface TokenHolder {
 export class AuthTokens {
   /** How long a token lasts after its last use. */
   ttlMs: number = TOKEN_TTL_MS;
+  /** Called when a valid token is dropped for a new one. */
+  onFull: () => void = () => {};
   readonly #now: () => number;
   /** Ordered by last use, oldest first. */
   readonly #holders = new Map<string, TokenHolder>();
@@ -26,6 +28,7 @@ export class AuthTokens {
     const now = this.#now();
     for (const [oldest, holder] of this.#holders) {
       if (holder.expiresAtMs > now && this.#holders.size < TOKENS_MAX) break;
+      if (holder.expiresAtMs > now) this.onFull();
       this.#holders.delete(oldest);
     }
     this.#holders.set(token, { user, expiresAtMs: now + this.ttlMs });

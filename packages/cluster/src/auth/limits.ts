@@ -18,7 +18,7 @@ export const TOKEN_TTL_MS = 5 * 60_000;
  */
 export const TOKENS_MAX = 100_000;
 /** Verified JSON Web Tokens that a member remembers, because checking a signature costs more than a request. */
-export const VERIFIED_TOKENS_MAX = 1_000;
+export const VERIFIED_TOKENS_MAX = 20_000;
 /**
  * How long a member that is behind waits for the log entry that issued a token. etcd waits as long as the
  * client does.

@@ -36,11 +36,16 @@ interface PasswordHash {
 export class Passwords {
   readonly #cost: number;
   readonly #nobodys: PasswordHash;
+  readonly #onFull: (() => void) | undefined;
   #running = 0;
   readonly #waiting: (() => void)[] = [];
 
   /** `cost` is the base-2 logarithm of scrypt's N. */
-  constructor({ cost = PASSWORD_COST_DEFAULT }: { readonly cost?: number | undefined } = {}) {
+  constructor({
+    cost = PASSWORD_COST_DEFAULT,
+    onFull,
+  }: { readonly cost?: number | undefined; readonly onFull?: () => void } = {}) {
+    this.#onFull = onFull;
     this.#cost = cost;
     this.#nobodys = { cost, salt: randomBytes(SALT_BYTES), hash: randomBytes(HASH_BYTES) };
   }
@@ -86,7 +91,10 @@ export class Passwords {
       this.#running += 1;
       return;
     }
-    if (this.#waiting.length >= PASSWORDS_WAITING_MAX) throw EtcdError.of("tooManyRequests");
+    if (this.#waiting.length >= PASSWORDS_WAITING_MAX) {
+      this.#onFull?.();
+      throw EtcdError.of("tooManyRequests");
+    }
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 }

@@ -6,7 +6,7 @@ import { stillImporting } from "../import/target/import-errors.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import { TEXT_HEADERS, textReply, type Reply } from "./reply.ts";
 
-type Parts = Pick<MemberParts, "machine" | "members" | "leadership" | "port">;
+type Parts = Pick<MemberParts, "machine" | "members" | "leadership" | "port" | "clientLimits">;
 
 /** Returns why the check failed, or undefined. */
 type Check = (parts: Parts) => string | undefined | Promise<string | undefined>;
@@ -23,6 +23,7 @@ const PROBES: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
     serializable_read: checkLocalRead,
     linearizable_read: checkQuorumRead,
     non_learner: ({ members }) => (members.isLearner ? "not supported for learner" : undefined),
+    free_connections: checkConnections,
   },
 };
 
@@ -109,8 +110,17 @@ async function whyUnhealthy(parts: Parts, query: URLSearchParams): Promise<strin
   if (alarm !== undefined) return `ALARM ${alarm}`;
   const isLocal = query.get("serializable") === "true";
   if (!isLocal && !parts.leadership.hasLeader) return "RAFT NO LEADER";
+  // Supervisors ask with `serializable` whether to restart a member, and a full one is alive.
+  const full = isLocal || query.has("exclude", "CONNECTIONS") ? undefined : checkConnections(parts);
+  if (full !== undefined) return `CONNECTIONS ${full}`;
   const why = isLocal ? checkLocalRead(parts) : await checkQuorumRead(parts);
   return why === undefined ? undefined : `RANGE ERROR:${why}`;
+}
+
+function checkConnections({ clientLimits: { connections } }: Parts): string | undefined {
+  return connections.isRefusing
+    ? `all ${connections.countMax} are in use, so new clients are refused`
+    : undefined;
 }
 
 async function checkQuorumRead(parts: Parts): Promise<string | undefined> {

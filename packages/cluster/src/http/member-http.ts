@@ -44,8 +44,9 @@ export class MemberHttp {
     const methods = new Map(Array.from(options.methods, ([path, method]) => [path, counted(method)]));
     const health = new HealthChecks(parts);
     const metrics = new MemberMetrics({ parts, methods, health });
+    const onFull = (): void => parts.limitReports.met("json-requests");
     this.methods = methods;
-    this.#gateway = new Gateway({ methods, requestBytesMax, txnOpsMax });
+    this.#gateway = new Gateway({ methods, requestBytesMax, txnOpsMax, onFull });
     this.#monitoringPages = new Map<string, Page>([
       ...health.pages(),
       ["/metrics", () => metricsPage(metrics)],

@@ -101,7 +101,7 @@ export function memberMethods(
       gate,
       member,
       jwt: parts.jwt,
-      passwords: new Passwords({ cost: passwordCost }),
+      passwords: new Passwords({ cost: passwordCost, onFull: () => parts.limitReports.met("logins") }),
     }),
   );
   add(importService(parts));

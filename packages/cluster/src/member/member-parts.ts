@@ -1,11 +1,12 @@
 /** Puts the parts of a member together, on a Raft node that has just started. */
 import { Health } from "@lattice/api/supervision";
+import type { FrontLimits } from "@lattice/grpc-front";
 import type { MemberId } from "@lattice/raft";
 import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import { AuthGate } from "../auth/auth-gate.ts";
 import type { JwtTokens } from "../auth/jwt-tokens.ts";
 import type { MemberCounts } from "../http/metrics/member-counts.ts";
-import { NO_LEADER_TIMEOUTS } from "../limits.ts";
+import { NO_LEADER_TIMEOUTS, WATCHES_PER_CALL } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { LeaderWatch } from "../services/leader-watch.ts";
@@ -18,6 +19,7 @@ import { CompactionSweeper } from "./compaction-sweeper.ts";
 import { LeaderCalls } from "./leader-calls.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { Leadership } from "./leadership.ts";
+import type { LimitReports } from "./limit-reports.ts";
 import { MemberChanger } from "./member-changes.ts";
 import { MembershipRefresh } from "./membership-refresh.ts";
 import type { KnownMembers } from "./member-file.ts";
@@ -43,6 +45,8 @@ export interface MemberPartsOptions {
   readonly requestTimeoutMs: number;
   readonly dataDirectory: string;
   readonly quotaBytes: number;
+  readonly limitReports: LimitReports;
+  readonly clientLimits: FrontLimits;
   readonly learnersMax?: number | undefined;
   readonly jwt?: JwtTokens | undefined;
   readonly isCommonNameUser?: boolean | undefined;
@@ -76,6 +80,9 @@ export interface MemberParts extends MemberPartsOptions {
 export function createMemberParts(options: MemberPartsOptions): MemberParts {
   const { id: self, clusterId, known, machine, node, clock, signal, log } = options;
   const { electionTimeoutMs, requestTimeoutMs, dataDirectory: directory, quotaBytes, connected } = options;
+  const { met } = options.limitReports;
+  machine.auth.tokens.onFull = () => met("tokens");
+  machine.sessions.onForgotten = () => met("sessions");
   const headerWriter = new HeaderWriter({ clusterId, memberId: self });
   const leadership = new Leadership({ self, node, machine, clock });
   const members = new MemberList({ self, machine, known, network: node.network });
@@ -86,6 +93,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
     members,
     headerWriter,
     counts: options.counts,
+    onFull: () => met("queued-requests"),
   });
   const leaderCalls = new LeaderCalls({ self, node, timeoutMs: requestTimeoutMs });
   const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log });
@@ -111,9 +119,12 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       learnersMax: options.learnersMax,
     }),
     leases: new MemberLeases({ ...shared, electionTimeoutMs, requestTimeoutMs }),
-    stores: openStoreHost({ ...shared, clusterId, members, space, gate }),
+    stores: openStoreHost({ ...shared, clusterId, members, space, gate, onFull: () => met("store-writes") }),
     sweeper: new CompactionSweeper({ ...shared, signal }),
-    hub: new WatchHub(new KeyHistory(machine), machine.revision),
+    hub: new WatchHub(new KeyHistory(machine), machine.revision, {
+      watchersMax: WATCHES_PER_CALL * options.clientLimits.callsMax,
+      onFull: () => met("watches"),
+    }),
     leaderWatch: new LeaderWatch({
       patienceMs: NO_LEADER_TIMEOUTS * electionTimeoutMs,
       after: (ms, callback) => clock.after(ms, callback),

@@ -1,7 +1,13 @@
 /** Opens a server on each address of a member for clients and for metrics. */
-import { openFront, openNativeFront, type GrpcFront, type GrpcFrontOptions } from "@lattice/grpc-front";
+import {
+  FrontLimits,
+  openFront,
+  openNativeFront,
+  type GrpcFront,
+  type GrpcFrontOptions,
+} from "@lattice/grpc-front";
 import { MemberHttp } from "../http/member-http.ts";
-import { MESSAGE_OVERHEAD_BYTES, REQUEST_BYTES_MAX } from "../limits.ts";
+import { MESSAGE_OVERHEAD_BYTES, MONITORING_CONNECTIONS_MAX, REQUEST_BYTES_MAX } from "../limits.ts";
 import { memberMethods } from "./member-methods.ts";
 import type { MemberParts } from "./member-parts.ts";
 import type { ClientAddress, ClusterMemberOptions } from "./options.ts";
@@ -13,8 +19,17 @@ export async function openFronts(parts: MemberParts, options: ClusterMemberOptio
   const requestBytesMax = (options.requestBytesMax ?? REQUEST_BYTES_MAX) + MESSAGE_OVERHEAD_BYTES;
   const methods = memberMethods(parts, options);
   const http = new MemberHttp({ parts, methods, requestBytesMax, txnOpsMax: options.txnOpsMax, access });
-  const served = { methods: http.methods, http: http.serveClient, requestBytesMax };
-  const monitored = { methods: new Map(), http: http.serveMonitoring };
+  const served = {
+    methods: http.methods,
+    http: http.serveClient,
+    requestBytesMax,
+    limits: parts.clientLimits,
+  };
+  const limits = new FrontLimits({
+    connectionsMax: MONITORING_CONNECTIONS_MAX,
+    onMet: parts.limitReports.met,
+  });
+  const monitored = { methods: new Map(), http: http.serveMonitoring, limits };
   const fronts: GrpcFront[] = [];
   const close: GrpcFront["close"] = async (how) => {
     await Promise.all(fronts.map((front) => front.close(how)));

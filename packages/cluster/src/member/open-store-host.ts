@@ -23,6 +23,8 @@ export interface OpenStoreHostOptions {
   readonly members: MemberList;
   readonly space: SpaceMonitor;
   readonly gate: AuthGate;
+  /** A write was refused because too many of its store are pending. */
+  readonly onFull: () => void;
 }
 
 /** Opens the typed stores of this member, and answers the commands that other members send to it as the leader. */
@@ -47,6 +49,7 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
     isLeader: () => leadership.isOwn,
     requireSchema: (type, schema) => requireSchema({ type, schema }, otherMembers()),
     requireMakeable: (type) => requireMakeable(type, otherMembers()),
+    onFull: options.onFull,
     gate,
     checker: { auth: machine.auth, leaseKeys: (id) => machine.keys.leaseKeys(id) },
   });

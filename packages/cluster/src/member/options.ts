@@ -71,6 +71,10 @@ export interface ClusterMemberOptions {
   readonly requestBytesMax?: number | undefined;
   /** The operations in a transaction. Default: 128. */
   readonly txnOpsMax?: number | undefined;
+  /** The concurrent calls of one connection. Default: half of what the member's heap allows. */
+  readonly streamsMax?: number | undefined;
+  /** The connections of clients. Default: what the limit of open files and the member's heap allow. */
+  readonly connectionsMax?: number | undefined;
   /** The learners that this member admits while it leads. Default: 1. */
   readonly learnersMax?: number | undefined;
   /** The interval of progress reports for watches without events. Default: 10 minutes. */

@@ -1,7 +1,7 @@
 /** Implements `MemberPort` with the Raft node of this member. */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
-import type { RaftNode } from "@lattice/raft-node";
+import { reasonOf, type RaftNode } from "@lattice/raft-node";
 import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { isRefusedDuringImport, stillImporting } from "../import/target/import-errors.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
@@ -20,6 +20,8 @@ export interface RaftMemberPortOptions {
   readonly members: MemberList;
   readonly headerWriter: HeaderWriter;
   readonly counts: MemberCounts;
+  /** A request was refused because too many wait. */
+  readonly onFull: () => void;
 }
 
 export class RaftMemberPort implements MemberPort {
@@ -65,11 +67,16 @@ export class RaftMemberPort implements MemberPort {
   readonly #notApplied = (error: unknown): never => {
     this.#options.counts.pendingProposals -= 1;
     this.#options.counts.failedProposals += 1;
-    return throwEtcdError(error);
+    return this.#fail(error);
   };
 
   readonly #notConfirmed = (error: unknown): never => {
     this.#options.counts.failedReads += 1;
-    return throwEtcdError(error);
+    return this.#fail(error);
   };
+
+  #fail(error: unknown): never {
+    if (reasonOf(error) === "too-many-requests") this.#options.onFull();
+    return throwEtcdError(error);
+  }
 }

@@ -1,5 +1,6 @@
 /** Runs a member on an opened state: its Raft node with log and network, its parts, and the gRPC server for clients. */
 import { join } from "node:path";
+import { FrontLimits } from "@lattice/grpc-front";
 import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type PeerEvents, type TcpPeers } from "@lattice/raft-net";
 import {
@@ -20,6 +21,7 @@ import { encodeKnownTypes } from "../store/known-types.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
+import { LimitReports } from "./limit-reports.ts";
 import { LocalMember } from "./local-member.ts";
 import type { MemberParts } from "./member-parts.ts";
 import { openFronts } from "./open-fronts.ts";
@@ -39,6 +41,7 @@ export interface RunMemberOptions {
 }
 
 interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
+  readonly limitMet: PeerEvents["limitMet"];
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
@@ -53,19 +56,21 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, seat, lock, machine } = run;
   await prepareMachine(machine, seat);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
+  const limitReports = new LimitReports(options.log ?? noLog, () => performance.now());
   const over = Promise.withResolvers<Ended>();
   const counts = new MemberCounts();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
+    limitMet: limitReports.met,
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     over: over.resolve,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember({ ...run, counts }, node, peers);
+  const member: LocalMember = createMember({ ...run, counts, limitReports }, node, peers);
   try {
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
@@ -107,7 +112,8 @@ async function startNode(
         }),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
-      connect: async (events) => (peers = await listenToPeers(options, seat, events)),
+      connect: async (events) =>
+        (peers = await listenToPeers(options, seat, { ...events, limitMet: hooks.limitMet })),
       hasRoom: () => hasRoomOn(dataDirectory),
       prepareReplacement: async ({ note }) => void (await hooks.proposeMember(note)),
       isReplacement: known.rows.some((row) => row.id === id && !row.isLearner),
@@ -144,7 +150,13 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
+  {
+    options,
+    seat,
+    machine,
+    counts,
+    limitReports,
+  }: RunMemberOptions & Pick<MemberParts, "counts" | "limitReports">,
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -156,6 +168,12 @@ function createMember(
     ...{ dataDirectory, quotaBytes, release, log, counts },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
+    limitReports,
+    clientLimits: new FrontLimits({
+      connectionsMax: options.connectionsMax,
+      streamsMax: options.streamsMax,
+      onMet: limitReports.met,
+    }),
     jwt: options.jwt && new JwtTokens(options.jwt),
     isCommonNameUser: options.isCommonNameUser,
     connected: () => peers.connected,

@@ -60,6 +60,8 @@ export class Sessions {
   #count = 0;
   #bytes = 0;
   #lastOrder = 0;
+  /** Called when a request is refused because its session is unknown. */
+  onForgotten: () => void = () => {};
 
   constructor(storage: Storage, bounds = DEFAULT_BOUNDS) {
     this.#storage = storage;
@@ -97,6 +99,7 @@ export class Sessions {
     const { session } = request;
     if (session === undefined || !RESPONSES.has(request.kind)) return undefined;
     const row = this.#row(session);
+    if (row === undefined && session.seq !== 1) this.onForgotten();
     if (row === undefined) return session.seq === 1 ? undefined : expired(session);
     if (session.seq > row.seq) return undefined;
     if (session.seq < row.seq) return stale(session, row);

@@ -40,6 +40,8 @@ export interface CommanderOptions {
   readonly caches: Caches;
   readonly propose: (op: StoreOp) => Promise<StoreOutcome>;
   readonly readBarrier: () => Promise<void>;
+  /** A write was refused because too many are pending. */
+  readonly onFull?: (() => void) | undefined;
   /**
    * Throws `failed-precondition` if some member could not apply an op of this schema. Called only if the
    * store does not need that schema yet.
@@ -171,6 +173,7 @@ export class Commander {
       );
     }
     if (this.#pending.length >= PENDING_OPS_MAX) {
+      this.#options.onFull?.();
       throw new LatticeError(
         "resource-exhausted",
         `${PENDING_OPS_MAX} writes of this store are in progress; try again`,

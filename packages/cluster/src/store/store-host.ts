@@ -30,6 +30,7 @@ export interface StoreHostOptions {
   readonly readBarrier: () => Promise<void>;
   readonly atLeader: StorePorts["atLeader"];
   readonly isLeader: () => boolean;
+  readonly onFull?: StorePorts["onFull"];
   readonly requireSchema: StorePorts["requireSchema"];
   /** Throws `failed-precondition` if the cluster cannot create a store of this type now. */
   readonly requireMakeable: (type: StoreType) => void;
@@ -58,6 +59,7 @@ export class StoreHost {
       atLeader,
       isLeader,
       requireSchema,
+      onFull: options.onFull,
     };
   }
 

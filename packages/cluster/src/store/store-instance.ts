@@ -35,7 +35,8 @@ export interface StorePorts {
   /** Runs a command on the leader and resolves with the encoded reply. */
   readonly atLeader: (store: string, method: string, message: Uint8Array) => Promise<Uint8Array>;
   readonly isLeader: () => boolean;
-  /** See `CommanderOptions`. */
+  /** See `CommanderOptions` for these. */
+  readonly onFull?: (() => void) | undefined;
   readonly requireSchema: (type: string, schema: number) => void;
 }
 

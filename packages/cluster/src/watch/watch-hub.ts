@@ -29,20 +29,34 @@ import { MOVE_WORK, STEP_WORK, workOfReading } from "./work.ts";
 /** Scans must outrun the writes. So a step grows by the work of reading what was published, up to this much. */
 const EXTRA_WORK_MAX = 2 * STEP_WORK;
 
+export interface WatchHubLimits {
+  readonly watchersMax?: number;
+  /** Called when a watch is refused because of that limit. */
+  readonly onFull?: () => void;
+}
+
 export class WatchHub {
+  readonly watchersMax: number;
   readonly longRevisions: LongRevisions;
   readonly #history: WatchHistory;
   readonly #backlog = new Backlog();
   readonly #lagging: LaggingScans;
   /** Streams that wait until their watches are current. */
   readonly #waiting = new Set<WatchStream>();
+  readonly #onFull: (() => void) | undefined;
   #live: Scan;
   #revision: number;
   #isServing = false;
   #extraWork = 0;
   #watcherCount = 0;
 
-  constructor(history: WatchHistory, revision: number) {
+  constructor(
+    history: WatchHistory,
+    revision: number,
+    { watchersMax = Infinity, onFull }: WatchHubLimits = {},
+  ) {
+    this.watchersMax = watchersMax;
+    this.#onFull = onFull;
     this.#history = history;
     this.#revision = revision;
     this.#live = new Scan(history, startOf(revision + 1));
@@ -88,6 +102,13 @@ export class WatchHub {
     this.#revision = revision;
     this.#fallBehind();
     this.#serve();
+  }
+
+  /** Whether another watch may begin. */
+  admits(): boolean {
+    if (this.#watcherCount < this.watchersMax) return true;
+    this.#onFull?.();
+    return false;
   }
 
   begin(watcher: Watcher): void {

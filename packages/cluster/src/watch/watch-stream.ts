@@ -30,6 +30,7 @@ const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 const ALL_WATCHES = -1n;
 /** As in etcd, the error for a compacted start revision has no revision in its header. */
 const NO_REVISION = 0;
+const TOO_MANY = "this member has too many watches: cancel some, or use another member";
 const CUT_BY_COMPACTION = "a compaction removed a large revision while it was sent: resume the watch";
 
 export class WatchStream {
@@ -189,7 +190,7 @@ export class WatchStream {
   #refusal(id: bigint, { range: { key, end } }: WatcherOptions): string | undefined {
     if (end !== undefined && end.length > 0 && Buffer.compare(key, end) >= 0) return EMPTY_RANGE;
     if (id !== 0n && this.#watchers.has(id)) return DUPLICATE_ID;
-    return undefined;
+    return this.#options.hub.admits() ? undefined : TOO_MANY;
   }
 
   #refuse(cancelReason: string): void {

@@ -56,6 +56,20 @@ test("ids are chosen by the server or the client, and a duplicate gets etcd's er
   ]);
 });
 
+test("a watch beyond the limit of the member is refused and reported, until another one ends", () => {
+  let fullCount = 0;
+  const { stream, responses } = new WatchWorld({ watchersMax: 1, onFull: () => fullCount++ }).client();
+  for (const id of [1n, 2n]) stream.create(id, ALL);
+  expect(responses[1]).toMatchObject({
+    canceled: true,
+    cancelReason: expect.stringContaining("too many") as string,
+  });
+  stream.cancel(1n);
+  stream.create(2n, ALL);
+  expect(responses.at(-1)).toMatchObject({ watchId: 2n, created: true, canceled: false });
+  expect(fullCount).toBe(1);
+});
+
 test("a watch from before the compaction is cancelled with the first available revision", async () => {
   const world = new WatchWorld();
   for (let at = 0; at < 9; at++) world.apply([[{ key: "b", value: String(at) }]]);

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { isBefore, type KeyEvent, type Position } from "../../src/watch/key-event.ts";
 import type { KeyRange } from "../../src/watch/range-index.ts";
-import { WatchHub } from "../../src/watch/watch-hub.ts";
+import { WatchHub, type WatchHubLimits } from "../../src/watch/watch-hub.ts";
 import type { WatchSink } from "../../src/watch/watch-output.ts";
 import { WatchStream } from "../../src/watch/watch-stream.ts";
 import type { WatcherOptions } from "../../src/watch/watcher.ts";
@@ -89,8 +89,8 @@ export class WatchWorld {
   #firstRevision = 1;
   #revision = 1;
 
-  constructor() {
-    this.hub = new WatchHub(this, this.#revision);
+  constructor(limits?: WatchHubLimits) {
+    this.hub = new WatchHub(this, this.#revision, limits);
   }
 
   *events(from: Position): Generator<KeyEvent> {

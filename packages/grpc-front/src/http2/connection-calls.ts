@@ -2,12 +2,13 @@
  * The calls of a connection. Passes frames to them, and their requests to the connection.
  *
  * Invariants
- *  1. Open streams, and handlers whose stream is already closed, are at most `STREAM_COUNT_MAX` together. So
+ *  1. Open streams, and handlers whose stream is already closed, are at most `streamsMax` together. So
  *     a client that cancels calls at once causes no more work than one that lets them run (CVE-2023-44487).
  *  2. The budgets include everything that is buffered for the client.
  */
 import { ByteBudget } from "../byte-budget.ts";
 import type { Method } from "../call.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { CANCELLED } from "../grpc-call.ts";
 import { ANSWER_BYTES_MAX, CONNECTION_BYTES_SHARE } from "../limits.ts";
 import { LongAnswerPlaces } from "../long-answer-places.ts";
@@ -34,6 +35,7 @@ export interface ConnectionCallsOptions {
   readonly peer: Peer;
   /** The budget of all connections. */
   readonly budget: ByteBudget;
+  readonly limits: FrontLimits;
   readonly outbox: Outbox;
   readonly departure: Departure;
   /** Counts a frame that achieves nothing. Throws `ConnectionError` if there were too many. */
@@ -44,17 +46,21 @@ export interface ConnectionCallsOptions {
 
 export class ConnectionCalls implements CallHost {
   readonly peer: Peer;
-  readonly longAnswerPlaces = new LongAnswerPlaces();
+  readonly limits: FrontLimits;
+  readonly longAnswerPlaces: LongAnswerPlaces;
   readonly requestBudget: ByteBudget;
   readonly answerBudget: ByteBudget;
   readonly #options: ConnectionCallsOptions;
-  readonly #streams = new Streams();
+  readonly #streams: Streams;
   /** Calls that started in the current chunk of input. */
   #fresh: Http2Call[] = [];
 
   constructor(options: ConnectionCallsOptions) {
     this.#options = options;
     this.peer = options.peer;
+    this.limits = options.limits;
+    this.longAnswerPlaces = new LongAnswerPlaces(options.limits);
+    this.#streams = new Streams(options.limits.callsOfConnection());
     const share = { whole: options.budget, shareBytes: CONNECTION_BYTES_SHARE };
     this.requestBudget = new ByteBudget({ bytesMax: REQUEST_BYTES_KEPT_MAX, ...share });
     this.answerBudget = new ByteBudget({ bytesMax: ANSWER_BYTES_MAX, ...share });
@@ -90,7 +96,10 @@ export class ConnectionCalls implements CallHost {
     else if (!call.receiveData(frame, paddedBytes - (frame.end - frame.start))) {
       this.#break(call, ErrorCode.FLOW_CONTROL_ERROR);
     } else if (isLast) this.#endRequest(call);
-    else if (this.requestBudget.bytes > keptBytes && this.requestBudget.isExceeded) call.cut(TOO_MUCH_KEPT);
+    else if (this.requestBudget.bytes > keptBytes && this.requestBudget.isExceeded) {
+      this.limits.met("request-bytes");
+      call.cut(TOO_MUCH_KEPT);
+    }
   }
 
   /** DATA for a closed stream (§5.1). */
@@ -134,7 +143,7 @@ export class ConnectionCalls implements CallHost {
       if (!isLast) this.#streams.rememberReset(streamId);
       return;
     }
-    if (this.#streams.isFull) {
+    if (!this.#streams.admits()) {
       this.#refuse(streamId, isLast, ErrorCode.REFUSED_STREAM);
       return;
     }
@@ -183,7 +192,8 @@ export class ConnectionCalls implements CallHost {
     this.#streams.forgetReset(streamId);
     const call = this.#streams.get(streamId);
     if (call === undefined) return;
-    this.#options.spend("cancelled calls");
+    // A client may end thousands of watches or waiting locks at once.
+    if (!call.hasHead && !call.hasLasted) this.#options.spend("cancelled calls");
     call.abandon(CANCELLED);
     this.#streams.close(call);
     this.#streams.forgetReset(streamId);

@@ -1,6 +1,7 @@
 /** A call and its HTTP/2 stream in one object. Its output is buffered here until the outbox sends it. */
 import { Fifo } from "../fifo.ts";
 import type { ByteBudget } from "../byte-budget.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { GrpcCall, NOT_TAKEN, TOO_MUCH_UNTAKEN, type GrpcCallOptions } from "../grpc-call.ts";
 import {
   ANSWER_BYTES_AHEAD,
@@ -20,6 +21,7 @@ import { ReceiveWindow } from "./receive-window.ts";
 /** The part of a connection that its calls use. */
 export interface CallHost {
   readonly peer: Peer;
+  readonly limits: FrontLimits;
   readonly longAnswerPlaces: LongAnswerPlaces;
   /** Counts request bytes until they are read. */
   readonly requestBudget: ByteBudget;
@@ -74,6 +76,7 @@ export class Http2Call extends GrpcCall {
   #drained: PromiseWithResolvers<void> | undefined;
   /** When the client stopped receiving the answer. */
   #untakenMs: number | undefined;
+  #lookCount = 0;
 
   constructor(options: Http2CallOptions) {
     super(options);
@@ -94,6 +97,7 @@ export class Http2Call extends GrpcCall {
   send(message: Uint8Array): boolean {
     if (this.isOver) return false;
     if (this.#host.answerBudget.isExceeded) {
+      this.#host.limits.met("answer-bytes");
       this.cut(TOO_MUCH_UNTAKEN);
       return false;
     }
@@ -135,6 +139,11 @@ export class Http2Call extends GrpcCall {
     return true;
   }
 
+  /** Whether the call has been open for a whole interval of `look`. */
+  get hasLasted(): boolean {
+    return this.#lookCount > 1;
+  }
+
   /** Whether the client sent as many bytes as its content-length says (§8.1.1). */
   get hasPromisedContent(): boolean {
     return this.#contentBytes === undefined || this.#contentBytes === this.#receivedBytes;
@@ -156,6 +165,7 @@ export class Http2Call extends GrpcCall {
    * the connection has sent any data since the last time.
    */
   look({ nowMs, isMoving }: { readonly nowMs: number; readonly isMoving: boolean }): void {
+    this.#lookCount += 1;
     const isAnswer = this.status !== undefined || this.#isPart;
     const isHeldBack = this.sendWindowBytes <= 0 || !isMoving;
     if (this.#message === undefined || !isAnswer || !isHeldBack) this.#untakenMs = undefined;
@@ -203,6 +213,7 @@ export class Http2Call extends GrpcCall {
   protected finish(status: Status, response?: Uint8Array): void {
     const isTooMuch =
       response !== undefined && response.length > SMALL_ANSWER_BYTES && this.#host.answerBudget.isExceeded;
+    if (isTooMuch) this.#host.limits.met("answer-bytes");
     this.status = isTooMuch ? TOO_MUCH_UNTAKEN : status;
     if (response !== undefined && !isTooMuch) this.#queue(response);
     this.#host.callWrites(this);
@@ -225,6 +236,7 @@ export class Http2Call extends GrpcCall {
   }
 
   #giveUp(why: Status): void {
+    this.#host.limits.met("unread-answers");
     if (this.isOver) this.cutOff(why);
     else this.cut(why);
   }

@@ -7,6 +7,7 @@
  */
 import type { ByteBudget } from "../byte-budget.ts";
 import type { Method } from "../call.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { CLOSING } from "../grpc-call.ts";
 import type { Peer } from "../peer.ts";
 import type { Status } from "../status.ts";
@@ -26,7 +27,6 @@ import {
   FAVOURS_PER_SECOND,
   FRAME_BYTES_MAX,
   HEADER_LIST_BYTES_MAX,
-  STREAM_COUNT_MAX,
   STREAM_WINDOW_BYTES,
 } from "./limits.ts";
 import { Liveness } from "./liveness.ts";
@@ -41,6 +41,7 @@ export interface Http2ConnectionOptions {
   readonly peer: Peer;
   /** The budget of all connections. */
   readonly budget: ByteBudget;
+  readonly limits: FrontLimits;
   /** A monotonic clock in milliseconds. */
   readonly now: () => number;
   /** Called when there is output, or when the connection is finished. */
@@ -192,7 +193,7 @@ export class Http2Connection {
    */
   #takeHello({ type, flags }: Frame): void {
     this.#hasClientSettings = true;
-    this.#outbox.control(FrameType.SETTINGS, 0, 0, SETTINGS);
+    this.#outbox.control(FrameType.SETTINGS, 0, 0, settingsOf(this.#options.limits));
     this.#outbox.openWindow(0, this.#window.tell());
     const isHello = type === FrameType.SETTINGS && !(flags & Flag.ACK);
     if (!isHello) throw protocolError("the first frame is to be SETTINGS");
@@ -313,6 +314,7 @@ export class Http2Connection {
   #over(code: ErrorCode, message: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    if (code === ErrorCode.ENHANCE_YOUR_CALM) this.#options.limits.met("useless-frames");
     this.#outbox.goAway(this.#calls.lastStreamId, code, message);
     this.#calls.abandon();
   }
@@ -330,9 +332,11 @@ const NOTHING = new Uint8Array(0);
 const LEAVING_PING = Buffer.from("leaving.", "latin1");
 const SILENCE_PING = Buffer.from("hello?..", "latin1");
 
-const SETTINGS = encodeSettings([
-  [SettingId.MAX_CONCURRENT_STREAMS, STREAM_COUNT_MAX],
-  [SettingId.INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES],
-  [SettingId.MAX_FRAME_SIZE, FRAME_BYTES_MAX],
-  [SettingId.MAX_HEADER_LIST_SIZE, HEADER_LIST_BYTES_MAX],
-]);
+function settingsOf({ streamsMax }: FrontLimits): Uint8Array {
+  return encodeSettings([
+    [SettingId.MAX_CONCURRENT_STREAMS, streamsMax],
+    [SettingId.INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES],
+    [SettingId.MAX_FRAME_SIZE, FRAME_BYTES_MAX],
+    [SettingId.MAX_HEADER_LIST_SIZE, HEADER_LIST_BYTES_MAX],
+  ]);
+}

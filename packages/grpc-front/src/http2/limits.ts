@@ -5,8 +5,6 @@
 
 /** Maximum size of a client's frame: the minimum that the protocol allows (§4.2). */
 export const FRAME_BYTES_MAX = 16_384;
-/** Concurrent calls of a connection. etcd clients have a few, load generators about a thousand. */
-export const STREAM_COUNT_MAX = 4_096;
 /** Initial window of a stream. A request of etcd's maximum size fits without another round trip. */
 export const STREAM_WINDOW_BYTES = 2 << 20;
 /**
@@ -31,7 +29,7 @@ export const HEADER_TABLE_BYTES = 4_096;
 
 /**
  * Burst limit for frames that cost the server about ten microseconds each but achieve nothing. These are
- * PING, SETTINGS, PRIORITY, unknown and empty frames, cancelled calls, stream errors, and tiny frames that a
+ * PING, SETTINGS, PRIORITY, unknown and empty frames, calls that are cancelled at once, stream errors, and tiny frames that a
  * client's window enforces. Tokens return every second and with each answer.
  */
 export const FAVOUR_COUNT_MAX = 4_000;
@@ -41,9 +39,6 @@ export const TINY_FRAME_BYTES = 256;
 
 /** Unread request bytes of a connection. Beyond this, its new calls are refused. */
 export const REQUEST_BYTES_KEPT_MAX = 64 << 20;
-export const CONNECTION_COUNT_MAX = 10_000;
-/** Additional connections that have not finished their TLS handshake. */
-export const HANDSHAKE_COUNT_MAX = 1_000;
 
 /** Written at once for a connection before other connections get a turn. */
 export const WRITE_BYTES_MAX = 256 << 10;

@@ -54,9 +54,13 @@ function judge(
   request: RequestFields,
   { fields, host, methods, plain }: OpenCallOptions,
 ): AcceptedHead | RefusedHead {
-  if (fields === undefined) return TOO_LARGE_HEADERS;
+  if (fields === undefined) {
+    host.limits.met("headers");
+    return TOO_LARGE_HEADERS;
+  }
   const head = judgeHead(request, methods, plain);
   if (!host.requestBudget.isExceeded) return head;
+  host.limits.met("request-bytes");
   return { httpStatus: "isPlain" in head && head.isPlain ? 429 : 200, status: TOO_MUCH_KEPT };
 }
 

@@ -68,6 +68,7 @@ export class SocketConnection {
     const nowMs = this.#options.now();
     const isStuck = this.#stalledMs !== undefined && nowMs - this.#stalledMs > STALL_TIMEOUT_MS;
     const hasLingered = this.#endedMs !== undefined && nowMs - this.#endedMs > LINGER_MS;
+    if (isStuck) this.#options.limits.met("unread-answers");
     if (isStuck || hasLingered || !this.#connection.look()) this.#socket.destroy();
   }
 

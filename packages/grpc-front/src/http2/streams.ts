@@ -1,6 +1,7 @@
 /** The streams of a connection (RFC 9113 §5.1): the open ones, and what may still arrive for closed ones. */
 import { TransientMap } from "@lattice/model";
-import { PASSED_OVER_MEMORY_COUNT, RESET_MEMORY_COUNT, STREAM_COUNT_MAX } from "./limits.ts";
+import type { CallCount } from "../front-limits.ts";
+import { PASSED_OVER_MEMORY_COUNT, RESET_MEMORY_COUNT } from "./limits.ts";
 import type { Http2Call } from "./http2-call.ts";
 
 export class Streams {
@@ -11,15 +12,20 @@ export class Streams {
   readonly #resets = new Set<number>();
   /** Recent ranges of stream ids that the client skipped. Only odd ids count. */
   readonly #passedOver: (readonly [first: number, last: number])[] = [];
+  /** Running handlers count even if their client is gone. */
+  readonly #count: CallCount;
   #lastId = 0;
+
+  constructor(count: CallCount) {
+    this.#count = count;
+  }
 
   get count(): number {
     return this.#calls.size;
   }
 
-  /** Running handlers count even if their client is gone. */
-  get isFull(): boolean {
-    return this.#calls.size + this.#orphans.size >= STREAM_COUNT_MAX;
+  admits(): boolean {
+    return this.#count.admits();
   }
 
   /** The highest id that the client has used. Lower ids cannot be opened any more (§5.1.1). */
@@ -60,18 +66,20 @@ export class Streams {
 
   add(call: Http2Call): void {
     this.#calls.set(call.streamId, call);
+    this.#count.begin();
   }
 
   close(call: Http2Call): void {
     call.isClosed = true;
     call.drop();
-    this.#calls.take(call.streamId);
+    const wasOpen = this.#calls.take(call.streamId) !== undefined;
     if (call.isHandling) this.#orphans.add(call);
+    else if (wasOpen) this.#count.end();
     if (!call.hasClientEnded) this.rememberReset(call.streamId);
   }
 
   handled(call: Http2Call): void {
-    if (call.isClosed) this.#orphans.delete(call);
+    if (call.isClosed && this.#orphans.delete(call)) this.#count.end();
   }
 
   rememberReset(streamId: number): void {

@@ -1,6 +1,7 @@
 /** A call on a `node:http2` stream. */
 import { constants, type OutgoingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { ByteBudget } from "../byte-budget.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { CANCELLED, GrpcCall, TOO_MUCH_UNTAKEN, type GrpcCallOptions } from "../grpc-call.ts";
 import { GrpcCode } from "../grpc-error.ts";
 import { ANSWER_TIMEOUT_MS, SMALL_ANSWER_BYTES } from "../limits.ts";
@@ -14,6 +15,7 @@ import { LATTICE_CODE, type Status } from "../status.ts";
 /** The part of a connection that its calls use. */
 export interface NativeCallHost {
   readonly peer: Peer;
+  readonly limits: FrontLimits;
   readonly longAnswerPlaces: LongAnswerPlaces;
   /** Counts answer bytes until the client has received them. */
   readonly answerBudget: ByteBudget;
@@ -141,6 +143,7 @@ export class NativeCall extends GrpcCall {
   #finishInPieces(status: Status, response: Uint8Array): void {
     const { answerBudget } = this.#host;
     if (answerBudget.isExceeded) {
+      this.#host.limits.met("answer-bytes");
       this.finish(TOO_MUCH_UNTAKEN);
       return;
     }
@@ -164,10 +167,10 @@ export class NativeCall extends GrpcCall {
 
   #expectTaken(): void {
     clearTimeout(this.#untaken);
-    this.#untaken = setTimeout(
-      () => this.#stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM),
-      ANSWER_TIMEOUT_MS,
-    );
+    this.#untaken = setTimeout(() => {
+      this.#host.limits.met("unread-answers");
+      this.#stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    }, ANSWER_TIMEOUT_MS);
   }
 
   #receive(bytes: Uint8Array): void {

@@ -8,11 +8,13 @@ import {
   type ServerHttp2Stream,
   type Settings,
 } from "node:http2";
-import { createServer as createTcpServer, type Server, type Socket } from "node:net";
+import type { Socket } from "node:net";
+import { Acceptor } from "../acceptor.ts";
 import { ByteBudget } from "../byte-budget.ts";
 import type { GrpcFront, GrpcFrontOptions, Metadata, Method } from "../call.ts";
+import { FrontLimits, type CallCount } from "../front-limits.ts";
 import { CLOSING } from "../grpc-call.ts";
-import { HELLO_TIMEOUT_MS } from "../http2/limits.ts";
+import { FAVOURS_PER_SECOND } from "../http2/limits.ts";
 import {
   ANSWER_BYTES_MAX,
   CLOSE_GRACE_MS_DEFAULT,
@@ -22,22 +24,17 @@ import {
   GOAWAY_WAIT_MS,
   REQUEST_BYTES_MAX_DEFAULT,
 } from "../limits.ts";
-import { listen } from "../listen.ts";
 import { LongAnswerPlaces } from "../long-answer-places.ts";
-import { OpenSockets } from "../open-sockets.ts";
 import { Peer } from "../peer.ts";
-import { Http1Connections } from "../plain/http1-connections.ts";
 import { plainMethodOf } from "../plain/plain-method.ts";
 import { judgeHead, type RefusedHead, type RequestHead } from "../request-head.ts";
-import { nodeTlsOptions } from "../tls-options.ts";
-import { createTlsServer } from "../tls-server.ts";
 import { within } from "../within.ts";
 import { NativeCall, trailersOf, type NativeCallHost } from "./native-call.ts";
 
 /** Rejects with `in-use` if the port is taken. */
 export async function openNativeFront(options: GrpcFrontOptions): Promise<GrpcFront> {
   const front = new NativeFront(options);
-  await front.open(options);
+  await front.open();
   return front;
 }
 
@@ -50,12 +47,13 @@ type StreamEvent = [
 
 class NativeFront implements GrpcFront {
   readonly #options: GrpcFrontOptions;
-  readonly #server: Server;
+  readonly #acceptor: Acceptor;
+  readonly #limits: FrontLimits;
   /** Never listens: it gets the connections that speak HTTP/2. */
-  readonly #http2: Http2Server = createServer({ settings: SETTINGS, maxSessionMemory: MAX_SESSION_MEMORY });
+  readonly #http2: Http2Server;
+  /** The connection for which `node:http2` is creating a session. */
+  #arriving: { callCount: number } | undefined;
   readonly #plain: Method | undefined;
-  readonly #http1: Http1Connections | undefined;
-  readonly #sockets: OpenSockets;
   readonly #budget = new ByteBudget({ bytesMax: FRONT_BYTES_MAX });
   readonly #sessions = new Map<ServerHttp2Session, Connection>();
   readonly #calls = new Set<NativeCall>();
@@ -65,13 +63,17 @@ class NativeFront implements GrpcFront {
 
   constructor(options: GrpcFrontOptions) {
     this.#options = options;
-    const { http: handle } = options;
-    const acceptHttp2 = (socket: Socket): void => void this.#http2.emit("connection", socket);
-    const http1 = handle && new Http1Connections({ handle, budget: this.#budget, acceptHttp2 });
     this.#plain = plainMethodOf(options);
-    this.#http1 = http1;
-    this.#server = serverOf(options, (socket) => (http1 ? http1.accept(socket) : acceptHttp2(socket)));
-    this.#sockets = new OpenSockets(this.#server);
+    const limits = (this.#limits = options.limits ?? new FrontLimits());
+    const acceptHttp2 = (socket: Socket): void => this.#accept(socket);
+    this.#acceptor = new Acceptor({ ...options, limits, budget: this.#budget, acceptHttp2 });
+    this.#http2 = createServer({
+      settings: { ...SETTINGS, maxConcurrentStreams: limits.streamsMax },
+      maxSessionMemory: MAX_SESSION_MEMORY,
+      // A client may cancel all its calls at once.
+      streamResetBurst: limits.streamsMax + FAVOURS_PER_SECOND,
+      streamResetRate: FAVOURS_PER_SECOND,
+    });
     this.#http2.on("session", (session) => this.#take(session));
     this.#http2.on("stream", (...[stream, , , rawHeaders]: StreamEvent) => this.#answer(stream, rawHeaders));
     // The session could not be created, and is already closed.
@@ -82,8 +84,8 @@ class NativeFront implements GrpcFront {
     return this.#port;
   }
 
-  async open({ host, port }: GrpcFrontOptions): Promise<void> {
-    this.#port = await listen(this.#server, { host, port });
+  async open(): Promise<void> {
+    this.#port = await this.#acceptor.listen();
   }
 
   close({ graceMs = CLOSE_GRACE_MS_DEFAULT }: { readonly graceMs?: number } = {}): Promise<void> {
@@ -96,13 +98,13 @@ class NativeFront implements GrpcFront {
   }
 
   async #close(graceMs: number): Promise<void> {
-    const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const stopped = this.#acceptor.stop();
     // Sends GOAWAY, and closes each session after its last stream.
     for (const { leave } of this.#sessions.values()) leave();
-    await within(graceMs, Promise.all([this.#whenAllGone(), this.#http1?.leave()]));
+    await within(graceMs, Promise.all([this.#whenAllGone(), this.#acceptor.http1?.leave()]));
     for (const call of this.#calls) call.cut(CLOSING);
     await within(CUT_MS, this.#whenAllGone());
-    this.#sockets.destroyAll();
+    this.#acceptor.destroyAll();
     await stopped;
   }
 
@@ -110,6 +112,13 @@ class NativeFront implements GrpcFront {
     if (this.#sessions.size === 0) return Promise.resolve();
     this.#allGone ??= Promise.withResolvers();
     return this.#allGone.promise;
+  }
+
+  #accept(socket: Socket): void {
+    const activity = { callCount: 0 };
+    if (!this.#limits.connections.take(socket, () => activity.callCount === 0)) return void socket.destroy();
+    this.#arriving = activity;
+    this.#http2.emit("connection", socket);
   }
 
   #take(session: ServerHttp2Session): void {
@@ -120,7 +129,10 @@ class NativeFront implements GrpcFront {
     this.#sessions.set(session, {
       leave: leaveLater(session),
       peer: new Peer(session.socket),
-      longAnswerPlaces: new LongAnswerPlaces(),
+      longAnswerPlaces: new LongAnswerPlaces(this.#limits),
+      limits: this.#limits,
+      calls: this.#limits.callsOfConnection(),
+      activity: this.#arriving!,
       answerBudget: new ByteBudget({
         bytesMax: ANSWER_BYTES_MAX,
         whole: this.#budget,
@@ -139,6 +151,10 @@ class NativeFront implements GrpcFront {
   #answer(stream: ServerHttp2Stream, rawHeaders: readonly string[]): void {
     const host = stream.session && this.#sessions.get(stream.session as ServerHttp2Session);
     if (host === undefined) return;
+    if (!host.calls.admits()) {
+      stream.on("error", () => {}).close(constants.NGHTTP2_REFUSED_STREAM);
+      return;
+    }
     const metadata = new RawHeaders(rawHeaders);
     const judged = judgeHead(headOf(metadata), this.#options.methods, this.#plain);
     if ("status" in judged) {
@@ -149,7 +165,13 @@ class NativeFront implements GrpcFront {
     const { requestBytesMax = REQUEST_BYTES_MAX_DEFAULT } = this.#options;
     const call = new NativeCall({ ...judged, stream, host, path, metadata, requestBytesMax });
     this.#calls.add(call);
-    stream.on("close", () => this.#calls.delete(call));
+    host.calls.begin();
+    host.activity.callCount += 1;
+    stream.on("close", () => {
+      this.#calls.delete(call);
+      host.calls.end();
+      host.activity.callCount -= 1;
+    });
     call.start();
     call.watchDeadline();
   }
@@ -158,6 +180,8 @@ class NativeFront implements GrpcFront {
 interface Connection extends NativeCallHost {
   /** Asks the client to open no more calls, and closes the session after the last one. */
   readonly leave: () => void;
+  readonly calls: CallCount;
+  readonly activity: { callCount: number };
 }
 
 /**
@@ -179,22 +203,11 @@ const CONNECTION_WINDOW_BYTES = 16 << 20;
 
 const SETTINGS: Settings = {
   initialWindowSize: 1 << 20,
-  maxConcurrentStreams: 4_096,
   maxHeaderListSize: 32 << 10,
 };
 
 /** In megabytes. Beyond this, `node:http2` refuses new calls. Our own limits take effect first. */
 const MAX_SESSION_MEMORY = 1_024;
-
-function serverOf({ tls, http }: GrpcFrontOptions, accept: (socket: Socket) => void): Server {
-  if (tls === undefined) return createTcpServer(accept);
-  const options = { ...nodeTlsOptions(tls, http !== undefined), handshakeTimeout: HELLO_TIMEOUT_MS };
-  const server = createTlsServer(tls, options, (socket) => {
-    if (http !== undefined || socket.alpnProtocol === "h2") accept(socket);
-    else socket.destroy();
-  });
-  return server.on("tlsClientError", (_, socket) => socket.destroy());
-}
 
 function refuse(stream: ServerHttp2Stream, { httpStatus, status }: RefusedHead): void {
   stream.on("error", () => {});

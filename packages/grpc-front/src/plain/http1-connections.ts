@@ -7,17 +7,18 @@ import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { ByteBudget } from "../byte-budget.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { ANSWER_BYTES_MAX, CONNECTION_BYTES_SHARE } from "../limits.ts";
 import { Peer } from "../peer.ts";
 import type { HttpHandler } from "./exchange.ts";
 import { Http1Exchange, type ExchangeHost } from "./http1-exchange.ts";
 import {
   FIRST_REQUEST_TIMEOUT_MS,
-  HTTP1_CONNECTION_COUNT_MAX,
   HTTP1_HEADER_BYTES_MAX,
   IDLE_TIMEOUT_MS,
   KEEP_ALIVE_MS,
   PIPELINED_COUNT_MAX,
+  SPARE_CONNECTION_MS,
 } from "./limits.ts";
 
 export interface Http1ConnectionsOptions {
@@ -26,7 +27,7 @@ export interface Http1ConnectionsOptions {
   readonly acceptHttp2: (socket: Socket) => void;
   /** The buffered bytes of all connections of the server. */
   readonly budget: ByteBudget;
-  readonly countMax?: number;
+  readonly limits: FrontLimits;
 }
 
 interface Connection {
@@ -42,6 +43,8 @@ export class Http1Connections {
   readonly #connections = new Map<Socket, Connection>();
   /** Connections without a request and their timeouts, the longest idle first. */
   readonly #idle = new Map<Socket, NodeJS.Timeout>();
+  /** Connections before their first request, and those beyond the limit. The oldest is first. */
+  readonly #withoutPlace = new Set<Socket>();
   #server: Server | undefined;
   #allGone: PromiseWithResolvers<void> | undefined;
 
@@ -52,9 +55,10 @@ export class Http1Connections {
   accept(socket: Socket): void {
     const isSecure = socket instanceof TLSSocket;
     if (isSecure && socket.alpnProtocol === "h2") this.#options.acceptHttp2(socket);
-    else if (this.#allGone !== undefined || !this.#hasPlace()) socket.destroy();
+    else if (this.#allGone !== undefined) socket.destroy();
     else {
       this.#connections.set(socket, { exchanges: new Set() });
+      this.#withoutPlace.add(socket);
       this.#rest(socket, FIRST_REQUEST_TIMEOUT_MS);
       socket.on("error", () => {});
       socket.on("close", () => this.#forget(socket));
@@ -71,9 +75,9 @@ export class Http1Connections {
     return this.#allGone.promise;
   }
 
-  #hasPlace(): boolean {
-    if (this.#connections.size < (this.#options.countMax ?? HTTP1_CONNECTION_COUNT_MAX)) return true;
-    const [oldest] = this.#idle.keys();
+  /** Makes room for a new socket. Returns false if all connections have a place. */
+  closeOneWithoutPlace(): boolean {
+    const [oldest] = this.#withoutPlace;
     if (oldest === undefined) return false;
     oldest.destroy();
     this.#forget(oldest);
@@ -106,19 +110,36 @@ export class Http1Connections {
     const { socket } = request;
     const connection = this.#connections.get(socket);
     if (connection === undefined || connection.exchanges.size >= PIPELINED_COUNT_MAX) {
+      if (connection !== undefined) this.#options.limits.met("pipelined-requests");
       socket.destroy();
       return;
     }
     this.#wake(socket);
+    if (connection.host === undefined) this.#place(socket, response);
     const exchange = new Http1Exchange(request, response, (connection.host ??= this.#hostOf(socket)));
     connection.exchanges.add(exchange);
     response.on("finish", () => this.#finished(socket, exchange));
     void exchange.run(this.#options.handle);
   }
 
+  /** A connection that gets no place still gets one short response, which may be that of a health check. */
+  #place(socket: Socket, response: ServerResponse): void {
+    if (this.#options.limits.connections.take(socket, () => this.#idle.has(socket))) {
+      this.#withoutPlace.delete(socket);
+      return;
+    }
+    response.shouldKeepAlive = false;
+    const timer = setTimeout(() => socket.destroy(), SPARE_CONNECTION_MS);
+    socket.once("close", () => clearTimeout(timer));
+  }
+
   #hostOf(socket: Socket): ExchangeHost {
     const share = { whole: this.#options.budget, shareBytes: CONNECTION_BYTES_SHARE };
-    return { peer: new Peer(socket), answerBudget: new ByteBudget({ bytesMax: ANSWER_BYTES_MAX, ...share }) };
+    return {
+      peer: new Peer(socket),
+      limits: this.#options.limits,
+      answerBudget: new ByteBudget({ bytesMax: ANSWER_BYTES_MAX, ...share }),
+    };
   }
 
   #finished(socket: Socket, exchange: Http1Exchange): void {
@@ -146,6 +167,7 @@ export class Http1Connections {
     this.#wake(socket);
     for (const exchange of this.#connections.get(socket)?.exchanges ?? []) exchange.close();
     this.#connections.delete(socket);
+    this.#withoutPlace.delete(socket);
     if (this.#connections.size === 0) this.#allGone?.resolve();
   }
 }

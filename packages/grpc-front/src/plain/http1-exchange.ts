@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { ByteBudget } from "../byte-budget.ts";
 import type { Metadata } from "../call.ts";
+import type { FrontLimit, FrontLimits } from "../front-limits.ts";
 import { CANCELLED } from "../grpc-call.ts";
 import { GrpcError } from "../grpc-error.ts";
 import { ANSWER_TIMEOUT_MS, MESSAGE_OVERHEAD_BYTES, UNREAD_BYTES_MAX } from "../limits.ts";
@@ -13,6 +14,7 @@ import type { HttpExchange, HttpHandler, HttpHead } from "./exchange.ts";
 /** What the exchanges of a connection share. */
 export interface ExchangeHost {
   readonly peer: Peer;
+  readonly limits: FrontLimits;
   readonly answerBudget: ByteBudget;
 }
 
@@ -27,6 +29,7 @@ export class Http1Exchange implements HttpExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #abort = new AbortController();
+  readonly #limits: FrontLimits;
   readonly #answerBudget: ByteBudget;
   /** Queued since the buffer became full. */
   #unsentBytes = 0;
@@ -35,7 +38,12 @@ export class Http1Exchange implements HttpExchange {
   /** The timeout for the client to receive what was sent. */
   #untaken: NodeJS.Timeout | undefined;
 
-  constructor(request: IncomingMessage, response: ServerResponse, { peer, answerBudget }: ExchangeHost) {
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    { peer, limits, answerBudget }: ExchangeHost,
+  ) {
+    this.#limits = limits;
     this.#answerBudget = answerBudget;
     this.#request = request;
     this.#response = response;
@@ -65,7 +73,7 @@ export class Http1Exchange implements HttpExchange {
   send(part: Uint8Array): boolean {
     if (this.#isOver) return false;
     if (this.#answerBudget.isExceeded) {
-      this.#request.socket.destroy();
+      this.#cut("answer-bytes");
       return false;
     }
     if (this.#response.write(part)) return true;
@@ -120,7 +128,12 @@ export class Http1Exchange implements HttpExchange {
   }
 
   #expectTaken(): void {
-    this.#untaken ??= setTimeout(() => this.#request.socket.destroy(), ANSWER_TIMEOUT_MS);
+    this.#untaken ??= setTimeout(() => this.#cut("unread-answers"), ANSWER_TIMEOUT_MS);
+  }
+
+  #cut(limit: FrontLimit): void {
+    this.#limits.met(limit);
+    this.#request.socket.destroy();
   }
 
   #room(): void {

@@ -1,7 +1,7 @@
 /** Limits of requests that are not gRPC. */
 
-/** Includes connections whose protocol is not known yet. Beyond this, the one that was idle longest is closed. */
-export const HTTP1_CONNECTION_COUNT_MAX = 10_000;
+/** How long a connection beyond the limit stays open. That is enough for a health check. */
+export const SPARE_CONNECTION_MS = 10_000;
 /** Requests of a connection that wait for their responses. */
 export const PIPELINED_COUNT_MAX = 32;
 /** The same as for HTTP/2. */

@@ -4,6 +4,7 @@ import type { OpenFront } from "../../src/index.ts";
 import { describeClosing } from "./describe-closing.ts";
 import { describeGzip } from "./describe-gzip.ts";
 import { describeHeads } from "./describe-heads.ts";
+import { describeLimits } from "./describe-limits.ts";
 import { describeLongAnswers } from "./describe-long-answers.ts";
 import { describePlain } from "./describe-plain.ts";
 import { describeStreams } from "./describe-streams.ts";
@@ -21,6 +22,7 @@ export function describeFront(name: string, open: OpenFront, options: WireOption
     describeGzip(open);
     describeTls(open);
     describePlain(open);
+    describeLimits(open);
     describeClosing(open);
   });
 }

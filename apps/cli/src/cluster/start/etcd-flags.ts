@@ -70,6 +70,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     "size limit of a write, up to 31 MiB; one value stays below 2 MiB (1.5 MiB)",
   ),
   honoured("enable-grpc-gateway", "serve the JSON gateway; =false turns it off (true)"),
+  honoured("max-concurrent-streams N", "calls at a time on one connection (half of what the heap allows)"),
   honoured("max-txn-ops N", "operations in a transaction; nesting stays limited to 128 levels (128)"),
   honoured("max-learners N", "learners in the cluster (1)"),
   honoured("watch-progress-notify-interval DURATION", "time between progress reports of idle watches (10m)"),
@@ -123,7 +124,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   ignored("writes are always flushed to disk", "unsafe-no-fsync"),
   ignored(
     "these tune etcd's connections",
-    ...["max-concurrent-streams N", "grpc-keepalive-min-time DURATION", "grpc-keepalive-interval DURATION"],
+    ...["grpc-keepalive-min-time DURATION", "grpc-keepalive-interval DURATION"],
     ...["grpc-keepalive-timeout DURATION", "socket-reuse-port", "socket-reuse-address"],
     ...["raft-read-timeout DURATION", "raft-write-timeout DURATION", "experimental-set-member-localaddr"],
   ),

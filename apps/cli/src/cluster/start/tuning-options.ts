@@ -20,6 +20,7 @@ export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions>
     electionTimeoutMs: settings.integer("election-timeout"),
     heartbeatMs: settings.integer("heartbeat-interval"),
     requestBytesMax: requestBytes(settings),
+    streamsMax: count("max-concurrent-streams"),
     txnOpsMax: count("max-txn-ops"),
     learnersMax: settings.integer("max-learners", { min: 0 }),
     watchProgressMs: progressMs && Math.min(Math.max(progressMs, PROGRESS_MS_MIN), TIMER_MS_MAX),

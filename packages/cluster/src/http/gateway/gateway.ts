@@ -11,15 +11,17 @@ export interface GatewayOptions {
   /** The limit of a request in protobuf. */
   readonly requestBytesMax: number;
   readonly txnOpsMax?: number | undefined;
+  /** A request was refused because too many large ones are arriving. */
+  readonly onFull: () => void;
 }
 
 export class Gateway {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #reader: RequestReader;
 
-  constructor({ methods, requestBytesMax, txnOpsMax }: GatewayOptions) {
+  constructor({ methods, requestBytesMax, txnOpsMax, onFull }: GatewayOptions) {
     this.#methods = methods;
-    this.#reader = new RequestReader({ requestBytesMax, txnOpsMax });
+    this.#reader = new RequestReader({ requestBytesMax, txnOpsMax, onFull });
   }
 
   /** `route` is the path after `/v3/`. */

@@ -10,6 +10,8 @@ export interface RequestReaderOptions {
   readonly requestBytesMax: number;
   readonly txnOpsMax?: number | undefined;
   readonly incompleteBytesMax?: number;
+  /** A request was refused because of that limit. */
+  readonly onFull?: (() => void) | undefined;
 }
 
 export interface RequestBody {
@@ -69,6 +71,7 @@ export class RequestReader {
 
   #checkMemory(): void {
     if (this.#incompleteBytes <= (this.#options.incompleteBytesMax ?? INCOMPLETE_BYTES_MAX)) return;
+    this.#options.onFull?.();
     throw new GrpcError(
       GrpcCode.RESOURCE_EXHAUSTED,
       "too many large requests are arriving at once: try again",

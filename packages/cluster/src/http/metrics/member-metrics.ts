@@ -7,6 +7,7 @@ import { ETCD_VERSION } from "../../services/etcd-version.ts";
 import type { HealthChecks } from "../health-checks.ts";
 import { callMetrics, openCallCount } from "./call-metrics.ts";
 import { KeyCount } from "./key-count.ts";
+import { limitMetrics } from "./limit-metrics.ts";
 
 export interface MemberMetricsOptions {
   readonly parts: MemberParts;
@@ -44,6 +45,7 @@ export class MemberMetrics {
       ]),
       gauge("etcd_debugging_mvcc_keys_total", "Keys that exist.", keyCount ?? []),
       gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.", watchStreams),
+      ...limitMetrics(parts),
       ...health.metrics(),
       ...callMetrics(methods),
       ...this.#process.metrics(),
