@@ -164,6 +164,8 @@ async function reportResume(pair: Pair): Promise<void> {
     b.ms / a.ms,
     "≤ 1",
   );
+  const [first, second] = [a.serverSeconds, b.serverSeconds];
+  printPair("their CPU time", `${first.toFixed(2)} s`, `${second.toFixed(2)} s`, second / first, "");
   if (Math.min(a.servedCount, b.servedCount) < WATCH_COUNT)
     console.log(`${"".padStart(WIDTHS[0]!)} served in time: ${a.servedCount} and ${b.servedCount}`);
 }

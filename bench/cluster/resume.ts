@@ -4,6 +4,7 @@
  */
 import { calls, EtcdClient } from "@lattice/testkit/clusters";
 import type { Contestant } from "./contestant.ts";
+import { measureProcessors } from "./processor-time.ts";
 
 export const WATCH_COUNT = 2_000;
 const PUT_COUNT = 20_000;
@@ -13,6 +14,8 @@ const PATIENCE_MS = 45_000;
 
 export interface ResumeFigures {
   readonly ms: number;
+  /** The processor time of the member. */
+  readonly serverSeconds: number;
   /** The watches that got their event in time. */
   readonly servedCount: number;
 }
@@ -28,6 +31,7 @@ export async function measureResume({ cluster }: Contestant): Promise<ResumeFigu
   await putAll(member.address, WATCH_COUNT, keyOf);
 
   const clients = Array.from({ length: CONNECTION_COUNT }, () => new EtcdClient(member.address));
+  for (const client of clients) await client.call(calls.status, {});
   let servedCount = 0;
   const resume = async (at: number): Promise<void> => {
     const watch = clients[at % CONNECTION_COUNT]!.watch({ deadlineMs: PATIENCE_MS });
@@ -38,10 +42,12 @@ export async function measureResume({ cluster }: Contestant): Promise<ResumeFigu
     if ((await watch.next())?.events.length === 1) servedCount += 1;
   };
   const start = performance.now();
-  await Promise.allSettled(Array.from({ length: WATCH_COUNT }, (_, at) => resume(at)));
+  const { use } = await measureProcessors([member.pid], () =>
+    Promise.allSettled(Array.from({ length: WATCH_COUNT }, (_, at) => resume(at))),
+  );
   const ms = performance.now() - start;
   for (const client of clients) client.close();
-  return { ms, servedCount };
+  return { ms, serverSeconds: use.serverSeconds, servedCount };
 }
 
 /** Returns the revision of a put, which is the last one if there is only one. */
