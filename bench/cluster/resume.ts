@@ -2,7 +2,7 @@
  * Idle watches resume after a graceful restart of their member, from before many puts to other keys. Measures the time
  * until each has its next event.
  */
-import { calls, EtcdClient } from "@lattice/testkit/clusters";
+import { calls, EtcdClient, etcdserverpb } from "@lattice/testkit/clusters";
 import type { Contestant } from "./contestant.ts";
 import { measureProcessors } from "./processor-time.ts";
 
@@ -35,9 +35,8 @@ export async function measureResume({ cluster }: Contestant): Promise<ResumeFigu
   let servedCount = 0;
   const resume = async (at: number): Promise<void> => {
     const watch = clients[at % CONNECTION_COUNT]!.watch({ deadlineMs: PATIENCE_MS });
-    watch.send({
-      requestUnion: { oneofKind: "createRequest", createRequest: { key: keyOf(at), startRevision } },
-    });
+    const createRequest = etcdserverpb.WatchCreateRequest.create({ key: keyOf(at), startRevision });
+    watch.send({ requestUnion: { oneofKind: "createRequest", createRequest } });
     await watch.next();
     if ((await watch.next())?.events.length === 1) servedCount += 1;
   };
@@ -53,6 +52,7 @@ export async function measureResume({ cluster }: Contestant): Promise<ResumeFigu
 /** Returns the revision of a put, which is the last one if there is only one. */
 async function putAll(address: string, count: number, keyOf: (at: number) => Uint8Array): Promise<bigint> {
   using client = new EtcdClient(address);
+  await client.call(calls.status, {});
   let [next, revision] = [0, 0n];
   const work = async (): Promise<void> => {
     while (next < count) {
