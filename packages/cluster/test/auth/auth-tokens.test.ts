@@ -26,9 +26,12 @@ test("the tokens of one user, or of all, can be revoked", () => {
 
 test("the most recently used tokens are kept", () => {
   const tokens = new AuthTokens(() => 0);
+  let fullCount = 0;
+  tokens.onFull = () => fullCount++;
   for (let number = 0; number < TOKENS_MAX; number++) tokens.assign(`${number}`, "ann");
   expect(tokens.use("0")).toBe("ann");
   tokens.assign("one more", "ann");
   expect(tokens.use("0")).toBe("ann");
   expect(tokens.use("1")).toBeUndefined();
+  expect(fullCount).toBe(1);
 });

@@ -124,7 +124,10 @@ test("the least recently used sessions are forgotten", () => {
   counter.apply(put(1, 2));
   counter.apply(put(4, 1));
   expect(counter.sessions.count).toBe(3);
+  let forgottenCount = 0;
+  counter.sessions.onForgotten = () => forgottenCount++;
   expect(reasonOf(counter.apply(put(2, 2)))).toContain("there is no such session");
+  expect(forgottenCount).toBe(1);
   expect(reasonOf(counter.apply(put(1, 3)))).toBe("done at 6");
 });
 
