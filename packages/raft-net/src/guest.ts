@@ -14,6 +14,7 @@ import {
 } from "./limits.ts";
 import type { Packet } from "./packet.ts";
 import type { CallHandler, ClusterId, HandleOptions, PeerLimit } from "./peer-network.ts";
+import type { PeerTraffic } from "./peer-traffic.ts";
 
 export interface Method extends HandleOptions {
   readonly handler: CallHandler;
@@ -25,6 +26,7 @@ export interface Household {
   readonly id: MemberId;
   readonly methods: ReadonlyMap<string, Method>;
   readonly limitMet: (limit: PeerLimit) => void;
+  readonly traffic: ReadonlyMap<MemberId, PeerTraffic>;
   /** Returns undefined to accept the connection. */
   readonly judge: (hello: Hello, guest: Guest) => RefusalNote | undefined;
   readonly received: (message: Message) => void;
@@ -46,7 +48,9 @@ export class Guest {
       between: () => ({ from: this.member, to: house.id }),
       bytesMax: () => (this.isStranger ? HELLO_BYTES_MAX : FRAME_BYTES_MAX),
       received: (packet) => this.#received(packet),
-      closed: () => {
+      closed: (error) => {
+        const { traffic } = this.#connection;
+        if (error !== undefined && traffic !== undefined) traffic.receiveFailures += 1;
         clearTimeout(this.#guard);
         house.left(this);
       },
@@ -101,6 +105,7 @@ export class Guest {
     this.#hello = hello;
     clearTimeout(this.#guard);
     if (this.isStranger) this.#endIn(INTRODUCTION_MS_MAX);
+    else this.#connection.traffic = this.#house.traffic.get(hello.from);
     const { cluster, id: member } = this.#house;
     this.#connection.send({ kind: "welcome", welcome: { version: VERSION, cluster, member } });
     this.#connection.flush();
