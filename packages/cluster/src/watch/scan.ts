@@ -16,6 +16,8 @@ export interface Stretch {
   readonly events: (from: Position) => Iterable<KeyEvent>;
   /** The scan stops here. If the events end before it, there are none in between. */
   readonly end: Position;
+  /** `live` has new events. The others have past ones, up to the live scan or to another lagging one. */
+  readonly kind: "live" | "to-live" | "to-lagging";
 }
 
 /** A scan sends when reading has cost this many times as much as sending will. */
@@ -39,6 +41,7 @@ export class Scan {
   /** All work so far, and its amount when the last round of sending ended. */
   #work = 0;
   #sentAtWork = 0;
+  #isLive = false;
 
   constructor(history: Pick<WatchHistory, "firstRevision">, position: Position) {
     this.#history = history;
@@ -85,6 +88,7 @@ export class Scan {
   /** Moves toward the end of the stretch, and stops when it has done `workMax`. Returns the work that it did. */
   step(stretch: Stretch, workMax: number): number {
     const start = this.#work;
+    this.#isLive = stretch.kind === "live";
     if (this.#due.size === 0) {
       if (this.#index.isEmpty) this.#position = stretch.end;
       else if (isBefore(this.#position, stretch.end)) this.#read(stretch, start + workMax);
@@ -153,13 +157,11 @@ export class Scan {
     return watcher.wholeBytes <= WATCH_RESPONSE_BYTES || this.#send(watcher, revision);
   }
 
-  #shouldSend({ end }: Stretch): boolean {
+  #shouldSend({ end, kind }: Stretch): boolean {
     this.#reach(this.#position.revision);
-    return (
-      !isBefore(this.#position, end) ||
-      this.#wholeBytes > HELD_EVENT_BYTES_MAX ||
-      this.#work - this.#sentAtWork >= READING_RATIO * RESPONSE_WORK * this.#collecting.size
-    );
+    if (this.#wholeBytes > HELD_EVENT_BYTES_MAX) return true;
+    if (!isBefore(this.#position, end)) return kind !== "to-lagging";
+    return this.#work - this.#sentAtWork >= READING_RATIO * RESPONSE_WORK * this.#collecting.size;
   }
 
   #sendDue(until: number): void {
@@ -186,7 +188,8 @@ export class Scan {
     if (stream.isFull) return this.#park(watcher, revision);
     const whole = watcher.takeWhole();
     this.#work += RESPONSE_WORK + whole.events.length + workOfCopying(whole.bytes);
-    stream.tell(watcher, whole);
+    // As in etcd, a response with past events names the revision up to which the history was read.
+    stream.tell(watcher, this.#isLive ? whole : { ...whole, revision: revision - 1 });
     return watcher.scan === this;
   }
 

@@ -182,7 +182,7 @@ export class WatchHub {
 
   #stepLive(work: number): void {
     const end = startOf(this.#revision + 1);
-    this.#step(this.#live, { events: () => this.#backlog.events(), end }, work);
+    this.#step(this.#live, { events: () => this.#backlog.events(), end, kind: "live" }, work);
     if (!isBefore(this.#live.position, end)) this.#backlog.clear();
   }
 
@@ -190,7 +190,8 @@ export class WatchHub {
   #stepLagging(scan: Scan, work: number): number {
     const next = this.#lagging.after(scan);
     const end = (next ?? this.#live).position;
-    const done = this.#step(scan, { events: (from) => this.#history.events(from), end }, work);
+    const kind = next === undefined ? "to-live" : "to-lagging";
+    const done = this.#step(scan, { events: (from) => this.#history.events(from), end, kind }, work);
     if (scan.watchers.size === 0) this.#lagging.delete(scan);
     else if (isBefore(scan.position, end)) return done;
     else if (next !== undefined) this.#lagging.merge(scan, next);

@@ -70,6 +70,19 @@ test("a watch beyond the limit of the member is refused and reported, until anot
   expect(fullCount).toBe(1);
 });
 
+test("past events come in one response, which names the current revision", async () => {
+  const world = new WatchWorld();
+  for (const key of ["b", "b", "b", "z", "z"]) world.apply([[{ key, value: "1" }]]);
+  const client = world.client();
+  for (const from of [2, 4]) client.stream.create(0n, { ...ALL, from });
+  await settle();
+  const responses = client.responses.slice(2).map(({ header, events }) => [header!.revision, events.length]);
+  expect(responses).toEqual([
+    [6n, 1],
+    [6n, 3],
+  ]);
+});
+
 test("a watch from before the compaction is cancelled with the first available revision", async () => {
   const world = new WatchWorld();
   for (let at = 0; at < 9; at++) world.apply([[{ key: "b", value: String(at) }]]);
