@@ -19,6 +19,8 @@ export type FrontLimit =
   | "long-answers"
   /** A client received nothing for too long. */
   | "unread-answers"
+  /** A client did not answer a ping, or did not finish its first frame or its headers in time. */
+  | "silent-clients"
   | "useless-frames"
   | "headers"
   | "pipelined-requests";

@@ -33,6 +33,8 @@ const TEXTS: Readonly<Record<Limit, string>> = {
   "answer-bytes": "a call was ended because its client has too many unread answers; ask for less at once",
   "long-answers": "a large answer waits for others of its connection; open more connections",
   "unread-answers": "a call or connection was ended because its client received nothing for a minute",
+  "silent-clients":
+    "a connection was closed because its client did not respond in time; it is gone or overloaded",
   "useless-frames": "a connection was closed because of too many pings, cancellations or invalid frames",
   headers: "a call was refused because its headers are too large",
   "pipelined-requests":

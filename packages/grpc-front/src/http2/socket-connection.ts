@@ -69,7 +69,9 @@ export class SocketConnection {
     const isStuck = this.#stalledMs !== undefined && nowMs - this.#stalledMs > STALL_TIMEOUT_MS;
     const hasLingered = this.#endedMs !== undefined && nowMs - this.#endedMs > LINGER_MS;
     if (isStuck) this.#options.limits.met("unread-answers");
-    if (isStuck || hasLingered || !this.#connection.look()) this.#socket.destroy();
+    const isSilent = !isStuck && !hasLingered && !this.#connection.look();
+    if (isSilent) this.#options.limits.met("silent-clients");
+    if (isStuck || hasLingered || isSilent) this.#socket.destroy();
   }
 
   /** An unexpected error ends only this connection. */
