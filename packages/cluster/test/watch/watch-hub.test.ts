@@ -1,8 +1,9 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WatcherOptions } from "../../src/watch/watcher.ts";
-import { ALL, isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
+import { ALL, HEAVY, isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
 
 function told(responses: readonly etcdserverpb.WatchResponse[]): string[] {
   return responses.flatMap(({ events }) =>
@@ -208,7 +209,7 @@ test("a client that stops receiving uses no more memory and misses nothing", asy
 const keys = fc.constantFrom("a", "b", "ba", "bb", "c");
 const change: fc.Arbitrary<Change> = fc.record({
   key: keys,
-  value: fc.option(fc.constantFrom("1", "2"), { nil: undefined }),
+  value: fc.option(fc.constantFrom("1", HEAVY), { nil: undefined }),
 });
 const revision = fc.uniqueArray(change, { selector: ({ key }) => key, minLength: 1, maxLength: 3 });
 const range = fc.oneof(
@@ -232,7 +233,7 @@ type Step =
   | { readonly kind: "take"; readonly client: number; readonly isTaking: boolean }
   | { readonly kind: "compact"; readonly back: number }
   | { readonly kind: "progress"; readonly client: number }
-  | { readonly kind: "settle" };
+  | { readonly kind: "settle" | "turn" };
 
 const client = fc.nat({ max: 1 });
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -265,7 +266,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("take" as const), client, isTaking: fc.boolean() }),
   fc.record({ kind: fc.constant("compact" as const), back: fc.nat({ max: 6 }) }),
   fc.record({ kind: fc.constant("progress" as const), client }),
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant("settle" as const) }) },
+  fc.record({ kind: fc.constant("settle" as const) }),
+  { weight: 3, arbitrary: fc.record({ kind: fc.constant("turn" as const) }) },
 );
 
 interface Expected {
@@ -279,18 +281,20 @@ interface Expected {
 
 test("each watch gets every event of its range once, in order and in whole revisions, unless it was compacted", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
       const world = new WatchWorld();
       const clients = [world.client(0), world.client(100)];
       const history: { revision: number; changes: readonly Change[] }[] = [];
       const watches: Expected[] = [];
       for (const each of steps) await run(each, { world, clients, history, watches });
       for (const one of clients) one.isTaking = true;
+      // Each event may take a turn.
+      for (let left = 3 * world.revision; left > 0; left -= 30) await settle();
       await settle();
       for (const one of clients) expect(one.failure).toBeUndefined();
       for (const watch of watches) judge(watch, world, history);
     }),
-    { numRuns: 300 },
+    { numRuns: 200 },
   );
 });
 
@@ -333,6 +337,9 @@ async function run(each: Step, { world, clients, history, watches }: Run): Promi
       return;
     case "progress":
       clients[each.client]!.stream.reportProgress();
+      return;
+    case "turn":
+      await nextTurn();
       return;
     case "settle":
       await settle();

@@ -22,6 +22,9 @@ export const ALL: WatcherOptions = {
   maySplit: false,
 };
 
+/** A value that costs a whole step, so that scans pause after it. */
+export const HEAVY = "heavy";
+
 export interface Change {
   readonly key: string;
   /** Undefined for a deletion. */
@@ -46,7 +49,7 @@ class WorldEvent implements KeyEvent {
   ) {
     this.#world = world;
     this.sub = sub;
-    this.sizeBytes = key.length + (value?.length ?? 0);
+    this.sizeBytes = value === HEAVY ? 8 << 20 : key.length + (value?.length ?? 0);
     this.revision = revision;
     this.key = Buffer.from(key);
     this.isDelete = value === undefined;
