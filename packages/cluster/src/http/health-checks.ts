@@ -27,6 +27,9 @@ const PROBES: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   },
 };
 
+/** etcd lacks these. They are listed only if they fail, so that a healthy member answers like etcd. */
+const OWN_CHECKS: ReadonlySet<string> = new Set(["free_connections"]);
+
 interface CheckRecord {
   readonly labels: { readonly name: string; readonly type: string };
   success: number;
@@ -88,6 +91,7 @@ export class HealthChecks {
     for (const name of names.filter((each) => !query.has("exclude", each))) {
       const why = await PROBES[type]![name]!(this.#parts);
       this.#record({ name, type }, why === undefined);
+      if (why === undefined && OWN_CHECKS.has(name)) continue;
       lines += why === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${why}\n`;
       isPassing &&= why === undefined;
     }
