@@ -1,5 +1,6 @@
 /** Saves the data of a cluster to a file, and creates a new cluster from it. */
-import { open, rename, rm, type FileHandle } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { TrailingChecksum } from "@lattice/cluster/client";
 import { counted } from "@lattice/model";
@@ -14,9 +15,7 @@ export function save(context: Context, args: CommandArguments): Promise<void> {
   return withCluster(context, args, async (call) => {
     const part = `${path}.part`;
     try {
-      const bytes = await receive(call, part, (size) =>
-        context.progress(`cluster snapshot save: ${counted(size, "byte")}`),
-      );
+      const bytes = await receive(context, call, part);
       await rename(part, path);
       syncDirectory(dirname(path));
       if (context.output.json) context.output.document({ file: path, size: bytes });
@@ -37,17 +36,20 @@ async function warnIfLeaderless({ output }: Context, { client, options }: Cluste
 }
 
 async function receive(
+  { session, progress }: Context,
   { client, options }: ClusterCall,
   path: string,
-  tell: (size: number) => void,
 ): Promise<number> {
   const file = await open(path, "w", 0o600);
   try {
     const end = new TrailingChecksum();
     for await (const { blob } of client.maintenance.snapshot({}, options)) {
-      await writeAll(file, blob);
+      // Each message is garbage at once. By now all code is loaded.
+      if (end.bytes === 0) session.options.keepHeapSmall?.();
+      // The command has nothing else to do, and a write in another thread costs more.
+      writeFileSync(file.fd, blob);
       end.add(blob);
-      tell(end.bytes);
+      progress(`cluster snapshot save: ${counted(end.bytes, "byte")}`);
     }
     end.check();
     await file.sync();
@@ -55,10 +57,6 @@ async function receive(
   } finally {
     await file.close();
   }
-}
-
-async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
-  for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
 }
 
 export async function restore(context: Context, args: CommandArguments): Promise<void> {
