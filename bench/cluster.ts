@@ -9,6 +9,7 @@ import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
 import { measureLarge, reportLarge } from "./cluster/large.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
 import type { SecondsByJob } from "./cluster/processor-time.ts";
+import { measureResume, WATCH_COUNT } from "./cluster/resume.ts";
 import { fillForSnapshots, measureSnapshots } from "./cluster/snapshots.ts";
 import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
@@ -79,6 +80,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
       if (wants("footprint")) await reportFootprint([first, second], extent);
       if (wants("lists")) await reportAllLists([first, second], extent);
       if (wants("counts")) await reportCounts([first, second], extent);
+      if (wants("watches")) await reportResume([first, second]);
       // The size of a snapshot is right only in a new cluster.
       if (values.only === "snapshots") await reportSnapshots([first, second], extent);
       if (wants("large")) {
@@ -221,6 +223,21 @@ async function reportSeconds(
     const [a, b] = [msOf(pair[0]), msOf(pair[1])];
     printPair(job, `${a.toFixed(0)} ms`, `${b.toFixed(0)} ms`, b / a, goal);
   }
+}
+
+async function reportResume(pair: Pair): Promise<void> {
+  const [a, b] = [await measureResume(pair[0]), await measureResume(pair[1])];
+  printPair(
+    `${WATCH_COUNT} watches resume`,
+    `${a.ms.toFixed(0)} ms`,
+    `${b.ms.toFixed(0)} ms`,
+    b.ms / a.ms,
+    "≤ 1",
+  );
+  const [first, second] = [a.serverSeconds, b.serverSeconds];
+  printPair("their CPU time", `${first.toFixed(2)} s`, `${second.toFixed(2)} s`, second / first, "");
+  if (Math.min(a.servedCount, b.servedCount) < WATCH_COUNT)
+    console.log(`${"".padStart(WIDTHS[0]!)} served in time: ${a.servedCount} and ${b.servedCount}`);
 }
 
 async function reportFailover(pair: Pair, { failovers }: Extent): Promise<void> {

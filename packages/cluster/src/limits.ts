@@ -53,15 +53,27 @@ export const QUEUED_WATCH_BYTES_MAX = 1 << 20;
  * catching up can still start and cancel watches.
  */
 export const FULL_WATCH_REQUESTS_MAX = 1_000;
-/**
- * Revisions read from the history per turn of the event loop, for all lagging watches together: a few
- * milliseconds.
- */
-export const LAGGING_REVISIONS_MAX = 1_000;
+/** Encoded events that watches at the same position hold. Beyond it, a revision is measured, and sent in parts. */
+export const HELD_EVENT_BYTES_MAX = 8 << 20;
+/** The size of such a part. */
+export const WATCH_PART_BYTES = 128 << 10;
+/** Recent parts, which watches of the same keys share. */
+export const SHARED_PART_BYTES_MAX = 32 << 20;
+/** Applied events that wait for the current watches. Beyond it, these read from the history. */
+export const WATCH_BACKLOG_BYTES_MAX = 64 << 20;
+/** How often lagging watches check whether a snapshot has finished replacing the state. */
+export const CLOSED_STATE_POLL_MS = 10;
+/** A member admits this many watches for each call that it admits. A watch takes much less memory. */
+export const WATCHES_PER_CALL = 8;
 /** Interval of progress reports for watches without events, as in etcd. */
 export const WATCH_PROGRESS_MS = 10 * 60_000;
 /** Streams that require a leader end after this many election timeouts without one, as in etcd. */
 export const NO_LEADER_TIMEOUTS = 3;
+
+/** Connections to the addresses for metrics, all together. They do not count as those of clients. */
+export const MONITORING_CONNECTIONS_MAX = 64;
+/** A limit that is met again is logged again after this time. */
+export const LIMIT_LOG_MS = 60_000;
 
 /** After this many election timeouts without a leader, a member logs what to do. */
 export const LEADERLESS_TIMEOUTS = 5;

@@ -6,7 +6,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import type { CheckpointedStorage } from "@lattice/storage";
-import { eventsFrom, type RevisionEvents } from "./events.ts";
+import { eachEventFrom, eventsFrom, type RevisionEvents } from "./events.ts";
 import { Forecast } from "./forecast.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
 import { changesOf } from "./history-block.ts";
@@ -166,6 +166,11 @@ export class KeySpace {
       range: keyRange(keys),
       findBefore: this.#findBefore,
     });
+  }
+
+  /** Like `eventsFrom`, for all keys and one by one. It can start within a revision. */
+  eachEventFrom(from: { readonly main: number; readonly sub: number }): Iterable<KeyEvent> {
+    return eachEventFrom(this.#readings.current(), from, this.#findBefore);
   }
 
   /**

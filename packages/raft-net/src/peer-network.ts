@@ -63,7 +63,11 @@ export interface PeerEvents extends RaftTransportEvents {
   readonly connected?: ((member: MemberId) => void) | undefined;
   /** A long message or call is arriving from a member, and its heartbeats or replies wait behind it. */
   readonly arriving?: ((member: MemberId) => void) | undefined;
+  /** A packet was dropped, a call was refused, or a non-member's connection was. */
+  readonly limitMet?: ((limit: PeerLimit) => void) | undefined;
 }
+
+export type PeerLimit = "peer-queue" | "peer-calls" | "peer-strangers";
 
 export interface PeerNetwork extends RaftTransport {
   readonly cluster: ClusterId;

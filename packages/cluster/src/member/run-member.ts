@@ -1,5 +1,6 @@
 /** Runs a member on an opened state: its Raft node with log and network, its parts, and the gRPC server for clients. */
 import { join } from "node:path";
+import { FrontLimits } from "@lattice/grpc-front";
 import type { MemberId } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type TcpPeers, type TcpPeersOptions } from "@lattice/raft-net";
@@ -24,6 +25,7 @@ import { warnOfLostPeers } from "../warnings/warn-of-lost-peers.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
+import { LimitReports } from "./limit-reports.ts";
 import { LocalMember } from "./local-member.ts";
 import type { MemberParts } from "./member-parts.ts";
 import { openFronts } from "./open-fronts.ts";
@@ -44,6 +46,7 @@ export interface RunMemberOptions {
 }
 
 interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
+  readonly limitMet: LimitReports["met"];
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
@@ -59,12 +62,14 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, seat, lock, machine } = run;
   await prepareMachine(machine, seat);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
+  const limitReports = new LimitReports(options.log ?? noLog, () => performance.now());
   const over = Promise.withResolvers<Ended>();
   const counts = new MemberCounts();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
+    limitMet: limitReports.met,
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     roundTrip: (other, durationMs) => counts.roundTripsTo(other).observeMs(durationMs),
@@ -72,7 +77,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember({ ...run, counts }, node, peers);
+  const member: LocalMember = createMember({ ...run, counts, limitReports }, node, peers);
   try {
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
@@ -117,7 +122,10 @@ async function startNode(
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) =>
-        (peers = await listenToPeers(options, seat, { events, roundTrip: hooks.roundTrip })),
+        (peers = await listenToPeers(options, seat, {
+          events: { ...events, limitMet: hooks.limitMet },
+          roundTrip: hooks.roundTrip,
+        })),
       hasRoom: () => hasRoomOn(dataDirectory),
       prepareReplacement: async ({ note }) => void (await hooks.proposeMember(note)),
       isReplacement: known.rows.some((row) => row.id === id && !row.isLearner),
@@ -158,7 +166,13 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
+  {
+    options,
+    seat,
+    machine,
+    counts,
+    limitReports,
+  }: RunMemberOptions & Pick<MemberParts, "counts" | "limitReports">,
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -173,6 +187,12 @@ function createMember(
     ...{ dataDirectory, quotaBytes, release, log, counts },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
+    limitReports,
+    clientLimits: new FrontLimits({
+      connectionsMax: options.connectionsMax,
+      streamsMax: options.streamsMax,
+      onMet: limitReports.met,
+    }),
     jwt: options.jwt && new JwtTokens(options.jwt),
     isCommonNameUser: options.isCommonNameUser,
     connected: () => peers.connected,

@@ -1,18 +1,9 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WatcherOptions } from "../../src/watch/watcher.ts";
-import { isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
-
-const ALL: WatcherOptions = {
-  range: { key: Buffer.from("a"), end: Buffer.from("z") },
-  from: 0,
-  wantsPuts: true,
-  wantsDeletes: true,
-  wantsPrevious: false,
-  wantsProgress: false,
-  maySplit: false,
-};
+import { ALL, HEAVY, isIn, settle, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
 
 function told(responses: readonly etcdserverpb.WatchResponse[]): string[] {
   return responses.flatMap(({ events }) =>
@@ -63,6 +54,33 @@ test("ids are chosen by the server or the client, and a duplicate gets etcd's er
     [-1n, true, true, "mvcc: duplicate watch ID provided on the WatchStream"],
     [0n, true, false, ""],
     [-1n, true, true, "mvcc: watcher range is empty"],
+  ]);
+});
+
+test("a watch beyond the limit of the member is refused and reported, until another one ends", () => {
+  let fullCount = 0;
+  const { stream, responses } = new WatchWorld({ watchersMax: 1, onFull: () => fullCount++ }).client();
+  for (const id of [1n, 2n]) stream.create(id, ALL);
+  expect(responses[1]).toMatchObject({
+    canceled: true,
+    cancelReason: expect.stringContaining("too many") as string,
+  });
+  stream.cancel(1n);
+  stream.create(2n, ALL);
+  expect(responses.at(-1)).toMatchObject({ watchId: 2n, created: true, canceled: false });
+  expect(fullCount).toBe(1);
+});
+
+test("past events come in one response, which names the current revision", async () => {
+  const world = new WatchWorld();
+  for (const key of ["b", "b", "b", "z", "z"]) world.apply([[{ key, value: "1" }]]);
+  const client = world.client();
+  for (const from of [2, 4]) client.stream.create(0n, { ...ALL, from });
+  await settle();
+  const responses = client.responses.slice(2).map(({ header, events }) => [header!.revision, events.length]);
+  expect(responses).toEqual([
+    [6n, 1],
+    [6n, 3],
   ]);
 });
 
@@ -148,13 +166,14 @@ test("an idle watch gets progress reports if it wants them", () => {
   expect(client.responses.length).toBe(before);
 });
 
-test("a response that is too large is sent in fragments if the client accepts them", () => {
+test("a response that is too large is sent in fragments if the client accepts them", async () => {
   const world = new WatchWorld();
   const client = world.client();
   client.stream.create(0n, { ...ALL, maySplit: true });
   client.stream.create(0n, ALL);
   const value = "x".repeat(900_000);
   world.apply([["b", "c", "d", "e"].map((key) => ({ key, value }))]);
+  await settle();
   const parts = client.of(0n).slice(1);
   expect(parts.map(({ fragment, events }) => [fragment, events.length])).toEqual([
     [true, 2],
@@ -185,28 +204,12 @@ test("a client that stops receiving uses no more memory and misses nothing", asy
   );
 });
 
-test("many lagging watches do not block other work, and all catch up", async () => {
-  const world = new WatchWorld();
-  for (let at = 0; at < 300; at++) world.apply([[{ key: "b", value: String(at) }]]);
-  const clients = Array.from({ length: 20 }, () => world.client());
-  for (const client of clients) for (let at = 0; at < 5; at++) client.stream.create(0n, { ...ALL, from: 2 });
-  const isBehind = (): boolean => clients.some((each) => told(each.responses).length < 5 * 300);
-  let turns = 0;
-  for (; isBehind(); turns++) {
-    const before = world.readCount;
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(world.readCount - before).toBeLessThanOrEqual(1_000 + 1);
-  }
-  expect(turns).toBeGreaterThan((20 * 5 * 300) / 1_001);
-  expect(world.readCount).toBeGreaterThanOrEqual(20 * 5 * 300);
-});
-
 // Random steps, compared with the events that each watch should have received.
 
 const keys = fc.constantFrom("a", "b", "ba", "bb", "c");
 const change: fc.Arbitrary<Change> = fc.record({
   key: keys,
-  value: fc.option(fc.constantFrom("1", "2"), { nil: undefined }),
+  value: fc.option(fc.constantFrom("1", HEAVY), { nil: undefined }),
 });
 const revision = fc.uniqueArray(change, { selector: ({ key }) => key, minLength: 1, maxLength: 3 });
 const range = fc.oneof(
@@ -230,7 +233,7 @@ type Step =
   | { readonly kind: "take"; readonly client: number; readonly isTaking: boolean }
   | { readonly kind: "compact"; readonly back: number }
   | { readonly kind: "progress"; readonly client: number }
-  | { readonly kind: "settle" };
+  | { readonly kind: "settle" | "turn" };
 
 const client = fc.nat({ max: 1 });
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -263,7 +266,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("take" as const), client, isTaking: fc.boolean() }),
   fc.record({ kind: fc.constant("compact" as const), back: fc.nat({ max: 6 }) }),
   fc.record({ kind: fc.constant("progress" as const), client }),
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant("settle" as const) }) },
+  fc.record({ kind: fc.constant("settle" as const) }),
+  { weight: 3, arbitrary: fc.record({ kind: fc.constant("turn" as const) }) },
 );
 
 interface Expected {
@@ -277,17 +281,20 @@ interface Expected {
 
 test("each watch gets every event of its range once, in order and in whole revisions, unless it was compacted", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
       const world = new WatchWorld();
       const clients = [world.client(0), world.client(100)];
       const history: { revision: number; changes: readonly Change[] }[] = [];
       const watches: Expected[] = [];
       for (const each of steps) await run(each, { world, clients, history, watches });
       for (const one of clients) one.isTaking = true;
+      // Each event may take a turn.
+      for (let left = 3 * world.revision; left > 0; left -= 30) await settle();
       await settle();
+      for (const one of clients) expect(one.failure).toBeUndefined();
       for (const watch of watches) judge(watch, world, history);
     }),
-    { numRuns: 300 },
+    { numRuns: 200 },
   );
 });
 
@@ -330,6 +337,9 @@ async function run(each: Step, { world, clients, history, watches }: Run): Promi
       return;
     case "progress":
       clients[each.client]!.stream.reportProgress();
+      return;
+    case "turn":
+      await nextTurn();
       return;
     case "settle":
       await settle();
