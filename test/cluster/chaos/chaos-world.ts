@@ -46,6 +46,7 @@ export class ChaosWorld implements AsyncDisposable {
   readonly lingering: MemberProcess[];
   readonly startedAt = performance.now();
   readonly account: string[] = [];
+  hadHugeRequests = false;
   readonly #options: ChaosWorldOptions;
   #seatCount: number;
   #turn = 0;

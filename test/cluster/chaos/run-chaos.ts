@@ -20,6 +20,7 @@ import { seededNumbers } from "../../seeded-numbers.ts";
 import { ChaosWorld } from "./chaos-world.ts";
 import { differingHashes, differingMembers } from "./checks/same-everywhere.ts";
 import { SeenRevisions } from "./checks/seen-revisions.ts";
+import { unwatchedWrites } from "./checks/unwatched-writes.ts";
 import { wholeHistory } from "./checks/whole-history.ts";
 import type { Fault } from "./faults/fault.ts";
 import type { RecordedOperation } from "./history.ts";
@@ -261,7 +262,8 @@ async function check(world: ChaosWorld, load: Load, directory: string): Promise<
   const seen = new SeenRevisions(watchers);
   const leases = load.keepers.flatMap((keeper) => keeper.leases);
   const { operations, faults } = wholeHistory(world.history.operations, leases, seen);
-  const found = checkHistory(operations, directory);
+  const unwatched = world.hadHugeRequests ? unwatchedWrites(operations, seen) : [];
+  const found = checkHistory([...operations, ...unwatched], directory);
   await load.typed?.readAll();
   const typed = load.typed?.faults({ now: () => performance.now(), at: performance.now() + CHECK_MS }) ?? [];
   return {

@@ -45,6 +45,7 @@ async function sendAll(world: ChaosWorld, draw: Draw): Promise<void> {
   const deletes = largeRequests.filter((each) => each.deletes);
   const last = deletes[draw.pick(deletes.length)]!;
   world.note(`put ${KEYS.keyCount} keys, read them, and end with ${last.name}`);
+  world.hadHugeRequests = true;
   await world.ask((client) => fillLarge(client, KEYS), 2);
   for (const { name, path, bytes } of [...largeRequests.filter((each) => !each.deletes), last]) {
     const answer = await world.ask(
