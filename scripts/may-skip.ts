@@ -9,8 +9,6 @@ const MAY_SKIP: readonly string[] = [
   "test/e2e/bad-directory.test.ts: LATTICE_DATA must be writable",
   // Debian's etcd3gw is too old for Debian's tooz. Other tests run each of the two.
   "test/cluster/http/tooz.test.ts: tooz uses locks and groups through etcd3+http",
-  // Debian has etcd 3.4.
-  "test/cluster/http/against-etcd.test.ts: the metrics have the names and types of etcd 3.5 and later",
   // Their data belongs to another project.
   "packages/check/test/porcupine-data.test.ts: Jepsen's logs of etcd exist",
   "packages/check/test/porcupine-data.test.ts: logs of a map exist",

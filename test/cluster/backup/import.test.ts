@@ -1,4 +1,4 @@
-/** Moves the etcd on PATH into a cluster while clients write. */
+/** Moves `etcd` and `etcd-3.4` on PATH into a cluster while clients write. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,22 +14,22 @@ import {
   READER,
   ROOT,
 } from "../../../packages/cluster/test/restore/sample-data.ts";
-import { etcd, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
-import { BackupWorld, CURRENT, isEtcdMissing, runCluster } from "./backup-world.ts";
+import { etcd, versionOf, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
+import { BackupWorld, CURRENT, runCluster } from "./backup-world.ts";
 
 const [CA, CERT, KEY] = ["cluster.crt", "member.crt", "member.key"].map((name) =>
   join(import.meta.dirname, "../../../packages/raft-net/test/certificates", name),
 ) as [string, string, string];
 
-const etcdWithTls: ServerProgram = {
-  name: "etcd",
+const etcdWithTls = (program: string): ServerProgram => ({
+  name: program,
   command: (options) => {
     const url = `://127.0.0.1:${options.seat.clientPort}`;
-    const [program, ...args] = etcd.command(options);
+    const [, ...args] = etcd.command(options);
     const tls = ["--cert-file", CERT, "--key-file", KEY, "--trusted-ca-file", CA];
     return [program, ...args.map((arg) => (arg === `http${url}` ? `https${url}` : arg)), ...tls];
   },
-};
+});
 
 /** Kills the command as soon as it has printed the text. */
 async function killAt(text: string, args: readonly string[]): Promise<void> {
@@ -42,47 +42,49 @@ async function killAt(text: string, args: readonly string[]): Promise<void> {
   throw new Error(`the import ended without "${text}"`);
 }
 
-it.skipIf(isEtcdMissing)(
-  "an import from etcd with TLS and users survives kill -9, and loses no write",
-  async () => {
-    const world = new BackupWorld();
-    const source = world.start(etcdWithTls, await world.seat("etcd"), ["--bcrypt-cost", "4"]);
-    const target = world.start(CURRENT, await world.seat("lattice"));
-    const tls = { ca: readFileSync(CA), cert: readFileSync(CERT), key: readFileSync(KEY) };
-    const filling = await world.client(source, { tls });
-    await fillKeys(filling);
-    await fillUsers(filling);
-    const root = await world.client(source, { tls, user: ROOT, sessions: false });
-    await world.client(target);
-    const load = new WritingLoad(root);
-    const command = [
-      ...[
-        "import",
-        "--from",
-        source.address,
-        "--from-user",
-        `root:${ROOT.password}`,
-        "--endpoints",
-        target.address,
-      ],
-      ...["--from-cacert", CA, "--from-cert", CERT, "--from-key", KEY, "--timeout", "60s"],
-    ];
+// etcd 3.4 cannot tell whether users have changed, so its import takes another path.
+for (const program of ["etcd", "etcd-3.4"])
+  it.skipIf(versionOf(program, "--version") === undefined)(
+    `an import from ${program} with TLS and users survives kill -9, and loses no write`,
+    async () => {
+      const world = new BackupWorld();
+      const source = world.start(etcdWithTls(program), await world.seat("etcd"), ["--bcrypt-cost", "4"]);
+      const target = world.start(CURRENT, await world.seat("lattice"));
+      const tls = { ca: readFileSync(CA), cert: readFileSync(CERT), key: readFileSync(KEY) };
+      const filling = await world.client(source, { tls });
+      await fillKeys(filling);
+      await fillUsers(filling);
+      const root = await world.client(source, { tls, user: ROOT, sessions: false });
+      await world.client(target);
+      const load = new WritingLoad(root);
+      const command = [
+        ...[
+          "import",
+          "--from",
+          source.address,
+          "--from-user",
+          `root:${ROOT.password}`,
+          "--endpoints",
+          target.address,
+        ],
+        ...["--from-cacert", CA, "--from-cert", CERT, "--from-key", KEY, "--timeout", "60s"],
+      ];
 
-    await killAt("caught up", command);
-    await root.kv.compact({ revision: 40n });
-    await root.auth.userChangePassword({ name: READER.name, password: "changed" });
-    await target.end("SIGKILL");
-    target.start();
-    await killAt("caught up", command);
-    const written = load.acknowledged.size;
-    await until(() => load.acknowledged.size > written + 20);
-    await killAt("etcd refuses writes", [...command, "--switch"]);
-    expect(await runCluster(...command, "--switch")).toMatch(/switched at revision \d+/);
+      await killAt("caught up", command);
+      await root.kv.compact({ revision: 40n });
+      await root.auth.userChangePassword({ name: READER.name, password: "changed" });
+      await target.end("SIGKILL");
+      target.start();
+      await killAt("caught up", command);
+      const written = load.acknowledged.size;
+      await until(() => load.acknowledged.size > written + 20);
+      await killAt("etcd refuses writes", [...command, "--switch"]);
+      expect(await runCluster(...command, "--switch")).toMatch(/switched at revision \d+/);
 
-    expect(new Set(await load.ended)).toEqual(new Set(["etcdserver: corrupt cluster"]));
-    const moved = await world.client(target, { user: ROOT });
-    expect(await load.lostIn(moved)).toEqual([]);
-    expect(await pictureOf(moved)).toEqual(await pictureOf(root));
-    await world.client(target, { user: { ...READER, password: "changed" } });
-  },
-);
+      expect(new Set(await load.ended)).toEqual(new Set(["etcdserver: corrupt cluster"]));
+      const moved = await world.client(target, { user: ROOT });
+      expect(await load.lostIn(moved)).toEqual([]);
+      expect(await pictureOf(moved)).toEqual(await pictureOf(root));
+      await world.client(target, { user: { ...READER, password: "changed" } });
+    },
+  );

@@ -56,7 +56,8 @@ class Server {
   ): Promise<{ readonly status: number; readonly type: unknown; readonly lines: unknown[] }> {
     const { response, text } = await this.#send(step);
     const type = response.headers["content-type"];
-    const lines = text.split("\n").slice(0, step.lines);
+    // Debian's etcd 3.5 does not have this check yet.
+    const lines = text.replace("[+]non_learner ok\n", "").split("\n").slice(0, step.lines);
     this.#remember(text);
     return {
       status: response.statusCode!,
