@@ -2,6 +2,7 @@
 import { constants } from "node:os";
 import process from "node:process";
 import { argumentsOf } from "./etcd-link.ts";
+import { endOnUnhandledSignals } from "./first-process.ts";
 import { keepHeapSmall } from "./keep-heap-small.ts";
 import { settleServerMemory } from "./server-memory.ts";
 import type { SignalName } from "./world.ts";
@@ -9,6 +10,7 @@ import type { SignalName } from "./world.ts";
 export async function start(): Promise<void> {
   const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
   settleServerMemory(argv);
+  endOnUnhandledSignals();
   const [{ main }, { systemNodeAccess }, { writeError }] = await Promise.all([
     import("./main.ts"),
     import("./node-access.ts"),
