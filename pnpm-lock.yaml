@@ -7,7 +7,7 @@ settings:
 overrides:
   '@libp2p/webrtc>react-native-webrtc': '-'
 
-packageExtensionsChecksum: sha256-0Iev+ayfteklo8t+u/1G2HnwyGg2Y9Y3kESIDVvTtyM=
+packageExtensionsChecksum: sha256-Zx4D5fyW6Arl5MtZVAcrxQrkCiV/zGfkZMnGmGruALw=
 
 patchedDependencies:
   '@chainsafe/libp2p-quic@2.1.6': ac6195a91e77108359d7ecfce8546e62c999d56305b811c311d648e3ba5c173a
@@ -64,6 +64,9 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1))
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
     optionalDependencies:
       '@chainsafe/libp2p-quic-darwin-arm64':
         specifier: 2.1.6

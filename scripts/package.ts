@@ -6,10 +6,9 @@
  *     pnpm package --try --all       includes the slow trials: the git URL with pnpm, npx and --global, and two clones
  *     pnpm package --only TEXT       runs the trials whose names contain TEXT
  */
-import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { build } from "./build.ts";
+import { buildAfresh } from "./build.ts";
 import { PACKAGES, packOne } from "./package/packages.ts";
 import { tryPackages } from "./package/try-packages.ts";
 import { root } from "./run.ts";
@@ -27,13 +26,7 @@ if (unknown !== undefined) {
   console.error(`there is no package ${unknown}; available: ${PACKAGES.join(", ")}`);
   process.exit(2);
 }
-// Turbo restores a cached build over the files of another one, which would be packed too.
-for (const app of ["cli", "web"]) rmSync(join(root, "apps", app, "dist"), { recursive: true, force: true });
-const { ok, output } = await build();
-if (!ok) {
-  process.stderr.write(output);
-  process.exit(1);
-}
+await buildAfresh();
 const tarballs = new Map<string, string>();
 for (const name of positionals.length === 0 ? PACKAGES : positionals) {
   const tarball = await packOne(name, join(root, "dist"));

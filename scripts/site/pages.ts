@@ -47,6 +47,7 @@ export const SECTIONS: readonly Section[] = [
       page("Files", "docs/files.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster.md"),
+      page("Containers", "docs/containers.md"),
       page("Start a member like etcd", "docs/cluster-flags.md"),
       page("Cluster over HTTP", "docs/cluster-http.md"),
       page("Back up a cluster", "docs/cluster-backup.md"),

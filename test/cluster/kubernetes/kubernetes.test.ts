@@ -1,11 +1,12 @@
-/** Kubernetes' API server with a member as its storage. Skipped without `kube-apiserver` on the PATH. */
-import { mkdtempSync, rmSync } from "node:fs";
+/** Kubernetes' API server on three members with kubeadm's flags. Skipped without `kube-apiserver` and `kubeadm` on the PATH. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lattice, TestCluster, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
-import { ApiServer } from "./api-server.ts";
+import { parseAllDocuments } from "yaml";
+import { ControlPlane, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
+import { hasContainers } from "../../container.ts";
 
 const ENTRY = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 const MAPS = "/api/v1/namespaces/kube-system/configmaps";
@@ -17,14 +18,26 @@ interface Item {
   readonly metadata: { readonly name: string; readonly resourceVersion: string };
 }
 
+interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: object;
+  readonly spec?: object;
+}
+
 interface List {
   readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
   readonly items: readonly Item[];
 }
 
-describe.skipIf(versionOf("kube-apiserver", "--version") === undefined)("kube-apiserver", () => {
+const hasPrograms = [versionOf("kube-apiserver", "--version"), versionOf("kubeadm", "version")].every(
+  Boolean,
+);
+
+describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
   const resources = new AsyncDisposableStack();
-  let server: ApiServer;
+  let plane: ControlPlane;
+  let server: ControlPlane["server"];
 
   async function ask<T>(method: string, path: string, sent?: object): Promise<T> {
     const { status, body } = await server.send(method, path, sent);
@@ -39,12 +52,12 @@ describe.skipIf(versionOf("kube-apiserver", "--version") === undefined)("kube-ap
   beforeAll(async () => {
     const directory = mkdtempSync(join(tmpdir(), "lattice-kubernetes-"));
     resources.defer(() => rmSync(directory, { recursive: true }));
-    const cluster = resources.use(await TestCluster.start({ program: lattice(ENTRY), size: 1, directory }));
-    // Secrets have no cache, so their lists and watches go to the member.
+    // Secrets have no cache, so their lists and watches go to the members.
     const flags = ["--etcd-compaction-interval=3s", "--watch-cache-sizes=secrets#0"];
-    const options = { directory: join(directory, "kubernetes"), storage: cluster.addresses[0]!, flags };
-    server = resources.use(await ApiServer.start(options));
-    await server.untilReady();
+    const command = (words: readonly string[]) =>
+      [process.execPath, ENTRY, "cluster", "start", ...words] as const;
+    plane = resources.use(await ControlPlane.start({ directory, command, flags }));
+    ({ server } = plane);
   });
 
   afterAll(() => resources.disposeAsync());
@@ -92,6 +105,64 @@ describe.skipIf(versionOf("kube-apiserver", "--version") === undefined)("kube-ap
     }
     expect(await cachedReads()).toBeGreaterThanOrEqual(before + 5);
     expect(server.log).not.toMatch(/RequestWatchProgress feature is not supported/);
+  });
+
+  test("accepts the files for a StatefulSet, and its pod under the restricted security standard", async () => {
+    const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+    await ask("POST", "/api/v1/namespaces", { metadata: { name: "deployed", labels } });
+    const apply = ({ apiVersion, kind, ...rest }: Manifest): Promise<unknown> => {
+      const group = `${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}`;
+      const path = `/${group}/namespaces/deployed/${kind.toLowerCase()}s?fieldValidation=Strict`;
+      return ask("POST", path, { apiVersion, kind, ...rest });
+    };
+    const text = readFileSync(join(import.meta.dirname, "../../../deploy/statefulset.yaml"), "utf8");
+    const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
+    for (const manifest of manifests) await apply(manifest);
+    // Controllers would create these two.
+    await apply({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } });
+    const { spec } = (manifests.at(-1)!.spec as { template: { spec: { volumes: object[] } } }).template;
+    spec.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data-lattice-0" } });
+    await apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "lattice-0" }, spec });
+  });
+
+  test("loses no object and no event when the leader dies during writes", async () => {
+    const selected = `${MAPS}?labelSelector=group=failover`;
+    const { resourceVersion } = (await ask<List>("GET", selected)).metadata;
+    const watch = await server.open("GET", `${selected}&watch=1&resourceVersion=${resourceVersion}`);
+    const watched: string[] = [];
+    createInterface(watch).on("line", (line) =>
+      watched.push((JSON.parse(line) as { object: Item }).object.metadata.name),
+    );
+    const acknowledged: string[] = [];
+    const stopping = new AbortController();
+    const writers = ["a", "b", "c", "d"].map(async (writer) => {
+      for (let at = 0; !stopping.signal.aborted; at++) {
+        const metadata = { name: `${writer}-${at}`, labels: { group: "failover" } };
+        if ((await server.send("POST", MAPS, { metadata })).status === 201) acknowledged.push(metadata.name);
+      }
+    });
+    const untilMore = () =>
+      expect.poll(() => acknowledged.length, PATIENCE).toBeGreaterThan(acknowledged.length + 20);
+    await untilMore();
+    const leader = await plane.leader();
+    await leader.end("SIGKILL");
+    await untilMore();
+    stopping.abort();
+    await Promise.all(writers);
+    // After the second death, a majority needs the member that has returned.
+    await plane.restart(leader);
+    await plane.members.find((member) => member !== leader)!.end("SIGKILL");
+    const last = { metadata: { name: "last", labels: { group: "failover" } } };
+    await expect
+      .poll(async () => (await server.send("POST", MAPS, last)).status, PATIENCE)
+      .toBeOneOf([201, 409]);
+    await expect.poll(() => watched, PATIENCE).toContain("last");
+    watch.destroy();
+    const listed = namesOf(await ask<List>("GET", selected));
+    expect(watched.toSorted()).toEqual(listed.toSorted());
+    // Unlike lists, these reads bypass the cache.
+    for (const name of acknowledged) await ask("GET", `${MAPS}/${name}`);
+    expect(listed).toEqual(expect.arrayContaining(acknowledged));
   });
 
   async function cachedReads(): Promise<number> {

@@ -2,6 +2,8 @@ export { Conversation } from "./conversation.ts";
 export { calls, EtcdClient, type Rpc } from "./etcd-client.ts";
 export { freePorts } from "./free-ports.ts";
 export { CallFailure, GrpcChannel, type CallOptions, type RawStream } from "./grpc-channel.ts";
+export { ControlPlane } from "./kubernetes/control-plane.ts";
+export { runKubeadm } from "./kubernetes/kubeadm.ts";
 export { MemberProcess, type Ending, type MemberOptions } from "./member-process.ts";
 export { etcd, lattice, versionOf, type Seat, type ServerProgram } from "./server-program.ts";
 export { TestCluster, type TestClusterOptions } from "./test-cluster.ts";

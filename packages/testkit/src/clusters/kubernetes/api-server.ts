@@ -8,12 +8,11 @@ import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePorts } from "../../../packages/testkit/src/clusters/index.ts";
+import { freePorts } from "../free-ports.ts";
 
 export interface ApiServerOptions {
   readonly directory: string;
-  /** The client address of a member. */
-  readonly storage: string;
+  /** They must name the storage. */
   readonly flags: readonly string[];
 }
 
@@ -32,11 +31,11 @@ export class ApiServer implements AsyncDisposable {
   readonly #closed: Promise<unknown>;
   #log = "";
 
-  private constructor({ directory, storage, flags }: ApiServerOptions, port: number) {
+  private constructor({ directory, flags }: ApiServerOptions, port: number) {
     this.#directory = directory;
     this.#port = port;
     const args = [
-      ...[`--etcd-servers=http://${storage}`, `--secure-port=${port}`, "--bind-address=127.0.0.1"],
+      ...[`--secure-port=${port}`, "--bind-address=127.0.0.1"],
       ...["--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none"],
       ...["--service-cluster-ip-range=10.0.0.0/24", ...this.#credentialFlags(), ...flags],
     ];
