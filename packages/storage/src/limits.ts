@@ -10,6 +10,8 @@ export const OVERLAY_BYTES_MAX = 1 << 20;
 
 /** A storage that merges no more than this does not start a thread, which costs about 50 ms and 15 MB. */
 export const IN_PLACE_BYTES_MAX = 768 << 10;
+/** The thread ends after this time without work. Starting it again then costs less than one percent of a processor. */
+export const IDLE_THREAD_MS = 15_000;
 
 /** Enough for 2,048 small flushes, which take one page each. Replaying them takes about 30 ms. */
 export const JOURNAL_BYTES_MAX = 8 << 20;

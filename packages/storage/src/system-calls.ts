@@ -29,6 +29,7 @@ interface System {
 
 let system: System | undefined;
 let mallopt: ((parameter: number, value: number) => number) | undefined;
+let mallocTrim: ((keptBytes: number) => number) | undefined;
 
 /**
  * Locks an open file until the descriptor is closed or the process ends. Works across containers, in which
@@ -94,17 +95,23 @@ export function canMap(bytes: number): boolean {
  * user stays.
  */
 export function mapLargeBlocks(bytes: number): void {
-  mallopt ??= loadMallopt();
+  if (process.env["MALLOC_MMAP_THRESHOLD_"] !== undefined) return;
+  mallopt ??= ofGlibc("int mallopt(int parameter, int value)");
   mallopt(M_MMAP_THRESHOLD, bytes);
   mallopt(M_TRIM_THRESHOLD, bytes);
 }
 
-function loadMallopt(): NonNullable<typeof mallopt> {
+/** By itself, glibc returns only the end of its heap to the system. */
+export function returnFreeMemory(): void {
+  mallocTrim ??= ofGlibc("int malloc_trim(size_t kept)");
+  mallocTrim(0);
+}
+
+function ofGlibc(signature: string): (...numbers: number[]) => number {
   try {
-    if (process.platform === "linux" && process.env["MALLOC_MMAP_THRESHOLD_"] === undefined)
-      return load(null).func("int mallopt(int parameter, int value)");
+    if (process.platform === "linux") return load(null).func(signature);
   } catch {
-    // Other C libraries lack the function, and always map large blocks.
+    // Other C libraries lack these functions, and return memory without being asked.
   }
   return () => 0;
 }

@@ -1,10 +1,12 @@
 /** Merges in another thread, while the storage is read and written. */
+import { once } from "node:events";
 import { cpSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
 import { openLmdbStorage, type Storage } from "../src/index.ts";
+import { IDLE_THREAD_MS } from "../src/limits.ts";
 import { Journal } from "../src/lmdb/journal.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
@@ -56,6 +58,34 @@ function holdMerge(): Promise<{ goOn(): void; endThread(): void }> {
     });
   });
 }
+
+it("the thread ends when it is idle, never during a merge, and the next merge starts another", async () => {
+  const path = join(temporaryDirectory(), "state.db");
+  const storage = openLmdbStorage({ path, tables: ["t"], durability: "checkpoint" });
+  const posted = vi.spyOn(Worker.prototype, "postMessage");
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(async () => {
+    vi.useRealTimers();
+    posted.mockRestore();
+    await storage.close();
+  });
+  const merge = (key: string): Promise<void> => {
+    write(storage, { [key]: "1" });
+    return storage.checkpoint();
+  };
+  await merge("a");
+  const first = posted.mock.contexts[0] as Worker;
+  posted.mockImplementationOnce(function (this: Worker, ...message) {
+    vi.advanceTimersByTime(IDLE_THREAD_MS);
+    this.postMessage(...message);
+  });
+  await merge("b");
+  const exited = once(first, "exit");
+  vi.advanceTimersByTime(IDLE_THREAD_MS);
+  await Promise.all([exited, merge("c")]);
+  expect(posted.mock.contexts.map((thread) => thread === first)).toEqual([true, true, true, false]);
+  expectRows(storage, { a: "1", b: "1", c: "1" });
+});
 
 describe.each(["journal", "lazy"] as const)(
   "a merge in another thread, with durability %s,",

@@ -1,9 +1,11 @@
 /**
  * Merges into LMDB files and copies them in a thread that all storages of the process share. The first merge
- * starts the thread, which does not keep the process running.
+ * starts the thread, which does not keep the process running, and ends when it is idle.
  */
 import { Worker } from "node:worker_threads";
 import { LatticeError, type ErrorCode } from "@lattice/model";
+import { IDLE_THREAD_MS } from "../limits.ts";
+import { returnFreeMemory } from "../system-calls.ts";
 
 export interface MergeOptions {
   readonly path: string;
@@ -41,6 +43,7 @@ interface Waiting {
 const YOUNG_GENERATION_MB = 4;
 
 let worker: Worker | undefined;
+let idleTimer: NodeJS.Timeout | undefined;
 let last = 0;
 const waitingByNumber = new Map<number, Waiting>();
 
@@ -81,9 +84,21 @@ function start(): Worker {
 function answered({ number, fault }: WorkerAnswer): void {
   const waiting = waitingByNumber.get(number);
   waitingByNumber.delete(number);
-  if (waitingByNumber.size === 0) worker?.unref();
+  if (waitingByNumber.size === 0) rest();
   if (fault) waiting?.reject(new LatticeError(fault.code, fault.message, { details: fault.details }));
   else waiting?.resolve();
+}
+
+function rest(): void {
+  worker?.unref();
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(endIfIdle, IDLE_THREAD_MS).unref();
+}
+
+function endIfIdle(): void {
+  if (waitingByNumber.size > 0) return;
+  void worker?.terminate().then(returnFreeMemory);
+  worker = undefined;
 }
 
 /** The current request may have reached the disk or not. The next one starts a new thread. */
