@@ -57,7 +57,7 @@ With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is
 
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
-  --only PART      load, failover, footprint or lists
+  --only PART      load, failover, footprint, kubernetes or lists
   --of NAME,NAME   compare two of etcd, lattice and lattice-native, or the path of another lattice.js
   --front native   compare lattice-native with lattice
 

@@ -5,6 +5,7 @@ import { versionOf } from "@lattice/testkit/clusters";
 import { contestantNames, isContestant, startContestant, type Contestant } from "./cluster/contestant.ts";
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
+import { measureUnderKubernetes, type Memory } from "./cluster/kubernetes.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
 import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
@@ -46,6 +47,8 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
   console.log(
     `\ncluster: ${names[1]} compared with ${names[0]}, medians of ${extent.rounds} alternating rounds`,
   );
+  if (values.only === undefined || values.only === "kubernetes") await reportKubernetes(names);
+  if (values.only === "kubernetes") return;
   await withScratch(async (directory) => {
     const contestants: Contestant[] = [];
     try {
@@ -78,7 +81,7 @@ function mayRun(names: readonly string[]): boolean {
   const missing = [
     ...(versionOf("h2load", "--version") === undefined ? ["h2load (Debian: nghttp2-client)"] : []),
     ...(names.includes("etcd") && versionOf("etcd", "--version") === undefined
-      ? ["etcd (Debian: etcd-server)"]
+      ? ["etcd 3.5 (Debian 13: etcd-server)"]
       : []),
   ];
   if (missing.length > 0) console.log(`cluster: skipped; first install ${missing.join(" and ")}`);
@@ -181,6 +184,30 @@ async function reportFootprint(pair: Pair, { puts }: Extent): Promise<void> {
   );
   console.log(`${"".padStart(WIDTHS[0]!)} ${pair[0].name}: ${each[0]}; ${pair[1].name}: ${each[1]}`);
   print("disk per put", ({ diskBytesPerPut }) => diskBytesPerPut, "B");
+}
+
+/** Each cluster runs alone, with an API server of its own. */
+async function reportKubernetes(names: readonly string[]): Promise<void> {
+  if (
+    versionOf("kube-apiserver", "--version") === undefined ||
+    versionOf("kubeadm", "version") === undefined
+  ) {
+    console.log("kubernetes: skipped; first install kubernetes-server and kubernetes-node from conda-forge");
+    return;
+  }
+  const maps = 10_000;
+  const measured: Memory[] = [];
+  for (const name of names)
+    await withScratch(
+      async (directory) => void measured.push(await measureUnderKubernetes(name, { directory, maps })),
+    );
+  const [a, b] = measured as [Memory, Memory];
+  const text = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
+  for (const [what, when] of [
+    [`memory, ${maps} configmaps`, "afterWrites"],
+    ["30 s later", "atRest"],
+  ] as const)
+    printPair(what, text(a[when]), text(b[when]), b[when] / a[when], "≤ 1");
 }
 
 function mean(values: readonly number[]): number {

@@ -35,3 +35,17 @@ export async function startContestant(name: string, directory: string, size: num
   const cluster = await TestCluster.start({ program, size, directory, flags });
   return { name, directory, cluster };
 }
+
+/** The command of a member with kubeadm's flags, which are meant for etcd 3.6. */
+export function commandLikeEtcd(name: string, flags: readonly string[]): [string, ...string[]] {
+  if (name === "etcd") {
+    const older = (flag: string): string =>
+      flag
+        .replace("--feature-gates=InitialCorruptCheck", "--experimental-initial-corrupt-check")
+        .replace("--watch-progress", "--experimental-watch-progress");
+    return ["etcd", ...flags.map(older)];
+  }
+  const kind = kinds[name];
+  const entry = kind === undefined ? resolve(name) : LATTICE;
+  return [process.execPath, entry, "cluster", "start", ...flags, ...(kind?.flags ?? [])];
+}
