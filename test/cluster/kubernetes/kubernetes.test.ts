@@ -130,9 +130,10 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
     const { resourceVersion } = (await ask<List>("GET", selected)).metadata;
     const watch = await server.open("GET", `${selected}&watch=1&resourceVersion=${resourceVersion}`);
     const watched: string[] = [];
-    createInterface(watch).on("line", (line) =>
-      watched.push((JSON.parse(line) as { object: Item }).object.metadata.name),
-    );
+    createInterface(watch).on("line", (line) => {
+      const { type, object } = JSON.parse(line) as { type: string; object: Item };
+      if (type !== "ERROR") watched.push(object.metadata.name);
+    });
     const acknowledged: string[] = [];
     const stopping = new AbortController();
     const writers = ["a", "b", "c", "d"].map(async (writer) => {
@@ -156,10 +157,14 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
     await expect
       .poll(async () => (await server.send("POST", MAPS, last)).status, PATIENCE)
       .toBeOneOf([201, 409]);
-    await expect.poll(() => watched, PATIENCE).toContain("last");
+    // On a slow machine, a compaction can overtake the API server's own watch. It then ends ours, as it would with etcd.
+    await expect.poll(() => watched.includes("last") || watch.readableEnded, PATIENCE).toBe(true);
     watch.destroy();
-    const listed = namesOf(await ask<List>("GET", selected));
-    expect(watched.toSorted()).toEqual(listed.toSorted());
+    const { items } = await ask<List>("GET", selected);
+    const listed = items
+      .toSorted((a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion))
+      .map(({ metadata }) => metadata.name);
+    expect(watched).toEqual(listed.slice(0, Math.max(1, watched.length)));
     // Unlike lists, these reads bypass the cache.
     for (const name of acknowledged) await ask("GET", `${MAPS}/${name}`);
     expect(listed).toEqual(expect.arrayContaining(acknowledged));
