@@ -122,7 +122,8 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
     await apply({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } });
     const { spec } = (manifests.at(-1)!.spec as { template: { spec: { volumes: object[] } } }).template;
     spec.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data-lattice-0" } });
-    await apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "lattice-0" }, spec });
+    const pod = await apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "lattice-0" }, spec });
+    expect(pod).toMatchObject({ status: { phase: "Pending" } });
   });
 
   test("loses no object and no event when the leader dies during writes", async () => {
