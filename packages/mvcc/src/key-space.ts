@@ -6,17 +6,20 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import { eventsFrom, type RevisionEvents } from "./events.ts";
 import { hash, hashInSteps, type KeySpaceHash } from "./hash.ts";
-import { changesFrom, type TailMemory } from "./history.ts";
+import { changesOf } from "./history-block.ts";
+import type { TailMemory } from "./history.ts";
+import { KeyCounts } from "./key-counts.ts";
 import type { FindBefore, KeyEvent } from "./key-event.ts";
 import { keyRange } from "./key-range.ts";
 import { Leases, type LeaseRow } from "./leases.ts";
+import { REUSED_BLOCK_BYTES } from "./limits.ts";
 import { LongRange } from "./long-range.ts";
 import { LongRanges } from "./long-ranges.ts";
 import { range, rangeInSteps, rangeResponse, readInTxn, type RangeResult } from "./range.ts";
 import { Readings } from "./readings.ts";
 import { readState } from "./state.ts";
 import type { StoredChange } from "./stored-change.ts";
-import { STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
+import { KEYS_TABLE, STATE_TABLE, type Tables, type WritableTables } from "./tables.ts";
 import { findRefusal, pathOf, refuseRange, walk } from "./txn-path.ts";
 import { KeySpaceWriter } from "./writer.ts";
 
@@ -28,13 +31,15 @@ export interface WriteOptions {
 export class KeySpace {
   readonly #tables: Tables;
   readonly #readings: Readings;
+  readonly #counts: KeyCounts;
   readonly #longRanges = new LongRanges();
   readonly #tailMemory: TailMemory = {};
 
   /** The storage or view must have been opened with `MVCC_TABLES`. */
   constructor(tables: Tables) {
     this.#tables = tables;
-    this.#readings = new Readings(tables);
+    this.#counts = new KeyCounts(() => tables(KEYS_TABLE));
+    this.#readings = new Readings(tables, this.#counts);
   }
 
   /** The revision of the last change; 1 at first. */
@@ -59,6 +64,7 @@ export class KeySpace {
       findBefore: this.#findBefore,
       longRanges: this.#longRanges,
       tailMemory: this.#tailMemory,
+      counts: this.#counts,
     });
     const result = body(writer);
     writer.end();
@@ -120,9 +126,14 @@ export class KeySpace {
     });
   }
 
-  /** All stored changes in order, including compacted ones that are not swept yet. Use it on a view. */
-  changes(): Iterable<StoredChange> {
-    return changesFrom(this.#readings.current().history, { main: 0, sub: 0 });
+  /**
+   * All stored changes in order, including compacted ones that are not swept yet. Each may overwrite the one
+   * before it. Use it on a view.
+   */
+  *changes(): Generator<StoredChange> {
+    const into = new Uint8Array(REUSED_BLOCK_BYTES);
+    for (const { id, bytes } of this.#readings.current().history.blocksFrom({ main: 0, sub: 0 }, { into }))
+      yield* changesOf(bytes, id.main);
   }
 
   lease(id: bigint): LeaseRow | undefined {
