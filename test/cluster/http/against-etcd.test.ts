@@ -34,7 +34,11 @@ test.skipIf(VERSION === undefined)(`plain requests get the same answers as from 
 });
 
 test.skipIf(!IS_3_5)("the metrics have the names and types of etcd 3.5 and later", async () => {
-  await using theirs = await startCluster(1, etcd);
+  // Only with this flag does etcd measure the duration of requests.
+  await using theirs = await startCluster(1, {
+    ...etcd,
+    command: (options) => [...etcd.command(options), "--metrics=extensive"],
+  });
   await using ours = await startCluster(1);
   const [reference, lattice] = [new Server(theirs.addresses[0]!), new Server(ours.addresses[0]!)];
   for (const server of [reference, lattice]) for (const step of STEPS) await server.ask(step);
