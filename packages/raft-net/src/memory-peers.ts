@@ -66,6 +66,16 @@ export class MemoryPeers {
     return { host: "memory", port: id, tls: false };
   }
 
+  /** Calls an open method for a node that has not joined. */
+  introduce(
+    { from, to }: Pick<Delivery, "from" | "to">,
+    { method, request, signal }: CallOptions & { readonly method: string; readonly request: Uint8Array },
+  ): Promise<Introduction> {
+    const events = { received() {}, lost() {}, refused() {} };
+    const stranger = new MemoryPeer(this, { cluster: 0, id: from, events });
+    return stranger.introduce(this.addressOf(to), method, request, { signal });
+  }
+
   get(id: MemberId): MemoryPeer | undefined {
     return this.#members.get(id);
   }

@@ -8,7 +8,7 @@
  *  4. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
  */
 import { LatticeError } from "@lattice/model";
-import type { Entry, MemberId, Message, Raft, RaftStorage, ReadResult } from "@lattice/raft";
+import type { Entry, LogIndex, MemberId, Message, Raft, RaftStorage, ReadResult } from "@lattice/raft";
 import type { PeerNetwork } from "@lattice/raft-net";
 import { CommitNews } from "./commit-news.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
@@ -21,6 +21,8 @@ export interface DriverPorts {
   /** Starts a turn: passes pending requests to Raft. */
   readonly enter: (raft: Raft) => void;
   readonly readsAnswered: (reads: readonly ReadResult[]) => void;
+  /** The last entry that may be applied now. */
+  readonly applyLimit?: (raft: Raft) => LogIndex;
   /** If it throws, the driver fails. */
   readonly apply: (entries: readonly Entry[]) => void;
   /** Ends a turn, in which Raft's state may have changed. */
@@ -148,7 +150,8 @@ export class Driver {
   }
 
   #takeReady(): void {
-    const { messages, write, writeId, afterPersist, committed, reads } = this.raft.takeReady();
+    const limit = this.#ports.applyLimit?.(this.raft);
+    const { messages, write, writeId, afterPersist, committed, reads } = this.raft.takeReady(limit);
     for (const message of messages) this.#send(message);
     this.#ports.network.flush();
     if (afterPersist.length > 0) this.#held.push({ writeId, messages: afterPersist });

@@ -6,6 +6,8 @@ export { MemorySnapshotFiles } from "./memory-snapshot-files.ts";
 export { systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
 export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
 export type { RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
+export { fetchState, type FetchStateOptions } from "./repair/fetch-state.ts";
+export type { Comparison } from "./repair/judge-hashes.ts";
 export { askToReplace, type AskToReplaceOptions, type Replacement } from "./replacement.ts";
 export { snapshotDirectory } from "./snapshot-directory.ts";
 export type * from "./snapshot-files.ts";

@@ -30,6 +30,8 @@ export const COMMIT_NEWS_MS = 2;
 export const PIECE_BYTES_MAX = 64 << 20;
 /** Bytes read from a snapshot file at once. */
 export const READ_BYTES = 1 << 20;
+/** A snapshot that is being sent has a checksum for each block of this size. */
+export const CHECKED_BLOCK_BYTES = 64 << 10;
 export const SNAPSHOT_RETRY_MS = 1000;
 /**
  * After this many election timeouts, a silent follower gets no snapshot, so that the log can be compacted.
@@ -43,5 +45,11 @@ export const ROOM_BYTES = 64 << 20;
 /** The retry delay if a member was too busy to report its version. */
 export const VERSION_RETRY_MS = 1000;
 
-/** The delay between attempts to be replaced or promoted. */
+/** The delay between attempts to be repaired, replaced or promoted. */
 export const REPLACE_RETRY_MS = 200;
+/** Bytes of another member's state that one call fetches. */
+export const FETCHED_BYTES = 4 << 20;
+/** How long both sides wait for such a call. */
+export const FETCH_CALL_MS = 20_000;
+/** How long to wait for a member that is still computing its hash. */
+export const HASH_WAIT_MS = 10 * 60_000;

@@ -30,6 +30,11 @@ export async function writePieces(
   return { sizeBytes, checksum };
 }
 
+/** Rejects with `corrupt` if size or checksum differ. */
+export async function verifyPieces(file: SnapshotFile, size: PieceFileSize): Promise<void> {
+  for await (const _ of readPieces(file, size));
+}
+
 /** Throws `corrupt` if size or checksum differ, but may yield some pieces before. */
 export async function* readPieces(
   file: SnapshotFile,

@@ -4,6 +4,7 @@ import type { EntryId, MemberId, Membership, RaftOptions, RaftStorage, Term } fr
 import type { PeerEvents, PeerNetwork } from "@lattice/raft-net";
 import type { Bootstrap } from "./bootstrap.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
+import type { Comparison } from "./repair/judge-hashes.ts";
 import type { Replacement } from "./replacement.ts";
 import type { SnapshotFiles } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -22,6 +23,10 @@ export interface RaftNodeEvents {
   readonly resumed: () => void;
   /** This leader uses no lease, because that member has no leases or a shorter election timeout. */
   readonly leaseRefused: (member: MemberId) => void;
+  /** A snapshot was damaged on a disk or on its way. It is sent again. */
+  readonly snapshotDamaged: (error: LatticeError) => void;
+  /** The members have compared their states, because one of them called `compareStates`. */
+  readonly compared: (comparison: Comparison) => void;
   /** The member failed for good. Call `stop`. */
   readonly failed: (error: LatticeError) => void;
 }
@@ -40,6 +45,8 @@ export interface RaftNodeOptions<Result> {
   readonly raft?: Partial<RaftOptions> | undefined;
   /** Called on the leader before a new member replaces a damaged one, to tell the others about it. */
   readonly prepareReplacement?: ((replacement: Replacement) => Promise<void>) | undefined;
+  /** Called at the start if the state is older than the whole log. See `fetchState`. */
+  readonly fetchState?: ((log: RaftStorage) => Promise<void>) | undefined;
   /** This member replaces a damaged one, and becomes a voter by itself when it is up to date. */
   readonly isReplacement?: boolean | undefined;
   /** Data that this member sends to the others along with its version. */

@@ -29,7 +29,6 @@ import {
   type Term,
 } from "@lattice/raft";
 import type { CallHandler, CallOptions, HandleOptions, PeerNetwork, RefusedBecause } from "@lattice/raft-net";
-import { openOrBegin } from "./bootstrap.ts";
 import { ClusterVersion, type MemberVersion } from "./cluster-version.ts";
 import { committedOf } from "./committed.ts";
 import { Compaction } from "./compaction.ts";
@@ -44,9 +43,12 @@ import { raftOptionsOf, tickMsOf } from "./pace.ts";
 import { Proposals } from "./proposals.ts";
 import type { RaftNodeOptions } from "./raft-node-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
+import { joinStateAndLog } from "./repair/join-state-and-log.ts";
+import { StateComparison } from "./repair/state-comparison.ts";
+import { StateDonor } from "./repair/state-donor.ts";
 import { Replacements, SelfPromotion } from "./replacement.ts";
 import { decodeGroups } from "./request-group.ts";
-import { settleStaged, SnapshotReceiver } from "./snapshot-receiver.ts";
+import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import { LeaseGuard } from "./lease-guard.ts";
 import { bestSuccessor, Transfers } from "./transfers.ts";
@@ -74,6 +76,8 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #compaction: Compaction;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
+  readonly #donor: StateDonor;
+  readonly #comparison: StateComparison;
   readonly #version: ClusterVersion;
   readonly #leaseGuard: LeaseGuard;
   /** Drops messages to members that are too old for the cluster version. */
@@ -90,10 +94,9 @@ export class RaftNode<Result> implements AsyncDisposable {
   /** Rejects if the log or the network cannot be opened, and with `corrupt` if state and log do not match. */
   static async start<Result>(options: RaftNodeOptions<Result>): Promise<RaftNode<Result>> {
     await options.snapshots.clear();
-    const log = await openOrBegin(options.openLog, options.bootstrap);
+    const log = await joinStateAndLog(options);
     let node: RaftNode<Result> | undefined;
     try {
-      await settleStaged(options.machine, log.persisted);
       const network = await options.connect({
         received: (message) => node && RaftNode.#received(node, message),
         connected: (member) => node && node.#version.connected(member),
@@ -161,7 +164,15 @@ export class RaftNode<Result> implements AsyncDisposable {
       if (this.#version.admits(message.to)) network.send(message);
     };
     this.#messages = { send, flush: () => network.flush() };
-    const common = { machine, machineTurn: this.#machineTurn, clock };
+    const damaged = (error: LatticeError) => options.events?.snapshotDamaged?.(error);
+    const common = { machine, machineTurn: this.#machineTurn, clock, damaged };
+    const driver = () => this.#driver;
+    this.#donor = new StateDonor({ ...common, network, driver });
+    this.#comparison = new StateComparison({
+      ...{ ...common, id, network, electionTimeoutMs, driver, signal },
+      about: options.about ?? NOTHING,
+      compared: (comparison) => options.events?.compared?.(comparison),
+    });
     this.#sender = new SnapshotSender({ ...common, files, chunkBytesMax, electionTimeoutMs, send });
     this.#receiver = new SnapshotReceiver({ ...common, files, adopted: (meta) => this.#adopted(meta) });
     this.#compaction = new Compaction({
@@ -239,6 +250,19 @@ export class RaftNode<Result> implements AsyncDisposable {
     return this.#ask((raft) => this.#transfers.begin(raft, to));
   }
 
+  /**
+   * Makes all members compare their states; each reports the event `compared`. Resolves when this member is done.
+   * Rejects like `propose`, and with `unimplemented` if the leader runs an older release.
+   */
+  compareStates(): Promise<void> {
+    return this.#comparison.compare();
+  }
+
+  /** Resolves when no comparison has a view of the state open. */
+  hashed(): Promise<void> {
+    return this.#comparison.hashed();
+  }
+
   /** As reported by connected members. */
   get versions(): ReadonlyMap<MemberId, MemberVersion> {
     return this.#version.members;
@@ -299,6 +323,7 @@ export class RaftNode<Result> implements AsyncDisposable {
         steps: this.#receiver,
         enter: (each) => this.#enter(each),
         readsAnswered: (reads) => this.#reads.answered(reads, machine.applied.index),
+        applyLimit: (each) => this.#comparison.applyLimit(each),
         apply: (entries) => this.#apply(entries),
         leave: () => this.#look(driver),
         sendChunk: (chunk) => this.#sender.send(driver, chunk),
@@ -370,6 +395,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   #look(driver: Driver): void {
     const { raft } = driver;
     this.#transfers.look(raft);
+    this.#comparison.look(raft);
     this.#compaction.look(driver);
     this.#sender.look(driver);
     const { leader, term: now } = raft;
@@ -439,6 +465,8 @@ export class RaftNode<Result> implements AsyncDisposable {
     await this.#supervisor.stop();
     await this.#network.close();
     await this.#sender.close();
+    await this.#comparison.hashed();
+    this.#donor.close();
     await this.#receiver.forget();
     const { machine } = this.#options;
     // If this fails, the next start applies the missing entries again.

@@ -1,18 +1,12 @@
 /**
  * Receives a snapshot from the leader. Chunks are written to a file before they are acknowledged. When it is
  * complete, its state is staged beside the current one, and replaces it once the log refers to the snapshot.
- * After a crash in between, `settleStaged` finishes the work.
+ * After a crash in between, `joinStateAndLog` finishes the work.
  */
 import { LatticeError } from "@lattice/model";
-import {
-  NO_INDEX,
-  type PersistentChange,
-  type Persisted,
-  type ReceivedChunk,
-  type SnapshotMeta,
-} from "@lattice/raft";
+import type { PersistentChange, ReceivedChunk, SnapshotMeta } from "@lattice/raft";
 import type { Exclusive } from "./exclusive.ts";
-import { readPieces } from "./piece-file.ts";
+import { readPieces, verifyPieces } from "./piece-file.ts";
 import type { SnapshotFile, SnapshotFiles } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
 import type { WriteSteps } from "./write-queue.ts";
@@ -23,6 +17,8 @@ export interface SnapshotReceiverOptions {
   readonly files: SnapshotFiles;
   /** The snapshot has replaced the state. */
   readonly adopted: (snapshot: SnapshotMeta) => void;
+  /** The snapshot was damaged. The leader sends it again. */
+  readonly damaged: (error: LatticeError) => void;
 }
 
 export class SnapshotReceiver implements WriteSteps {
@@ -44,10 +40,14 @@ export class SnapshotReceiver implements WriteSteps {
     const file = this.#file;
     if (file === undefined) throw new LatticeError("internal", `snapshot ${index} is missing`);
     try {
+      // Checked first, because the machine could fail in any way on damaged pieces.
+      await verifyPieces(file, size);
       await machineTurn.run(() => machine.stage({ index, term }, readPieces(file, size)));
     } catch (error) {
       const known = LatticeError.from(error);
-      throw known.code === "corrupt" ? damagedOnItsWay(known) : known;
+      if (known.code !== "corrupt") throw known;
+      this.#options.damaged(known);
+      throw damagedOnItsWay(known);
     }
   };
 
@@ -83,31 +83,4 @@ function damagedOnItsWay(cause: LatticeError): LatticeError {
  */
 export function isDamagedOnItsWay({ code, details }: LatticeError): boolean {
   return code === "corrupt" && details["on"] === "its way";
-}
-
-/**
- * Finishes or discards an installation that a crash interrupted: if the log refers to the staged snapshot, it
- * replaces the state. Rejects with `corrupt` if state and log do not match.
- */
-export async function settleStaged(
-  machine: Pick<StateMachine<unknown>, "applied" | "stagedId" | "adopt" | "unstage">,
-  { snapshot, base, entries }: Persisted,
-): Promise<void> {
-  const staged = machine.stagedId;
-  const from = snapshot?.index ?? NO_INDEX;
-  if (staged !== undefined) {
-    const isWanted = staged.index === from && staged.term === snapshot?.term && machine.applied.index < from;
-    await (isWanted ? machine.adopt() : machine.unstage());
-  }
-  const last = base.index + entries.length;
-  const { index } = machine.applied;
-  if (index >= from && index <= last) return;
-  const what =
-    index < from
-      ? `the state is at entry ${index}, but the log starts after entry ${from}`
-      : `the state is at entry ${index}, and the log ends at entry ${last}`;
-  throw new LatticeError(
-    "corrupt",
-    `${what}: part of this member's data is missing, or was restored from another backup`,
-  );
 }

@@ -9,6 +9,7 @@ import type { Driver } from "./driver.ts";
 import { SILENT_TIMEOUTS_MAX, SNAPSHOT_RETRY_MS } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
 import { writePieces } from "./piece-file.ts";
+import { CheckedFile } from "./repair/checked-file.ts";
 import type { SnapshotFile, SnapshotFiles } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
 
@@ -20,6 +21,8 @@ export interface SnapshotSenderOptions {
   readonly chunkBytesMax: number;
   readonly electionTimeoutMs: number;
   readonly send: (message: Message) => void;
+  /** The file was damaged. A new snapshot replaces it. */
+  readonly damaged: (error: LatticeError) => void;
 }
 
 interface Offer {
@@ -91,7 +94,7 @@ export class SnapshotSender {
       });
       await using pieces = view;
       this.#makingIndex = pieces.id.index;
-      file = await files.create(`out-${pieces.id.index}`);
+      file = new CheckedFile(await files.create(`out-${pieces.id.index}`));
       const size = await writePieces(file, pieces.pieces());
       this.#offered({ driver, file, snapshot: { ...pieces.id, membership, ...size } });
     } catch {
@@ -134,7 +137,10 @@ export class SnapshotSender {
       if (!driver.isOver) this.#options.send({ ...chunk, data });
     } catch (error) {
       const isForgotten = this.#offer?.file !== file;
-      if (!isForgotten && error instanceof LatticeError) this.#forget();
+      if (!isForgotten && error instanceof LatticeError) {
+        if (error.code === "corrupt") this.#options.damaged(error);
+        this.#forget();
+      }
       driver.input((raft) => raft.snapshotFailed(chunk.to));
     }
   }

@@ -70,4 +70,6 @@ export interface StateView extends AsyncDisposable {
   readonly id: EntryId;
   /** Pieces have up to 256 KiB, and are the same on every member at the same index. */
   pieces(): AsyncIterable<Uint8Array>;
+  /** What members compare, if the state has parts that each member derives for itself. Default: `pieces`. */
+  comparedPieces?(): AsyncIterable<Uint8Array>;
 }

@@ -172,7 +172,13 @@ export class Raft {
     if (this.#role instanceof Leader) this.#role.snapshotFailed(to);
   }
 
-  takeReady(): Ready {
+  /** Another member has applied this entry. So it is committed, even if there is no leader to say so. */
+  learnCommitted(id: EntryId): void {
+    if (!(this.#role instanceof Leader) && this.#state.log.holds(id)) this.#state.commitTo(id.index);
+  }
+
+  /** Committed entries after `applyLimit` wait for a later `Ready`. */
+  takeReady(applyLimit?: LogIndex): Ready {
     this.#role.flush();
     const state = this.#state;
     const write = this.#takeWrite();
@@ -187,7 +193,7 @@ export class Raft {
       writeId: state.writes.lastId,
       write,
       afterPersist: isDurable ? [] : afterPersist,
-      committed: this.#takeCommitted(),
+      committed: this.#takeCommitted(applyLimit ?? state.commit),
       reads,
     };
   }
@@ -420,10 +426,10 @@ export class Raft {
     return { hardState: this.#written, entries, chunks, install };
   }
 
-  #takeCommitted(): Ready["committed"] {
+  #takeCommitted(limit: LogIndex): Ready["committed"] {
     const state = this.#state;
     const { log, options } = state;
-    const end = minIndex(state.commit, log.stable);
+    const end = minIndex(minIndex(state.commit, limit), log.stable);
     if (end <= state.handed) return [];
     const bounds = { countMax: Infinity, bytesMax: options.applyBytesMax };
     const committed = log.slice((state.handed + 1) as LogIndex, end, bounds);
