@@ -26,6 +26,8 @@ describe("a simulated cluster of whole servers", () => {
     expect(total.get("history linearizable")).toBe(SEEDS);
     for (const what of ["answers", "unknown", "action crash", "messages lost"])
       expect(total.get(what), what).toBeGreaterThan((30 * SEEDS) / 8);
+    for (const what of ["states fetched", "snapshots damaged", "comparison agreed"])
+      expect(total.get(what), what).toBeGreaterThan(0);
     // In each simulation, some servers were upgraded during the faults, and all reached the latest version.
     expect(total.get("action restart as current")).toBeGreaterThan((5 * SEEDS) / 8);
     expect(total.get("version raised")).toBeGreaterThanOrEqual(SEEDS);

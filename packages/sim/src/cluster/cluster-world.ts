@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import {
   isJoint,
+  isMember,
   memberId,
   membersOf,
   membershipOf,
@@ -61,6 +62,8 @@ export class ClusterWorld {
       peers,
       settings: plan.settings,
       first: membershipOf(ids.slice(0, plan.voterCount)),
+      ids,
+      count: (what: string) => trace.count(what),
       tell: (who: MemberId, text: string) => this.tell(who, text),
       diesAtWrite: (server: Server) => this.#diesAtWrite(server),
       applied: (who: MemberId, entry: Committed, answers: readonly KeyAnswer[]) =>
@@ -128,6 +131,7 @@ export class ClusterWorld {
       if (server.release === "earlier") server.crash();
       server.install("current");
       server.fault = "none";
+      server.files.isRotting = false;
       server.rate.set(1, this.queue.nowMs);
       server.resume();
       void server.start();
@@ -160,6 +164,19 @@ export class ClusterWorld {
         break;
       case "disk":
         for (const server of this.#named(action.member)) this.#breakDisk(server, action);
+        break;
+      case "rot-snapshots":
+        for (const { files } of this.#named(action.member)) {
+          files.isRotting = true;
+          this.#later(action.forMs, () => (files.isRotting = false));
+        }
+        break;
+      case "rot-state":
+        for (const server of this.#named(action.member)) this.#rotState(server, action.forMs);
+        break;
+      case "compare":
+        for (const { running } of this.#named(action.member))
+          running?.process.run("compare", () => void running.node.compareStates().catch(() => undefined));
         break;
       case "isolate":
       case "partition":
@@ -223,6 +240,22 @@ export class ClusterWorld {
       server.fault = "none";
       void server.start();
     });
+  }
+
+  /** Spares the last server from which all damaged ones can recover. That one may be in a minority. */
+  #rotState(server: Server, forMs: number): void {
+    if (server.running === undefined) return;
+    const damaged = this.servers.filter((each) => each === server || each.lostUpTo !== undefined);
+    const needed = Math.max(
+      ...damaged.map(({ lostUpTo, running }) => lostUpTo ?? running!.machine.applied.index),
+    );
+    const canRepair = ({ running }: Server): boolean =>
+      running !== undefined &&
+      running.machine.applied.index >= needed &&
+      damaged.every(({ id }) => isMember(running.node.status().membership, id));
+    if (!this.servers.some((each) => each !== server && canRepair(each))) return;
+    server.loseState();
+    this.#later(forMs, () => void server.start());
   }
 
   #cut(action: RaftAction & { readonly kind: "isolate" | "partition" | "estrange" }): void {

@@ -47,6 +47,12 @@ export class MachineDisk {
     return new MemoryStorage({ tables: TABLES, disk: this.#disk, durability: "checkpoint" });
   }
 
+  /** A damaged state is set aside, together with a staged one. */
+  lose(): void {
+    this.storage = this.newStorage();
+    this.staged = undefined;
+  }
+
   crash(): void {
     this.storage = this.storage.crash();
     if (this.staged !== undefined) this.staged = { ...this.staged, storage: this.staged.storage.crash() };

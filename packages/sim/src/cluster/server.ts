@@ -2,15 +2,29 @@
  * A simulated server: its disks, and the process that runs on them, if any. The disks outlive the process.
  */
 import { LatticeError } from "@lattice/model";
-import { MemoryRaftStorage, type Membership, type MemberId } from "@lattice/raft";
+import {
+  MemoryRaftStorage,
+  type LogIndex,
+  type Membership,
+  type MemberId,
+  type RaftStorage,
+} from "@lattice/raft";
 import type { ClusterId, MemoryPeers } from "@lattice/raft-net";
-import { MemorySnapshotFiles, RaftNode, type Committed } from "@lattice/raft-node";
+import {
+  fetchState,
+  MemorySnapshotFiles,
+  RaftNode,
+  type Committed,
+  type Comparison,
+  type MonotonicClock,
+} from "@lattice/raft-node";
 import type { Prng } from "../prng.ts";
 import type { RaftSettings } from "../raft/action.ts";
 import type { Scheduler } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { KeyMachine, MachineDisk, type KeyAnswer } from "./key-machine.ts";
 import { SUPPORTED_VERSIONS, VERSION_METHOD, type Release } from "./releases.ts";
+import { RottingFiles } from "./rotting-files.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 
 export type DiskFault = "none" | "slow" | "full" | "failing";
@@ -28,6 +42,8 @@ export interface ServerWorld {
   readonly peers: MemoryPeers;
   readonly settings: RaftSettings;
   readonly first: Membership;
+  readonly ids: readonly MemberId[];
+  readonly count: (what: string) => void;
   readonly tell: (who: MemberId, text: string) => void;
   /** Returns whether the process dies during this write. The callee restarts it later. */
   readonly diesAtWrite: (server: Server) => boolean;
@@ -49,13 +65,15 @@ export class Server {
   readonly #random: Prng;
   readonly #isFirst: boolean;
   readonly #machineDisk: MachineDisk;
-  readonly #files: MemorySnapshotFiles;
+  readonly files: RottingFiles;
   #log: MemoryRaftStorage;
   #process: Process | undefined;
   #running: RunningServer | undefined;
   #release: Release;
   #hasBeenCurrent = false;
   fault: DiskFault = "none";
+  /** The last entry of the state that it has lost, until it runs again. */
+  lostUpTo: LogIndex | undefined;
 
   constructor(
     id: MemberId,
@@ -68,7 +86,7 @@ export class Server {
     this.#isFirst = options.isFirst;
     const disk = () => this.#write();
     this.#machineDisk = new MachineDisk(disk);
-    this.#files = new MemorySnapshotFiles(disk);
+    this.files = new RottingFiles(new MemorySnapshotFiles(disk), options.random.fork("files"));
     this.#log = new MemoryRaftStorage({ disk });
   }
 
@@ -119,7 +137,8 @@ export class Server {
         openLog: async () => this.#openLog(),
         connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events, lacks }),
         ...(this.#isFirst && { bootstrap: { membership: first, requests: [] } }),
-        snapshots: this.#files,
+        snapshots: this.files,
+        fetchState: (log) => this.#fetchState({ log, machine, clock }),
         snapshotCount: settings.snapshotEvery,
         tailCount: settings.tailCount,
         raft: {
@@ -139,9 +158,13 @@ export class Server {
             tell(this.id, `installs a snapshot at index ${index} from the leader`),
           paused: ({ message }) => tell(this.id, `pauses: ${message}`),
           resumed: () => tell(this.id, "resumes"),
+          snapshotDamaged: () => this.#world.count("snapshots damaged"),
+          compared: (comparison) => this.#compared(comparison),
         },
       });
-      if (!process.hasEnded) this.#running = { process, machine, node };
+      if (process.hasEnded) return;
+      this.#running = { process, machine, node };
+      this.lostUpTo = undefined;
     } catch (error) {
       this.#failed(process, LatticeError.from(error));
     }
@@ -159,6 +182,13 @@ export class Server {
     return true;
   }
 
+  /** The checksums of its state have found a flipped bit. */
+  loseState(): void {
+    this.lostUpTo = this.#running!.machine.applied.index;
+    this.crash();
+    this.#machineDisk.lose();
+  }
+
   pause(forMs: number): void {
     this.#process?.pause(forMs);
   }
@@ -169,6 +199,29 @@ export class Server {
 
   run(label: string, task: () => void): void {
     this.#process?.run(label, task);
+  }
+
+  async #fetchState(parts: { log: RaftStorage; machine: KeyMachine; clock: MonotonicClock }): Promise<void> {
+    const { peers, ids, tell, count } = this.#world;
+    const { id } = this;
+    const process = this.#process!;
+    const members = ids
+      .filter((other) => other !== id)
+      .map((to) => (method: string, request: Uint8Array, signal: AbortSignal) => {
+        const answer = peers.introduce({ from: id, to }, { method, request, signal });
+        // An answer must not wake a process that has ended.
+        return answer.finally(() => (process.hasEnded ? new Promise(() => {}) : undefined));
+      });
+    const { signal } = new AbortController();
+    const from = await fetchState({ ...parts, cluster: CLUSTER, id, members, patienceMs: Infinity, signal });
+    count("states fetched");
+    tell(id, `has the state of server ${from}`);
+  }
+
+  #compared({ verdict, index, hashes }: Comparison): void {
+    this.#world.count(`comparison ${verdict}`);
+    if (new Set(hashes.values()).size > 1)
+      throw new Violation("same state", `server ${this.id} sees different hashes at entry ${index}`);
   }
 
   #openLog(): MemoryRaftStorage {

@@ -26,6 +26,12 @@ export type RaftAction = { readonly atMs: number } & (
       readonly forMs: number;
     }
   | { readonly kind: "rot"; readonly member: number; readonly forMs: number }
+  /** Flips bits in the snapshots that the member stores meanwhile. */
+  | { readonly kind: "rot-snapshots"; readonly member: number; readonly forMs: number }
+  /** The checksums of the member's state find a flipped bit. Only whole servers can repair that. */
+  | { readonly kind: "rot-state"; readonly member: number; readonly forMs: number }
+  /** Whole servers compare their states. */
+  | { readonly kind: "compare"; readonly member: number }
   | {
       readonly kind: "partition";
       /** The side of each member. Members on different sides cannot reach each other. */

@@ -44,6 +44,7 @@ export function makeRaftPlan(seed: string): RaftPlan {
   every(random.spread(800, 8000), (atMs) => {
     for (const { afterMs, draft } of anyScene(stage)) add(atMs + afterMs, draft);
   });
+  every(random.spread(500, 8000), (atMs) => add(atMs, drafts.damage()));
   function every(ms: number, happens: (atMs: number) => void): void {
     const firstMs = random.between(0, Math.min(ms, untilMs));
     for (let atMs = firstMs; atMs < untilMs; atMs += random.spread(ms / 3, ms * 2)) happens(atMs);
@@ -147,6 +148,15 @@ class Drafts {
       default:
         return this.#partition(forMs);
     }
+  }
+
+  damage(): Draft {
+    const random = this.#random;
+    const member = random.chance(0.3) ? LEADER : this.#anyMember();
+    const kind = random.pick(["rot-snapshots", "rot-state", "compare"] as const);
+    const { electionTimeoutMs } = this.#size.settings;
+    if (kind === "compare") return { kind, member };
+    return { kind, member, forMs: random.spread(electionTimeoutMs / 2, electionTimeoutMs * 10) };
   }
 
   change(): Draft {

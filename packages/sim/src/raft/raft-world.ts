@@ -64,6 +64,10 @@ export class RaftWorld {
       clients,
       invariants: this.#invariants,
       onEvent,
+      onDamagedSnapshot: (member: SimMember) => {
+        trace.count("snapshots damaged");
+        queue.after(plan.settings.tickMs, () => this.#start(member));
+      },
     };
     this.members = Array.from({ length: plan.memberCount }, (_, place) => {
       const id = memberId(place + 1);
@@ -123,6 +127,15 @@ export class RaftWorld {
       case "rot":
         for (const member of this.#named(action.member)) this.#rot(member, action.forMs);
         return;
+      case "rot-snapshots":
+        for (const member of this.#named(action.member)) {
+          member.rotsSnapshots = true;
+          this.queue.after(action.forMs, () => (member.rotsSnapshots = false));
+        }
+        return;
+      case "rot-state":
+      case "compare":
+        return;
       case "isolate":
         for (const member of this.#named(action.member)) this.#isolate(member, action);
         return;
@@ -163,6 +176,7 @@ export class RaftWorld {
     this.network.weather = { latencyMs: 1, jitterMs: 1, loss: 0, duplication: 0 };
     for (const member of this.members) {
       member.disk.fault = "none";
+      member.rotsSnapshots = false;
       member.setClockRate(1);
       member.resume();
       this.#start(member);

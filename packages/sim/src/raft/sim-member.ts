@@ -14,9 +14,11 @@ import {
   type Persisted,
   type ReadResult,
   type Ready,
+  type ReceivedChunk,
   type SnapshotMeta,
 } from "@lattice/raft";
 import type { Prng } from "../prng.ts";
+import { withFlippedBit } from "../with-flipped-bit.ts";
 import type { RaftSettings } from "./action.ts";
 import type { ClientOp, Clients } from "./clients.ts";
 import type { RaftEventQueue } from "./event-queue.ts";
@@ -40,6 +42,8 @@ export interface Surroundings {
   readonly invariants: Invariants;
   readonly clients: Clients;
   readonly onEvent: (member: SimMember) => void;
+  /** The member has ended, because a snapshot did not match its checksum. It must start again from its disk. */
+  readonly onDamagedSnapshot: (member: SimMember) => void;
 }
 
 interface QueuedWrite {
@@ -70,6 +74,8 @@ export class SimMember {
   isDead = false;
   /** A bit of its log was flipped, so it may refuse to start. */
   mayBeDamaged = false;
+  /** Some chunks of the snapshots that it receives get a flipped bit. */
+  rotsSnapshots = false;
   #life = 0;
   #isPaused = false;
   #held: ((raft: Raft) => void)[] = [];
@@ -161,7 +167,9 @@ export class SimMember {
   }
 
   receive(message: Message): void {
-    this.input((raft) => raft.step(message));
+    const isRotten = message.type === "snapshot" && this.rotsSnapshots && this.#random.chance(0.5);
+    const received = isRotten ? { ...message, data: withFlippedBit(message.data, this.#random) } : message;
+    this.input((raft) => raft.step(received));
   }
 
   write(data: readonly Uint8Array[]): void {
@@ -242,8 +250,15 @@ export class SimMember {
   #persist(raft: Raft, { write, writeId, afterPersist }: Ready): void {
     if (afterPersist.length > 0) this.#waiting.push({ writeId, messages: afterPersist });
     if (write === undefined) return;
+    const { install, chunks } = write;
+    const bytes = install && this.#bytesOf(install, chunks);
+    if (bytes !== undefined && checksum(bytes) !== install!.checksum) {
+      this.crash();
+      this.#around.onDamagedSnapshot(this);
+      return;
+    }
     this.#enqueue({ write, done: () => this.#persisted(raft, writeId) });
-    if (write.install !== undefined) this.#installed(write.install);
+    if (bytes !== undefined) this.#installed(install!, bytes);
   }
 
   #persisted(raft: Raft, writeId: number): void {
@@ -340,8 +355,8 @@ export class SimMember {
   }
 
   /** Adopts the state of a snapshot. All its chunks are on disk or being written by now. */
-  #installed(snapshot: SnapshotMeta): void {
-    this.state = this.#stateIn(snapshot);
+  #installed(snapshot: SnapshotMeta, bytes: Uint8Array): void {
+    this.state = decodeState(bytes);
     this.#around.invariants.showed(this.id, this.state);
     for (const [index, { op }] of this.#writeOps) {
       if (index > snapshot.index) continue;
@@ -350,13 +365,13 @@ export class SimMember {
     }
   }
 
-  #stateIn(snapshot: SnapshotMeta): MachineState {
+  #bytesOf(snapshot: SnapshotMeta, latest: readonly ReceivedChunk[]): Uint8Array {
     const bytes = new Uint8Array(snapshot.sizeBytes);
     const pieces = [...this.#inFlight, ...this.#writes].flatMap(({ write }) => write.chunks ?? []);
     bytes.set(this.disk.received(snapshot) ?? bytes);
-    for (const { snapshot: of, offset, data } of pieces)
+    for (const { snapshot: of, offset, data } of [...pieces, ...latest])
       if (of.index === snapshot.index) bytes.set(data, offset);
-    return decodeState(bytes);
+    return bytes;
   }
 
   #snapshot(raft: Raft): void {
