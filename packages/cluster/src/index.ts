@@ -15,5 +15,6 @@ export type {
   Log,
   LogLevel,
   PeerEndpoint,
+  StateChecks,
 } from "./member/options.ts";
 export { ETCD_VERSION } from "./services/etcd-version.ts";

@@ -89,7 +89,12 @@ export const SNAPSHOT_PIECE_BYTES = 32 << 10;
 export const STATE_STAGED_BYTES_MAX = 8 << 20;
 /** Changes that one request checks when it removes compacted history: a few milliseconds. */
 export const SWEPT_CHANGES_MAX = 2_000;
-/** How long a damaged member waits for the others to replace it. */
+/** The interval at which members compare their states, and at which each verifies its file. */
+export const STATE_CHECK_MS = 60 * 60_000;
+/** A member that is damaged more often than this within `DAMAGES_MS` gives up. */
+export const DAMAGES_MAX = 5;
+export const DAMAGES_MS = 60_000;
+/** How long a damaged member waits for the others to repair or replace it. */
 export const REPLACE_TIMEOUT_MS = 60_000;
 /** How long to wait for members that may not have started yet. */
 export const ASK_MS = 2_000;

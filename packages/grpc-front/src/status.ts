@@ -18,5 +18,7 @@ export const OK: Status = { code: GrpcCode.OK, message: "" };
 export function statusOf(error: unknown): Status {
   if (error instanceof GrpcError) return error;
   const { code, message } = LatticeError.from(error);
+  // The data of this server is damaged. Clients ask another one only after UNAVAILABLE.
+  if (code === "corrupt") return { code: GrpcCode.UNAVAILABLE, message, latticeCode: "unavailable" };
   return { code: GRPC_CODE_OF[code], message, latticeCode: code };
 }

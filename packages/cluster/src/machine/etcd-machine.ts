@@ -13,6 +13,7 @@ import type { CheckpointedStorage, Table } from "@lattice/storage";
 import { AUTH_TABLES } from "../auth/auth-rows.ts";
 import { AuthState } from "../auth/auth-state.ts";
 import { isUnderWay, readImport } from "../import/target/import-rows.ts";
+import { comparedState } from "../repair/compared-state.ts";
 import { Sessions, SESSION_TABLES } from "../sessions/sessions.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { makeIndexes } from "../store/make-indexes.ts";
@@ -193,10 +194,14 @@ export class EtcdMachine implements StateMachine<Outcome> {
   view(): StateView {
     const view = this.#storage.view();
     const table = (name: string) => view.table(name);
+    const { storeTypes } = this;
     return {
       id: readApplied(table(META_TABLE)),
       async *pieces() {
         yield* encodeState(STATE_TABLES, table);
+      },
+      async *comparedPieces() {
+        yield* comparedState(STATE_TABLES, table, storeTypes);
       },
       async [Symbol.asyncDispose]() {
         view.close();

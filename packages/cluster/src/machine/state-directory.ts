@@ -8,7 +8,7 @@
  *   N.staged    complete; the file `id` names its last log entry
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { PackReader, PackWriter, readEntryId, writeEntryId, type EntryId } from "@lattice/raft";
 import { makeDirectory, renameDurably, syncDirectory, type CheckpointedStorage } from "@lattice/storage";
 import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
@@ -36,6 +36,11 @@ export function stateFiles(directory: string): string[] {
   if (!existsSync(directory)) return [];
   const names = readdirSync(directory).filter((name) => NUMBER.test(name));
   return names.map((name) => stateFile(directory, name));
+}
+
+/** Whether a database is that of a state that is still being received. */
+export function isStaging(path: string): boolean {
+  return dirname(path).endsWith(".staging");
 }
 
 function stateFile(directory: string, name: string): string {

@@ -5,6 +5,7 @@
 import type { MonotonicClock } from "@lattice/raft-node";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { RequestKind } from "../machine/request.ts";
+import { ignoreDamage } from "../repair/damages.ts";
 import type { Leadership } from "./leadership.ts";
 import { pause } from "./pause.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
@@ -34,14 +35,17 @@ export class CompactionSweeper {
     const { machine, port, leadership, signal } = this.#options;
     if (signal.aborted || !leadership.isOwn || this.#isProposing || !machine.keys.isSweeping) return;
     this.#isProposing = true;
-    void port.proposeOwn(RequestKind.SWEEP, NO_BYTES).then(
-      () => {
-        this.#isProposing = false;
-        this.sweep();
-      },
-      // The next leader continues.
-      () => (this.#isProposing = false),
-    );
+    port
+      .proposeOwn(RequestKind.SWEEP, NO_BYTES)
+      .then(
+        () => {
+          this.#isProposing = false;
+          this.sweep();
+        },
+        // The next leader continues.
+        () => (this.#isProposing = false),
+      )
+      .catch(ignoreDamage);
   }
 
   /** Resolves when all compacted history has been removed, or the member stops. */

@@ -2,6 +2,7 @@
 import { NOBODY, type MemberId, type Term } from "@lattice/raft";
 import type { RaftNodeStatus } from "@lattice/raft-node";
 import type { BatchChanges } from "../machine/batch.ts";
+import { rememberMembers } from "../repair/remember-members.ts";
 import { serveDescription } from "./cluster-description.ts";
 import { createMemberParts, type MemberParts, type MemberPartsOptions } from "./member-parts.ts";
 
@@ -15,6 +16,7 @@ export class LocalMember {
     const { machine, node } = this.parts;
     serveDescription(node.network, machine);
     machine.listener = { applied: (changes) => this.#applied(changes), replaced: () => this.#replaced() };
+    rememberMembers(this.parts);
     const { leader, term } = node.status();
     this.leaderChanged(leader, term);
   }
@@ -69,7 +71,7 @@ export class LocalMember {
   }
 
   #applied(changes: BatchChanges): void {
-    const { machine, hub, space, leases, stores, members, appliedWaiters, sweeper } = this.parts;
+    const { machine, hub, space, leases, stores, appliedWaiters, sweeper } = this.parts;
     // Permissions come first, so that no watch shows keys that its user may no longer read.
     machine.auth.announceChanges();
     hub.publish(changes.events, changes.revision);
@@ -77,20 +79,25 @@ export class LocalMember {
     this.parts.counts.applied(changes);
     leases.applied(changes);
     if (changes.stores.length > 0) stores.applied(changes.stores);
-    if (changes.areMembersNew) members.changed();
+    if (changes.areMembersNew) this.#membersChanged();
     appliedWaiters.applied(machine.applied.index);
     if (changes.hasCompacted) sweeper.sweep();
   }
 
   /** The state was replaced by a snapshot from the leader. */
   #replaced(): void {
-    const { machine, hub, leases, stores, members, appliedWaiters } = this.parts;
+    const { machine, hub, leases, stores, appliedWaiters } = this.parts;
     machine.auth.announceChanges();
     hub.replaced(machine.revision);
     this.parts.counts.replacedStates += 1;
     stores.replaced();
-    members.changed();
+    this.#membersChanged();
     appliedWaiters.applied(machine.applied.index);
     leases.replaced();
+  }
+
+  #membersChanged(): void {
+    this.parts.members.changed();
+    rememberMembers(this.parts);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * `cluster.json`: the member and cluster that a data directory belongs to. It is the first file of a new
- * member, and changes only when a damaged member is replaced.
+ * member. It also names the other members, for the day when the state is damaged.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { replaceFile } from "@lattice/storage";
 import type { MemberRow } from "../machine/member-rows.ts";
 import { idText } from "./identity.ts";
 
-/** The members that a new member can contact before its own state lists them. */
+/** The members that a member can contact while its own state does not list them. */
 export interface KnownMembers {
   /** From this log index on, the state is at least as recent. */
   readonly asOf: LogIndex;

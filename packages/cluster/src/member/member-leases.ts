@@ -11,6 +11,7 @@ import type { BatchChanges } from "../machine/batch.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { encodeLeaseCheckpoints, encodeLeaseExpiry, type LeaseExpiry } from "../machine/lease-decision.ts";
 import { RequestKind } from "../machine/request.ts";
+import { ignoreDamage } from "../repair/damages.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import type { Leadership } from "./leadership.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
@@ -79,13 +80,13 @@ export class MemberLeases {
   /** To be called when a snapshot has replaced the state. A leader then reads all leases again. */
   replaced(): void {
     this.#countdowns.forgetAll();
-    if (this.#options.leadership.isOwn) void this.#promote();
+    if (this.#options.leadership.isOwn) this.#promote().catch(ignoreDamage);
   }
 
   leaderChanged(isNewTerm: boolean): void {
     const { isOwn, hasLeader } = this.#options.leadership;
     this.#countdowns.leaderChanged(hasLeader);
-    if (isOwn && (isNewTerm || !this.#leads)) void this.#promote();
+    if (isOwn && (isNewTerm || !this.#leads)) this.#promote().catch(ignoreDamage);
     else if (!isOwn) this.#demote();
   }
 

@@ -8,6 +8,7 @@ import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { NO_LEADER_TIMEOUTS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
+import type { Damages } from "../repair/damages.ts";
 import { LeaderWatch } from "../services/leader-watch.ts";
 import type { StoreHost } from "../store/store-host.ts";
 import { KeyHistory } from "../watch/key-history.ts";
@@ -50,6 +51,7 @@ export interface MemberPartsOptions {
   readonly release: string;
   readonly log: Log;
   readonly counts: MemberCounts;
+  readonly damages: Damages;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
 }

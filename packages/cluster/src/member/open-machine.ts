@@ -5,16 +5,26 @@ import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
 import { openLmdbStorage } from "@lattice/storage";
 import { EtcdMachine, STATE_TABLES } from "../machine/etcd-machine.ts";
+import { isStaging } from "../machine/state-directory.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { assertTableNames } from "../store/store-rows.ts";
 import type { Seat } from "./claim-directory.ts";
 import { idText } from "./identity.ts";
 import type { ClusterMemberOptions } from "./options.ts";
 
-export function openMachine(options: ClusterMemberOptions): EtcdMachine {
+/** Throws `corrupt`. `onDamage` hears of damage that is found later. */
+export function openMachine(
+  options: ClusterMemberOptions,
+  onDamage: (error: LatticeError) => void,
+): EtcdMachine {
   return new EtcdMachine({
     directory: join(options.dataDirectory, "state"),
-    openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
+    openStorage: (path) =>
+      openLmdbStorage({
+        ...{ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true },
+        // A damaged copy is received again.
+        ...(!isStaging(path) && { onDamage }),
+      }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,

@@ -40,6 +40,15 @@ export interface InitialCluster {
   readonly token?: string | undefined;
 }
 
+export interface StateChecks {
+  /** Also the interval at which this member verifies its file. Default: one hour. */
+  readonly everyMs?: number | undefined;
+  /** Compares after compactions too, at most at this interval. Default: no. */
+  readonly afterCompactionMs?: number | undefined;
+  /** Clients wait for the comparison at the start. Default: false. */
+  readonly isBeforeServing?: boolean | undefined;
+}
+
 export type LogLevel = "info" | "warn" | "error";
 export type Log = (level: LogLevel, text: string) => void;
 
@@ -77,6 +86,8 @@ export interface ClusterMemberOptions {
   readonly watchProgressMs?: number | undefined;
   /** Default: the history stays until a client compacts it. */
   readonly autoCompaction?: AutoCompaction | undefined;
+  /** When members compare their states. They always do when one of them starts. */
+  readonly stateChecks?: StateChecks | undefined;
   /** How long a simple token lasts after its last use. Default: 5 minutes. */
   readonly tokenTtlMs?: number | undefined;
   /** Uses JSON Web Tokens instead of simple ones. All members need the same method and key. */

@@ -16,6 +16,9 @@ import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind } from "../machine/request.ts";
+import { checkState, heedComparison } from "../repair/check-state.ts";
+import { ignoreDamage, type Damages } from "../repair/damages.ts";
+import { repairState } from "../repair/repair-state.ts";
 import { encodeKnownTypes } from "../store/known-types.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
@@ -36,9 +39,12 @@ export interface RunMemberOptions {
   readonly lock: ClaimedDirectory;
   /** Closed if this rejects, and when the member ends. */
   readonly machine: EtcdMachine;
+  readonly damages: Damages;
+  /** Aborted if the member is stopped while it starts again. */
+  readonly signal: AbortSignal;
 }
 
-interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
+interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged" | "compared"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
@@ -54,11 +60,13 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   await prepareMachine(machine, seat);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
   const over = Promise.withResolvers<Ended>();
+  void run.damages.next.then((error) => over.resolve({ reason: "failed", message: error.message, error }));
   const counts = new MemberCounts();
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
+    compared: (comparison) => heedComparison(comparison, member.parts),
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     over: over.resolve,
@@ -67,6 +75,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   lock.keep();
   const member: LocalMember = createMember({ ...run, counts }, node, peers);
   try {
+    await checkState(member.parts, options.stateChecks);
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
     const clientUrls = options.client.advertise ?? [urlOf(options.client, front.port)];
@@ -75,7 +84,6 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
       front,
       published: publishMember({ ...member.parts, clientUrls }),
       peerPort: peers.addresses[0]!.port,
-      lock,
       over: over.promise,
     });
   } catch (error) {
@@ -86,9 +94,10 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
 }
 
 async function startNode(
-  { options, seat, machine }: RunMemberOptions,
+  run: RunMemberOptions,
   hooks: NodeHooks,
 ): Promise<{ readonly node: RaftNode<Outcome>; readonly peers: TcpPeers }> {
+  const { options, seat, machine, damages } = run;
   const { dataDirectory, snapshotCount, tailCount, electionTimeoutMs, heartbeatMs, log = noLog } = options;
   const { memberId: id, known, bootstrap } = seat;
   let peers: TcpPeers | undefined;
@@ -109,10 +118,16 @@ async function startNode(
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) => (peers = await listenToPeers(options, seat, events)),
       hasRoom: () => hasRoomOn(dataDirectory),
+      fetchState: (raftLog) => repairState(raftLog, run),
       prepareReplacement: async ({ note }) => void (await hooks.proposeMember(note)),
       isReplacement: known.rows.some((row) => row.id === id && !row.isLearner),
       events: {
         leaderChanged: hooks.leaderChanged,
+        compared: hooks.compared,
+        snapshotDamaged: ({ message }) => {
+          damages.snapshotCount += 1;
+          log("warn", `${message}; it is sent again`);
+        },
         removed: (why) => {
           // Each of the other members says so.
           if (isRemoved) return;
@@ -131,7 +146,7 @@ async function startNode(
           ),
         resumed: () => log("info", "is active again"),
         failed: (error) => {
-          log("error", error.message);
+          if (error.code !== "corrupt") log("error", error.message);
           hooks.over({ reason: "failed", message: error.message, error });
         },
       },
@@ -144,7 +159,7 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
+  { options, seat, machine, damages, counts }: RunMemberOptions & { readonly counts: MemberCounts },
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -153,7 +168,7 @@ function createMember(
   const { memberId: id, clusterId, name, known } = seat;
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log, counts },
+    ...{ dataDirectory, quotaBytes, release, log, counts, damages },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
     jwt: options.jwt && new JwtTokens(options.jwt),
@@ -164,7 +179,7 @@ function createMember(
 
 /** Starts tasks that succeed once the cluster has a leader. */
 function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: ClusterMemberOptions): void {
-  void createStores({ ...parts, wanted: stores });
+  createStores({ ...parts, wanted: stores }).catch(ignoreDamage);
   if (autoCompaction !== undefined) void compactAutomatically(autoCompaction, parts);
 }
 

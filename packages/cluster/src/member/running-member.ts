@@ -3,7 +3,6 @@ import type { GrpcFront } from "@lattice/grpc-front";
 import type { LatticeError } from "@lattice/model";
 import type { MemberId } from "@lattice/raft";
 import type { RaftNodeStatus } from "@lattice/raft-node";
-import type { ClaimedDirectory } from "@lattice/storage";
 import type { LocalMember } from "./local-member.ts";
 
 /** Why a member has ended. */
@@ -42,7 +41,6 @@ export interface RunningMemberOptions {
   /** Resolves when the cluster knows the name and the client addresses of the member. */
   readonly published: Promise<void>;
   readonly peerPort: number;
-  readonly lock: ClaimedDirectory;
   /** Resolves if the member must end by itself. */
   readonly over: Promise<Ended>;
 }
@@ -97,19 +95,24 @@ export class RunningMember implements ClusterMember {
   }
 
   #end(ended: Ended, transfer: boolean): Promise<void> {
-    this.#stopping ??= this.#stop(transfer).finally(() => this.#ended.resolve(ended));
+    this.#stopping ??= (ended.error?.code === "corrupt" ? this.#stopAtOnce() : this.#stop(transfer)).finally(
+      () => this.#ended.resolve(ended),
+    );
     return this.#stopping;
   }
 
   async #stop(transfer: boolean): Promise<void> {
-    const { member, front, lock } = this.#options;
-    try {
-      member.drain();
-      await front.close({ graceMs: GRACE_MS });
-      await member.parts.node.stop({ transfer });
-      member.close();
-    } finally {
-      lock.release();
-    }
+    const { member, front } = this.#options;
+    member.drain();
+    await front.close({ graceMs: GRACE_MS });
+    await member.parts.node.stop({ transfer });
+    member.close();
+  }
+
+  /** A damaged member finishes no answer, snapshot or entry. The others elect a leader when its connections close. */
+  async #stopAtOnce(): Promise<void> {
+    const { member, front } = this.#options;
+    member.close();
+    await Promise.all([front.close({ graceMs: 0 }), member.parts.node.stop()]);
   }
 }

@@ -38,7 +38,8 @@ export function statusOf(parts: MemberParts): Omit<etcdserverpb.StatusResponse, 
   };
 }
 
-export async function defragment({ machine, space }: MemberParts): Promise<void> {
+export async function defragment({ machine, node, space }: MemberParts): Promise<void> {
+  await node.hashed();
   await machine.defragment();
   space.size.measure();
 }

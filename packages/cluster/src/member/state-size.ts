@@ -43,7 +43,8 @@ export class StateSize {
   }
 
   /**
-   * Keeps the last size while the state is closed, which happens when a snapshot from the leader replaces it.
+   * Keeps the last size while the state is closed, which happens when a snapshot from the leader replaces it,
+   * or damaged.
    */
   measure(): void {
     const { storage } = this.#options.machine;
@@ -51,7 +52,7 @@ export class StateSize {
       this.#size = storage.size();
       this.#pendingBytes = storage.bytesPending();
     } catch (error) {
-      if (LatticeError.from(error).code !== "closed") throw error;
+      if (!["closed", "corrupt"].includes(LatticeError.from(error).code)) throw error;
     }
   }
 

@@ -15,6 +15,7 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { LAGGING_REVISIONS_MAX, WATCH_RESPONSE_BYTES } from "../limits.ts";
+import { ignoreDamage } from "../repair/damages.ts";
 import type { KeyEvent, RevisionEvents } from "./key-event.ts";
 import { RangeIndex, type KeyRange } from "./range-index.ts";
 import type { WatchStream } from "./watch-stream.ts";
@@ -99,7 +100,7 @@ export class WatchHub {
   /** Serves the lagging watches of a stream that has buffer space. Streams take turns. */
   serve(stream: WatchStream): void {
     this.#served.add(stream);
-    if (!this.#isServing) void this.#serveAll();
+    if (!this.#isServing) this.#serveAll().catch(ignoreDamage);
   }
 
   /**

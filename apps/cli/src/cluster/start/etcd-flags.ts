@@ -75,6 +75,14 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("watch-progress-notify-interval DURATION", "time between progress reports of idle watches (10m)"),
   honoured("auto-compaction-mode MODE", "periodic or revision (periodic)"),
   honoured("auto-compaction-retention AMOUNT", "history to keep: hours, a duration or revisions (0: all)"),
+  honoured("corrupt-check-time DURATION", "time between comparisons of the members' data (1h)"),
+  honoured("experimental-initial-corrupt-check", "serve clients only after the comparison at the start"),
+  honoured("experimental-compact-hash-check-enabled", "also compare the members' data after compactions"),
+  honoured("compact-hash-check-time DURATION", "shortest time between those comparisons (1m)"),
+  honoured(
+    "feature-gates NAME=BOOL,…",
+    "InitialCorruptCheck and CompactHashCheck; the others have no effect",
+  ),
   honoured("auth-token KIND", "simple, or jwt,sign-method=…,priv-key=…,pub-key=…,ttl=… (simple)"),
   honoured("auth-token-ttl SECONDS", "lifetime of a simple token after its last use (300)"),
   honoured(
@@ -136,12 +144,6 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     ...["pre-vote", "strict-reconfig-check"],
     ...["experimental-enable-lease-checkpoint", "experimental-enable-lease-checkpoint-persist"],
   ),
-  ignored(
-    'members do not compare their data by themselves; "lattice cluster status --hash" does',
-    ...["experimental-initial-corrupt-check", "corrupt-check-time DURATION"],
-    ...["experimental-compact-hash-check-enabled", "compact-hash-check-time DURATION"],
-  ),
-  ignored("the gates of etcd 3.6 stand for flags of this list", "feature-gates NAME=BOOL,…"),
   ignored(
     "the JSON gateway needs no certificate of its own",
     "client-cert-file FILE",

@@ -1,12 +1,18 @@
 /** The limits and intervals of a member. */
-import { REQUEST_BYTES_CEILING, type AutoCompaction, type ClusterMemberOptions } from "@lattice/cluster";
-import { parseGoDurationMs } from "./go-values.ts";
+import {
+  REQUEST_BYTES_CEILING,
+  type AutoCompaction,
+  type ClusterMemberOptions,
+  type StateChecks,
+} from "@lattice/cluster";
+import { parseGoBoolean, parseGoDurationMs } from "./go-values.ts";
 import type { Settings } from "./settings.ts";
 
 const HOUR_MS = 3_600_000;
 const VALUE_BYTES_MAX = 2 << 20;
 /** As in etcd. */
 const PROGRESS_MS_MIN = 100;
+const COMPACT_CHECK_MS = 60_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions> {
@@ -24,6 +30,7 @@ export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions>
     learnersMax: settings.integer("max-learners", { min: 0 }),
     watchProgressMs: progressMs && Math.min(Math.max(progressMs, PROGRESS_MS_MIN), TIMER_MS_MAX),
     autoCompaction: autoCompaction(settings),
+    stateChecks: stateChecks(settings),
   };
 }
 
@@ -51,6 +58,28 @@ function autoCompaction(settings: Settings): AutoCompaction | undefined {
   if (retentionMs === undefined)
     throw settings.invalid(name, "is not a number of hours or a duration such as 30m");
   return { mode, retentionMs };
+}
+
+function stateChecks(settings: Settings): StateChecks {
+  const intervalMs = (name: string) => {
+    const ms = unlessZero(settings.durationMs(name));
+    return ms && Math.min(ms, TIMER_MS_MAX);
+  };
+  const isOn = (flag: string, gate: string) => settings.has(flag) || isGateOpen(settings, gate);
+  const compactionMs = intervalMs("compact-hash-check-time") ?? COMPACT_CHECK_MS;
+  const isAfterCompaction = isOn("experimental-compact-hash-check-enabled", "CompactHashCheck");
+  return {
+    everyMs: intervalMs("corrupt-check-time"),
+    afterCompactionMs: isAfterCompaction ? compactionMs : undefined,
+    isBeforeServing: isOn("experimental-initial-corrupt-check", "InitialCorruptCheck"),
+  };
+}
+
+/** For the gates that are alpha in etcd 3.6. */
+function isGateOpen(settings: Settings, name: string): boolean {
+  const pairs = settings.list("feature-gates").map((gate) => gate.split("=").map((part) => part.trim()));
+  const valueOf = (gate: string) => pairs.findLast(([each]) => each === gate)?.[1];
+  return parseGoBoolean(valueOf(name) ?? valueOf("AllAlpha") ?? "false") === true;
 }
 
 /** For etcd, 0 means the default. */
