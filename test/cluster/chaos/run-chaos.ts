@@ -20,6 +20,7 @@ import { seededNumbers } from "../../seeded-numbers.ts";
 import { ChaosWorld } from "./chaos-world.ts";
 import { differingHashes, differingMembers } from "./checks/same-everywhere.ts";
 import { SeenRevisions } from "./checks/seen-revisions.ts";
+import { unwellMembers } from "./checks/well-everywhere.ts";
 import { wholeHistory } from "./checks/whole-history.ts";
 import type { Fault } from "./faults/fault.ts";
 import type { RecordedOperation } from "./history.ts";
@@ -61,6 +62,8 @@ export interface ChaosResult {
   readonly verdict: "linearizable" | "violation" | "unknown";
 }
 
+/** Gives false alarms many chances. */
+const FREQUENT_CHECKS = ["--corrupt-check-time", "5s"];
 const DEADLINE_MS = 2_500;
 const LEASE_KEEPERS = 3;
 const WATCHERS = 3;
@@ -72,7 +75,8 @@ const PATIENCE_MS = 60_000;
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   const { program, size, directory, seed, seconds, faults, tell = () => undefined } = options;
-  const flags = [...(options.flags ?? []), ...(program.name === "lattice" ? TYPED_STORE_FLAGS : [])];
+  const ownFlags = program.name === "lattice" ? [...TYPED_STORE_FLAGS, ...FREQUENT_CHECKS] : [];
+  const flags = [...ownFlags, ...(options.flags ?? [])];
   await using world = await ChaosWorld.start({
     program,
     size,
@@ -269,6 +273,7 @@ async function check(world: ChaosWorld, load: Load, directory: string): Promise<
     faults: [
       ...(await differingHashes(world.members, revision)),
       ...(await differingMembers(world.members)),
+      ...(await unwellMembers(world.members)),
       ...watchers.flatMap((watcher) => watcher.faults),
       ...load.keepers.flatMap((keeper) => keeper.faults),
       ...seen.faults,

@@ -84,6 +84,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
   #isImporting = false;
   readonly #writes = new Set<Promise<void>>();
   #adopting: Promise<void> = Promise.resolve();
+  #maintaining: Promise<unknown> = Promise.resolve();
   listener: MachineListener = NO_LISTENER;
 
   constructor({
@@ -175,7 +176,18 @@ export class EtcdMachine implements StateMachine<Outcome> {
 
   /** Writes a checkpoint and shrinks the file. */
   async defragment(): Promise<void> {
-    await this.#write((storage) => storage.defragment());
+    await this.#maintain(() => this.#write((storage) => storage.defragment()));
+  }
+
+  /** Checks the whole file. Rejects with `corrupt`. */
+  async verify(): Promise<void> {
+    await this.#maintain(() => this.#storage.verify());
+  }
+
+  /** The file cannot be defragmented while it is being verified. */
+  #maintain(run: () => Promise<unknown>): Promise<unknown> {
+    this.#maintaining = this.#maintaining.then(run, run);
+    return this.#maintaining;
   }
 
   async #write(run: (storage: CheckpointedStorage) => Promise<void>): Promise<EntryId> {

@@ -56,8 +56,13 @@ export class MemberList {
   /** To be called when members were applied. */
   changed(): void {
     const { machine, self } = this.#options;
-    const { membership, members } = machine;
-    this.#isLearner = members.some((row) => row.id === self && isListener(membership, row));
+    const { applied, membership, members } = machine;
+    const known = this.#known;
+    // A learner that catches up has not applied its own addition yet.
+    this.#isLearner =
+      applied.index < known.asOf && !isMember(membership, self)
+        ? known.rows.some((row) => row.id === self && row.isLearner)
+        : members.some((row) => row.id === self && isListener(membership, row));
     this.#setPeers();
   }
 

@@ -16,7 +16,7 @@ export async function checkState(parts: MemberParts, checks: StateChecks = {}): 
   const { everyMs = STATE_CHECK_MS, afterCompactionMs, isBeforeServing = false } = checks;
   const { machine, leadership, damages } = parts;
   let compared = machine.keys.compactRevision;
-  void repeat(parts, everyMs, () => machine.storage.verify());
+  void repeat(parts, everyMs, () => machine.verify());
   void repeat(parts, everyMs, async () => leadership.isOwn && compare(parts));
   if (afterCompactionMs !== undefined) {
     void repeat(parts, afterCompactionMs, async () => {

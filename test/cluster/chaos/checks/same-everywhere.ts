@@ -48,7 +48,7 @@ async function hashOf(
  * Retries: a member may not have reached the revision yet, and a busy machine can lose its leader without a
  * fault.
  */
-async function asked<T>(address: string, body: (client: EtcdClient) => Promise<T>): Promise<T> {
+export async function asked<T>(address: string, body: (client: EtcdClient) => Promise<T>): Promise<T> {
   using client = new EtcdClient(address);
   for (let left = TRIES; ; left--) {
     try {

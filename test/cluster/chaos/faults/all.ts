@@ -2,6 +2,7 @@ import { compact, moveLeader, replaceMember } from "./administration.ts";
 import { bridge, clientsAway, isolate, oneWay, reset } from "./connections.ts";
 import { fullDisk } from "./disks.ts";
 import type { Fault } from "./fault.ts";
+import { flipLog, flipRunningState, flipSnapshot, flipState } from "./flipped-bits.ts";
 import { kill, killAll, pause, stop } from "./processes.ts";
 
 export const allFaults: readonly Fault[] = [
@@ -15,6 +16,10 @@ export const allFaults: readonly Fault[] = [
   clientsAway,
   reset,
   fullDisk,
+  flipLog,
+  flipState,
+  flipRunningState,
+  flipSnapshot,
   moveLeader,
   compact,
   replaceMember,
