@@ -293,4 +293,16 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
     expect(await sendRandomKeyRequests(cluster.addresses, 3)).toBeGreaterThan(100);
     expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });
+
+  it("replaces a current member that has lost its state, because it cannot repair it", async () => {
+    const cluster = await MixedCluster.start(secondReleasedCommand());
+    const [first] = cluster.members as [MemberProcess];
+    await writeMuch(first);
+    await first.end("SIGTERM");
+    rmSync(join(first.dataDirectory, "state"), { recursive: true });
+    await cluster.change(first, LATTICE);
+    await cluster.serving(first);
+    expect(first.output).toMatch(/run an older release.*\n.*continues as the new member/);
+    expect(new Set(await cluster.stateHashes()).size).toBe(1);
+  });
 });

@@ -60,6 +60,19 @@ describe("in etcd's way", () => {
     expect(durations.map(parseGoDurationMs)).toEqual([0, 5_400_000, 250, 2, ...Array.from({ length: 4 })]);
   });
 
+  test("flags and gates ask for checks of the state", async () => {
+    const checksOf = async (line: string) => (await read(line)).stateChecks;
+    expect(await checksOf("--corrupt-check-time=0s --compact-hash-check-time=5s")).toEqual({
+      isBeforeServing: false,
+    });
+    const all = { everyMs: 7_200_000, afterCompactionMs: 60_000, isBeforeServing: true };
+    for (const on of [
+      "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled",
+      "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true",
+    ])
+      expect(await checksOf(`--experimental-corrupt-check-time=2h ${on}`)).toEqual(all);
+  });
+
   test("each URL has its own scheme, and is bound once", async () => {
     const urls = "http://localhost:1,http://127.0.0.1:1,https://[::1]:2,unix://a:3,unixs:///run/b";
     const { client, moreClients, warnings } = await read(`--listen-client-urls ${urls} --auto-tls`);

@@ -39,6 +39,7 @@ export interface MemoryMember {
 export class MemoryPeers {
   readonly #carry: (delivery: Delivery, arrive: () => void) => void;
   readonly #members = new Map<MemberId, MemoryPeer>();
+  readonly #strangers = new Set<MemoryPeer>();
 
   constructor({ carry = (_, arrive) => void setImmediate(arrive) }: MemoryPeersOptions = {}) {
     this.#carry = carry;
@@ -73,7 +74,9 @@ export class MemoryPeers {
   ): Promise<Introduction> {
     const events = { received() {}, lost() {}, refused() {} };
     const stranger = new MemoryPeer(this, { cluster: 0, id: from, events });
-    return stranger.introduce(this.addressOf(to), method, request, { signal });
+    this.#strangers.add(stranger);
+    const answer = stranger.introduce(this.addressOf(to), method, request, { signal });
+    return answer.finally(() => this.#strangers.delete(stranger));
   }
 
   get(id: MemberId): MemoryPeer | undefined {
@@ -87,7 +90,7 @@ export class MemoryPeers {
   leave(peer: MemoryPeer): void {
     if (this.#members.get(peer.id) !== peer) return;
     this.#members.delete(peer.id);
-    for (const other of this.#members.values()) other.lose(peer.id);
+    for (const other of [...this.#members.values(), ...this.#strangers]) other.lose(peer.id);
   }
 }
 

@@ -9,7 +9,7 @@ const COMPACTION = "packages/raft-node/src/compaction.ts";
 const DRIVER = "packages/raft-node/src/driver.ts";
 const PROPOSALS = "packages/raft-node/src/proposals.ts";
 const READS = "packages/raft-node/src/read-barriers.ts";
-const RECEIVER = "packages/raft-node/src/snapshot-receiver.ts";
+const START = "packages/raft-node/src/repair/join-state-and-log.ts";
 const WRITES = "packages/raft-node/src/write-queue.ts";
 
 export const clusterMutants: readonly Mutant[] = [
@@ -93,7 +93,7 @@ export const clusterMutants: readonly Mutant[] = [
   },
   {
     name: "staged-forgotten",
-    file: RECEIVER,
+    file: START,
     find: "await (isWanted ? machine.adopt() : machine.unstage());",
     replace: "await machine.unstage();",
     about: "a crash between recording a snapshot in the log and installing its state loses the state",

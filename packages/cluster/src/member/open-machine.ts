@@ -15,7 +15,7 @@ import type { ClusterMemberOptions } from "./options.ts";
 /** Throws `corrupt`. `onDamage` hears of damage that is found later. */
 export function openMachine(
   options: ClusterMemberOptions,
-  onDamage: (error: LatticeError) => void,
+  onDamage: (error: LatticeError) => void = () => {},
 ): EtcdMachine {
   return new EtcdMachine({
     directory: join(options.dataDirectory, "state"),

@@ -7,7 +7,6 @@ import { RequestKind } from "../machine/request.ts";
 import { idText } from "../member/identity.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import type { StateChecks } from "../member/options.ts";
-import { pause } from "../member/pause.ts";
 
 const { AlarmRequest, AlarmRequest_AlarmAction: Action, AlarmType } = etcdserverpb;
 
@@ -25,7 +24,7 @@ export async function checkState(parts: MemberParts, checks: StateChecks = {}): 
       compared = compactRevision;
     });
   }
-  // A member without entries has nothing to compare. Its join is checked when it has caught up.
+  // A new member has nothing of its own, and may have to wait long for the others.
   const isNew = machine.applied.index === 0;
   const tried = Promise.withResolvers<undefined>();
   void compareAtStart(parts, () => tried.resolve(undefined));
@@ -34,43 +33,41 @@ export async function checkState(parts: MemberParts, checks: StateChecks = {}): 
   if (damage !== undefined) throw damage;
 }
 
-/** Tries until a leader has taken the request. */
+/** Tries until it succeeds, and ever less often. */
 async function compareAtStart(parts: MemberParts, tried: () => void): Promise<void> {
-  const { node, clock, electionTimeoutMs, signal } = parts;
-  for (let isDone = false; !isDone && !signal.aborted;) {
+  for (let ms = parts.electionTimeoutMs; ; ms = Math.min(2 * ms, STATE_CHECK_MS)) {
     try {
-      await node.readBarrier();
-      await compare(parts);
-      isDone = true;
+      await parts.node.readBarrier();
+      return await compare(parts);
     } catch {
-      // There is no leader yet, or it runs an older release.
+      // There is no leader yet, or it runs an older release, or a member was too slow.
+    } finally {
       tried();
-      await pause(clock, electionTimeoutMs);
     }
+    await pauseWhileRunning(parts, ms);
   }
-  tried();
 }
 
 async function compare({ node, members }: MemberParts): Promise<void> {
   if (members.others.length > 0) await node.compareStates();
 }
 
-async function repeat(
-  { clock, signal }: MemberParts,
-  ms: number,
-  check: () => Promise<unknown>,
-): Promise<void> {
+async function repeat(parts: MemberParts, ms: number, check: () => Promise<unknown>): Promise<void> {
   for (;;) {
-    const due = Promise.withResolvers<void>();
-    const cancel = clock.after(ms, due.resolve);
-    // A timer would keep the parts of a stopped member in memory.
-    signal.addEventListener("abort", cancel);
-    await due.promise;
-    signal.removeEventListener("abort", cancel);
+    await pauseWhileRunning(parts, ms);
     // The storage reports damage by itself, and the next check repeats what failed for other reasons.
-    if (!signal.aborted) await check().catch(() => undefined);
-    if (signal.aborted) return;
+    await check().catch(() => undefined);
   }
+}
+
+/** Never resolves once the member has stopped. No timer then keeps its parts in memory. */
+async function pauseWhileRunning({ clock, signal }: MemberParts, ms: number): Promise<void> {
+  const due = Promise.withResolvers<void>();
+  const cancel = clock.after(ms, due.resolve);
+  if (signal.aborted) cancel();
+  signal.addEventListener("abort", cancel);
+  await due.promise;
+  signal.removeEventListener("abort", cancel);
 }
 
 export function heedComparison({ verdict, index, hashes }: Comparison, parts: MemberParts): void {

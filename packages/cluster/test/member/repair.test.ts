@@ -150,7 +150,7 @@ test("a single member whose log is complete rebuilds its state", async () => {
   await expectWell(await members.start("m1"));
 });
 
-test("a state that is wrong despite its checksums is outvoted before it serves", async () => {
+test("a state that is wrong despite its checksums is outvoted and repaired", async () => {
   await using members = await filled(3);
   await members.stop("m1");
   await falsify(members, "m1");

@@ -50,6 +50,8 @@ export interface StateComparisonOptions {
 interface Round {
   readonly index: LogIndex;
   hash: string | typeof PENDING | typeof NONE;
+  /** Whether a hash that was needed is missing, because a member did not catch its state at the mark. */
+  isMissed?: boolean;
 }
 
 const MARK = "raft.mark";
@@ -75,7 +77,7 @@ export class StateComparison {
     options.network.handle(HASH, (request) => this.#tell(logIndex(new PackReader(request).uint())));
   }
 
-  /** Resolves when this member has judged its state, or has missed the mark. */
+  /** Resolves when this member has judged its state. Rejects with `timeout` if another try may tell more. */
   async compare(): Promise<void> {
     const { id, machine, network, driver, signal } = this.#options;
     const { leader, term } = driver().raft;
@@ -89,6 +91,8 @@ export class StateComparison {
       if (this.#round.index < index && driver().raft.term !== term) throw failure("leader-lost");
       await this.#pause();
     }
+    if (this.#round.index < index || this.#round.isMissed === true)
+      throw failure("timeout", "a member did not hash its state in time");
   }
 
   /** Resolves when no view is open for a hash. */
@@ -145,8 +149,9 @@ export class StateComparison {
     if (typeof round.hash === "string") {
       const hashes = new Map([[id, round.hash]]);
       const verdict = await this.#collect(round, voters, hashes);
+      if (verdict !== "undecided") round.isMissed = false;
       if (this.#isCurrent(round)) compared({ verdict, index: round.index, hashes: new Map(hashes) });
-    }
+    } else round.isMissed = true;
     this.#ended = maxIndex(this.#ended, round.index);
   }
 
@@ -197,7 +202,10 @@ export class StateComparison {
       try {
         const from = new PackReader(await network.call(member, HASH, packed(round.index), { signal }));
         const answer = from.uint();
-        if (answer === NONE) return undefined;
+        if (answer === NONE) {
+          round.isMissed ??= true;
+          return undefined;
+        }
         if (answer === KNOWN) {
           const hash = Buffer.from(from.bin()).toString("hex");
           return equalBytes(from.bin(), about) ? hash : undefined;

@@ -15,7 +15,7 @@ import {
   type MemberId,
 } from "@lattice/raft";
 import { MemoryPeers } from "@lattice/raft-net";
-import { reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
+import { askToReplace, reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
 import { Prng } from "../prng.ts";
 import { LEADER, LEADING, type RaftAction, type RaftPlan } from "../raft/action.ts";
 import { wayOf } from "../raft/raft-network.ts";
@@ -25,7 +25,8 @@ import { Violation } from "../violation.ts";
 import { KeyClients } from "./key-clients.ts";
 import { versionRaisedBy, type KeyAnswer } from "./key-machine.ts";
 import { makeReleaseHistories, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
-import { Server } from "./server.ts";
+import { CLUSTER, Server, type ServerWorld } from "./server.ts";
+import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
@@ -37,12 +38,14 @@ export class ClusterWorld {
   readonly queue = new EventQueue();
   readonly ways: Ways;
   readonly clients: KeyClients;
-  readonly servers: readonly Server[];
+  readonly servers: Server[];
   /** A hash of the entry that was first applied at each index. */
   readonly #appliedAt = new Map<LogIndex, string>();
   /** The membership according to the last applied entry. */
   #membership = NO_MEMBERS;
   readonly #chance: Prng;
+  readonly #world: ServerWorld;
+  #isReplacing = false;
   #partitions = 0;
   isOver = false;
 
@@ -62,7 +65,7 @@ export class ClusterWorld {
       peers,
       settings: plan.settings,
       first: membershipOf(ids.slice(0, plan.voterCount)),
-      ids,
+      ids: () => this.servers.map(({ id }) => id),
       count: (what: string) => trace.count(what),
       tell: (who: MemberId, text: string) => this.tell(who, text),
       diesAtWrite: (server: Server) => this.#diesAtWrite(server),
@@ -70,6 +73,7 @@ export class ClusterWorld {
         this.#applied(who, entry, answers),
       isTooOld: (server: Server) => this.#restartAs(server, "current"),
     };
+    this.#world = world;
     this.servers = ids.map((id, place) => {
       const isFirst = id <= plan.voterCount;
       const release = histories[place]!.first;
@@ -165,6 +169,9 @@ export class ClusterWorld {
       case "disk":
         for (const server of this.#named(action.member)) this.#breakDisk(server, action);
         break;
+      case "rot":
+        for (const server of this.#named(action.member)) this.#rotLog(server);
+        break;
       case "rot-snapshots":
         for (const { files } of this.#named(action.member)) {
           files.isRotting = true;
@@ -191,6 +198,7 @@ export class ClusterWorld {
         this.#tryAtLeader((node) => node.transfer(this.servers[action.to]!.id));
         break;
       case "change": {
+        if (this.#isReplacing || action.changes.some(({ member }) => this.servers[member]!.isRetired)) break;
         const changes = action.changes.map(({ kind, member }) => ({ kind, member: memberId(member + 1) }));
         this.#tryAtLeader((node) => node.changeMembership(changes));
         break;
@@ -240,6 +248,46 @@ export class ClusterWorld {
       server.fault = "none";
       void server.start();
     });
+  }
+
+  /** The checksums of the log find a flipped bit. A new server takes the place, if a majority is left to admit it. */
+  #rotLog(server: Server): void {
+    const status = this.leader?.running?.node.status();
+    if (status === undefined || status.commit < status.last.index || isJoint(status.membership)) return;
+    if (status.membership.voters.length < 3 || !isMember(status.membership, server.id)) return;
+    if (this.#isReplacing || this.servers.some(({ lostUpTo }) => lostUpTo !== undefined)) return;
+    server.crash();
+    server.isRetired = true;
+    void this.#replace(server.id);
+  }
+
+  async #replace(replaced: MemberId): Promise<void> {
+    const world = this.#world;
+    const { scheduler, peers } = world;
+    const by = memberId(this.servers.length + 1);
+    const random = this.#chance.fork(`server ${by}`);
+    const server = new Server(by, { world, random, isFirst: false, release: "current" });
+    server.isReplacement = true;
+    this.servers.push(server);
+    void server.start();
+    this.#isReplacing = true;
+    const { signal } = new AbortController();
+    await askToReplace({
+      ...{ cluster: CLUSTER, replaced, by, note: new Uint8Array(), signal },
+      members: this.servers.map(
+        ({ id: to }) =>
+          (method, request) =>
+            peers.introduce({ from: by, to }, { method, request, signal }),
+      ),
+      clock: new ServerClock({
+        scheduler,
+        process: new Process(scheduler),
+        rate: new ClockRate(),
+        label: "replace",
+      }),
+    });
+    this.#isReplacing = false;
+    this.trace.count("members replaced");
   }
 
   /** Spares the last server from which all damaged ones can recover. That one may be in a minority. */

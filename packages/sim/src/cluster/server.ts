@@ -35,14 +35,14 @@ const SLOW_DISK_TIMES = 20;
  * their state.
  */
 const CHUNKS_LARGER = 64;
-const CLUSTER = 1 as ClusterId;
+export const CLUSTER = 1 as ClusterId;
 
 export interface ServerWorld {
   readonly scheduler: Scheduler;
   readonly peers: MemoryPeers;
   readonly settings: RaftSettings;
   readonly first: Membership;
-  readonly ids: readonly MemberId[];
+  readonly ids: () => readonly MemberId[];
   readonly count: (what: string) => void;
   readonly tell: (who: MemberId, text: string) => void;
   /** Returns whether the process dies during this write. The callee restarts it later. */
@@ -74,6 +74,10 @@ export class Server {
   fault: DiskFault = "none";
   /** The last entry of the state that it has lost, until it runs again. */
   lostUpTo: LogIndex | undefined;
+  /** Its log is damaged, so it never starts again. */
+  isRetired = false;
+  /** It takes the place of a server whose log is damaged. */
+  isReplacement = false;
 
   constructor(
     id: MemberId,
@@ -118,7 +122,7 @@ export class Server {
 
   /** Resolves when the server is running or has failed to start. */
   async start(): Promise<void> {
-    if (this.isUp) return;
+    if (this.isUp || this.isRetired) return;
     const { scheduler, settings, peers, first, tell, applied } = this.#world;
     const process = new Process(scheduler);
     this.#process = process;
@@ -137,6 +141,7 @@ export class Server {
         openLog: async () => this.#openLog(),
         connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events, lacks }),
         ...(this.#isFirst && { bootstrap: { membership: first, requests: [] } }),
+        isReplacement: this.isReplacement,
         snapshots: this.files,
         fetchState: (log) => this.#fetchState({ log, machine, clock }),
         snapshotCount: settings.snapshotEvery,
@@ -205,7 +210,7 @@ export class Server {
     const { peers, ids, tell, count } = this.#world;
     const { id } = this;
     const process = this.#process!;
-    const members = ids
+    const members = ids()
       .filter((other) => other !== id)
       .map((to) => (method: string, request: Uint8Array, signal: AbortSignal) => {
         const answer = peers.introduce({ from: id, to }, { method, request, signal });

@@ -1,5 +1,9 @@
 /** Checks that no damage is left, and that no member saw damage in a state whose checksums were right. */
-import { calls, etcdserverpb as pb, type MemberProcess } from "../../../../packages/testkit/src/clusters/index.ts";
+import {
+  calls,
+  etcdserverpb as pb,
+  type MemberProcess,
+} from "../../../../packages/testkit/src/clusters/index.ts";
 import { asked } from "./same-everywhere.ts";
 
 const DEADLINE = { deadlineMs: 10_000 };

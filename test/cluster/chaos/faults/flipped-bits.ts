@@ -7,8 +7,9 @@ import type { ChaosWorld } from "../chaos-world.ts";
 import type { Draw, Fault, Undo } from "./fault.ts";
 import { release, takeTarget } from "./target.ts";
 
-/** Every key of the clients begins with it. Their values follow within this many bytes. */
-const [KEY_PREFIX, ROW_BYTES] = ["chaos/", 24];
+/** The keys of the clients begin with it. */
+const KEY_PREFIX = "chaos/";
+const ROW_BYTES = 24;
 const REPAIR_MS = 120_000;
 /** Enough heavy writes for the log to be cut. */
 const FALL_BEHIND_MS = 4_000;
@@ -53,7 +54,9 @@ function damaging(
   damage: (world: ChaosWorld, member: MemberProcess, draw: Draw) => Promise<void>,
 ): Fault {
   async function begin(world: ChaosWorld, draw: Draw): Promise<Undo | undefined> {
-    const isLattice = world.members.some(({ dataDirectory }) => existsSync(join(dataDirectory, "cluster.json")));
+    const isLattice = world.members.some(({ dataDirectory }) =>
+      existsSync(join(dataDirectory, "cluster.json")),
+    );
     if (!isLattice || damaged.has(world)) return undefined;
     damaged.add(world);
     const member = await takeTarget(world, draw);
@@ -109,18 +112,29 @@ function flip(world: ChaosWorld, files: readonly string[], draw: Draw, aim: Aim)
   const path = files[draw.pick(60) % files.length];
   const flipped = path !== undefined && unlessGone(() => flipIn(path, draw, aim));
   if (typeof flipped !== "number") return false;
-  world.note(`flip a bit at byte ${flipped} of ${relative(join(world.members[0]!.dataDirectory, "../.."), path!)}`);
+  world.note(
+    `flip a bit at byte ${flipped} of ${relative(join(world.members[0]!.dataDirectory, "../.."), path!)}`,
+  );
   return true;
 }
 
+/** A state's file also has old copies of its pages, so the bit flips in each copy of the bytes around it. */
 function flipIn(path: string, draw: Draw, aim: Aim): number | undefined {
   const bytes = readFileSync(path);
   const at = aim(bytes, draw);
   if (at === undefined) return undefined;
+  const flipped = Uint8Array.of(bytes[at]! ^ (1 << draw.pick(8)));
   const file = openSync(path, "r+");
-  writeSync(file, Uint8Array.of(bytes[at]! ^ (1 << draw.pick(8))), 0, 1, at);
+  for (const place of aim === byteOfRow ? placesOf(bytes, bytes.subarray(at, at + 2 * ROW_BYTES)) : [at])
+    writeSync(file, flipped, 0, 1, place);
   closeSync(file);
   return at;
+}
+
+function placesOf(bytes: Buffer, part: Buffer | string): number[] {
+  const places: number[] = [];
+  for (let at = -1; (at = bytes.indexOf(part, at + 1)) >= 0;) places.push(at);
+  return places;
 }
 
 /** Files are extended with zeros ahead of their use. */
@@ -133,12 +147,11 @@ function anyUsedByte(bytes: Buffer, draw: Draw): number | undefined {
 }
 
 function byteOfRow(bytes: Buffer, draw: Draw): number | undefined {
-  const places: number[] = [];
-  for (let at = -1; (at = bytes.indexOf(KEY_PREFIX, at + 1)) >= 0; ) {
-    const text = /^[\x20-\x7e]+/.exec(bytes.toString("latin1", at, at + ROW_BYTES))![0];
-    places.push(at + draw.pick(text.length));
-  }
-  return places[draw.pick(Math.max(1, places.length))];
+  const places = placesOf(bytes, KEY_PREFIX);
+  const at = places[draw.pick(Math.max(1, places.length))];
+  if (at === undefined) return undefined;
+  const [text] = /^[ -~]+/.exec(bytes.toString("latin1", at, at + ROW_BYTES))!;
+  return at + draw.pick(text.length);
 }
 
 /** Running members delete files at any time. */
