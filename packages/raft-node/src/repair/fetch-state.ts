@@ -115,6 +115,10 @@ async function inTime<T>(
   const cancel = clock.after(FETCH_CALL_MS, () => late.abort());
   try {
     return await call(AbortSignal.any([signal, late.signal]));
+  } catch (cause) {
+    const { code, message } = LatticeError.from(cause);
+    // The full disk is not this member's.
+    throw code === "disk-full" ? new LatticeError("unavailable", message, { cause }) : cause;
   } finally {
     cancel();
   }
