@@ -292,7 +292,7 @@ export class ClusterWorld {
 
   /** Spares the last server from which all damaged ones can recover. That one may be in a minority. */
   #rotState(server: Server, forMs: number): void {
-    if (server.running === undefined) return;
+    if (server.running === undefined || server.release === "earlier") return;
     const damaged = this.servers.filter((each) => each === server || each.lostUpTo !== undefined);
     const needed = Math.max(
       ...damaged.map(({ lostUpTo, running }) => lostUpTo ?? running!.machine.applied.index),
