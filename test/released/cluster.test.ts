@@ -282,7 +282,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
   it("handles every request like current members, and can be updated and downgraded under load", async () => {
     const released = secondReleasedCommand();
     const cluster = await MixedCluster.start(released);
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+    const [first, second] = cluster.members as [MemberProcess, MemberProcess];
     const { run, expectSame } = await underLoad(cluster);
     await run([first, LATTICE]);
     await expectSame();

@@ -429,10 +429,10 @@ export class Raft {
   #takeCommitted(limit: LogIndex): Ready["committed"] {
     const state = this.#state;
     const { log, options } = state;
-    const end = minIndex(minIndex(state.commit, limit), log.stable);
-    if (end <= state.handed) return [];
+    const end = minIndex(state.commit, log.stable);
+    if (end <= state.handed || limit <= state.handed) return [];
     const bounds = { countMax: Infinity, bytesMax: options.applyBytesMax };
-    const committed = log.slice((state.handed + 1) as LogIndex, end, bounds);
+    const committed = log.slice((state.handed + 1) as LogIndex, minIndex(end, limit), bounds);
     state.handed = committed.at(-1)!.index;
     return committed;
   }

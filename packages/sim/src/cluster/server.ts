@@ -212,10 +212,13 @@ export class Server {
     const process = this.#process!;
     const members = ids()
       .filter((other) => other !== id)
-      .map((to) => (method: string, request: Uint8Array, signal: AbortSignal) => {
-        const answer = peers.introduce({ from: id, to }, { method, request, signal });
-        // An answer must not wake a process that has ended.
-        return answer.finally(() => (process.hasEnded ? new Promise(() => {}) : undefined));
+      .map((to) => async (method: string, request: Uint8Array, signal: AbortSignal) => {
+        try {
+          return await peers.introduce({ from: id, to }, { method, request, signal });
+        } finally {
+          // An answer must not wake a process that is paused or has ended.
+          await new Promise<void>((resolve) => process.run("answer", resolve));
+        }
       });
     const { signal } = new AbortController();
     const from = await fetchState({ ...parts, cluster: CLUSTER, id, members, patienceMs: Infinity, signal });

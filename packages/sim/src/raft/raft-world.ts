@@ -133,9 +133,6 @@ export class RaftWorld {
           this.queue.after(action.forMs, () => (member.rotsSnapshots = false));
         }
         return;
-      case "rot-state":
-      case "compare":
-        return;
       case "isolate":
         for (const member of this.#named(action.member)) this.#isolate(member, action);
         return;
@@ -167,6 +164,9 @@ export class RaftWorld {
         return;
       case "campaign":
         for (const member of this.#named(action.member)) member.input((raft) => raft.campaign());
+        break;
+      default:
+      // The other actions need whole servers.
     }
   }
 
