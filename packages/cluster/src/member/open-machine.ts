@@ -4,20 +4,21 @@ import { LatticeError } from "@lattice/model";
 import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
 import { openLmdbStorage } from "@lattice/storage";
-import { EtcdMachine, STATE_TABLES } from "../machine/etcd-machine.ts";
+import { STATE_TABLES, type EtcdMachine } from "../machine/etcd-machine.ts";
 import { isStaging } from "../machine/state-directory.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { assertTableNames } from "../store/store-rows.ts";
 import type { Seat } from "./claim-directory.ts";
 import { idText } from "./identity.ts";
 import type { ClusterMemberOptions } from "./options.ts";
+import { TimedMachine } from "./timed-machine.ts";
 
 /** Throws `corrupt`. `onDamage` hears of damage that is found later. */
 export function openMachine(
   options: ClusterMemberOptions,
   onDamage: (error: LatticeError) => void = () => {},
-): EtcdMachine {
-  return new EtcdMachine({
+): TimedMachine {
+  return new TimedMachine({
     directory: join(options.dataDirectory, "state"),
     openStorage: (path) =>
       openLmdbStorage({

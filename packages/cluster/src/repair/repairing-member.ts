@@ -10,14 +10,15 @@ import type { MemberId } from "@lattice/raft";
 import { systemMonotonicClock as clock } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
 import { DAMAGES_MAX, DAMAGES_MS } from "../limits.ts";
-import type { EtcdMachine } from "../machine/etcd-machine.ts";
-import { takeSeat, type Seat } from "../member/claim-directory.ts";
+import type { Seat } from "../member/claim-directory.ts";
 import { openMachine } from "../member/open-machine.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
 import { replaceDamaged } from "../member/replace-damaged.ts";
 import { runMember } from "../member/run-member.ts";
 import type { ClusterMember, ClusterMemberStatus, Ended } from "../member/running-member.ts";
+import type { TimedMachine } from "../member/timed-machine.ts";
 import type { Timing } from "../member/timing.ts";
+import { takeSeatOrRecover } from "../recovery/force-new-cluster.ts";
 import { putStateBack, setStateAside } from "./damaged-state.ts";
 import { Damages } from "./damages.ts";
 import { isBeyondRepair } from "./repair-state.ts";
@@ -127,7 +128,7 @@ export class RepairingMember implements ClusterMember {
     for (let damage = known; ;) {
       if (damage !== undefined) this.#setAside(damage);
       const seat = await this.#soundSeat();
-      let machine: EtcdMachine | undefined;
+      let machine: TimedMachine | undefined;
       try {
         machine = openMachine(options, damages.report);
         const { signal } = this.#stopping;
@@ -148,7 +149,7 @@ export class RepairingMember implements ClusterMember {
   /** Finishes the replacement of a damaged member if an earlier process began it. */
   async #soundSeat(): Promise<Seat> {
     const options = this.#options;
-    const seat = await takeSeat(options);
+    const seat = await takeSeatOrRecover(options);
     if (seat.replacedBy === undefined) return seat;
     const error = new LatticeError("corrupt", `the log in ${options.dataDirectory} is damaged`);
     return replaceDamaged({ options, seat, error, members: seat.known.rows });

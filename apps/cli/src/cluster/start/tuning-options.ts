@@ -31,6 +31,8 @@ export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions>
     watchProgressMs: progressMs && Math.min(Math.max(progressMs, PROGRESS_MS_MIN), TIMER_MS_MAX),
     autoCompaction: autoCompaction(settings),
     stateChecks: stateChecks(settings),
+    slowApplyMs: unlessZero(settings.durationMs("warning-apply-duration")),
+    slowRequestMs: unlessZero(settings.durationMs("warning-unary-request-duration")),
   };
 }
 
