@@ -15,8 +15,8 @@ import {
   type RaftStorage,
 } from "@lattice/raft";
 import { committedOf } from "./committed.ts";
+import { requireMatch, settleStaged } from "./repair/join-state-and-log.ts";
 import { decodeGroups, encodeRequests } from "./request-group.ts";
-import { settleStaged } from "./snapshot-receiver.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 export interface ForceSoleVoterOptions {
@@ -31,6 +31,7 @@ export interface ForceSoleVoterOptions {
 /** Resolves when log and state have the new membership. After a crash, call it again. */
 export async function forceSoleVoter({ id, log, machine, requests }: ForceSoleVoterOptions): Promise<void> {
   await settleStaged(machine, log.persisted);
+  requireMatch(machine, log.persisted);
   const { hardState, base, entries } = log.persisted;
   const last = base.index + entries.length;
   const next = term(hardState.term + 1);

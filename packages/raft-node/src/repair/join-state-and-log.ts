@@ -31,7 +31,7 @@ export async function joinStateAndLog<Result>(options: RaftNodeOptions<Result>):
 }
 
 /** Finishes an installation that a crash interrupted, if the log refers to the staged snapshot. */
-async function settleStaged(machine: Machine, { snapshot }: Persisted): Promise<void> {
+export async function settleStaged(machine: Machine, { snapshot }: Persisted): Promise<void> {
   const staged = machine.stagedId;
   if (staged === undefined) return;
   const isWanted =
@@ -39,7 +39,8 @@ async function settleStaged(machine: Machine, { snapshot }: Persisted): Promise<
   await (isWanted ? machine.adopt() : machine.unstage());
 }
 
-function requireMatch({ applied: { index } }: Machine, { base, entries }: Persisted): void {
+/** Throws `corrupt` unless the log continues the state. */
+export function requireMatch({ applied: { index } }: Machine, { base, entries }: Persisted): void {
   const last = base.index + entries.length;
   if (index >= base.index && index <= last) return;
   const what =
