@@ -214,11 +214,11 @@ warning-apply-duration: 5000000
 });
 
 test("with --data, etcd's flags count and its variables do not", async () => {
-  const options = await read("--name a --data d --max-txn-ops 9", {
+  const options = await read("--name a --data d --max-txn-ops 9 --max-concurrent-streams 4294967295", {
     ETCD_NAME: "b",
     ETCD_MAX_WALS: "5",
   });
-  expect(options).toMatchObject({ name: "a", txnOpsMax: 9, initial: undefined });
+  expect(options).toMatchObject({ name: "a", txnOpsMax: 9, streamsMax: 2 ** 32 - 1, initial: undefined });
   expect(options.warnings).toEqual([expect.stringContaining("ETCD_NAME, ETCD_MAX_WALS")]);
 });
 

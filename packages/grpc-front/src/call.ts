@@ -4,6 +4,7 @@
  */
 import type { X509Certificate } from "node:crypto";
 import type { CallCounts } from "./call-counts.ts";
+import type { FrontLimits } from "./front-limits.ts";
 import type { HttpHandler } from "./plain/exchange.ts";
 
 /**
@@ -67,6 +68,11 @@ export interface StreamCall extends CallContext {
    * is full: wait for `drained` before you send more.
    */
   send(message: Uint8Array): boolean;
+  /**
+   * Sends a message that is too large to buffer, at the client's pace. Send nothing else meanwhile. If it rejects, the
+   * message is incomplete, and the handler must fail. Calls without a network may lack it.
+   */
+  sendLong?(message: AnswerParts): Promise<void>;
   /** Resolves when the buffer has space again, or when the call is over. */
   drained(): Promise<void>;
   /**
@@ -119,6 +125,8 @@ export interface GrpcFrontOptions {
    * MiB.
    */
   readonly requestBytesMax?: number;
+  /** Default: this front alone may use what the machine can bear. */
+  readonly limits?: FrontLimits;
 }
 
 export interface GrpcFront extends AsyncDisposable {

@@ -11,6 +11,8 @@ import { readPacket, writePacket, type Packet } from "./packet.ts";
 import type { PeerTraffic } from "./peer-traffic.ts";
 
 export interface ConnectionOptions {
+  /** A packet was dropped because the queue is full. */
+  readonly overflowed?: () => void;
   readonly socket: Socket;
   /** The ids for received messages: the other member and this one, as far as known. */
   readonly between: () => { readonly from: MemberId; readonly to: MemberId };
@@ -55,7 +57,11 @@ export class Connection {
    * `too-large` for packets over the frame limit.
    */
   send(packet: Packet): boolean {
-    if (this.#isClosed || this.#out.length + this.#socket.writableLength > QUEUED_BYTES_MAX) return false;
+    if (this.#isClosed) return false;
+    if (this.#out.length + this.#socket.writableLength > QUEUED_BYTES_MAX) {
+      this.#options.overflowed?.();
+      return false;
+    }
     const out = this.#out;
     const start = out.skip(HEADER_BYTES);
     try {

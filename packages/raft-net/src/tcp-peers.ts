@@ -80,6 +80,7 @@ export class TcpPeers implements PeerNetwork {
       methods: this.#methods,
       traffic: this.#traffic,
       judge: (hello, guest) => this.#judge(hello, guest),
+      limitMet: (limit) => options.events.limitMet?.(limit),
       received: (message) => options.events.received(message),
       left: (guest) => this.#guests.delete(guest),
     };
@@ -212,6 +213,7 @@ export class TcpPeers implements PeerNetwork {
 
   #welcome(socket: Socket): void {
     const strangers = [...this.#guests].filter(({ isStranger }) => isStranger).length;
+    if (strangers >= STRANGERS_MAX) this.#house.limitMet("peer-strangers");
     if (this.#closed !== undefined || strangers >= STRANGERS_MAX) socket.destroy();
     else this.#guests.add(new Guest(socket, this.#house));
   }
@@ -244,7 +246,7 @@ export class TcpPeers implements PeerNetwork {
     const { cluster, id: from, credentials, events, roundTrip } = this.#options;
     const traffic = new PeerTraffic();
     this.#traffic.set(to, traffic);
-    const common = { cluster, from, to, addresses, credentials, traffic };
+    const common = { cluster, from, to, addresses, credentials, traffic, limitMet: this.#house.limitMet };
     const refused = (note: RefusalNote) => this.#refused(note);
     const stream = new Link({
       ...common,

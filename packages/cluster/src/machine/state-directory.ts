@@ -43,6 +43,11 @@ export function isStaging(path: string): boolean {
   return dirname(path).endsWith(".staging");
 }
 
+/** Where a new member has its state. */
+export function firstStateFile(directory: string): string {
+  return stateFile(directory, "1");
+}
+
 function stateFile(directory: string, name: string): string {
   return join(directory, name, "state.db");
 }

@@ -68,7 +68,10 @@ export class SocketConnection {
     const nowMs = this.#options.now();
     const isStuck = this.#stalledMs !== undefined && nowMs - this.#stalledMs > STALL_TIMEOUT_MS;
     const hasLingered = this.#endedMs !== undefined && nowMs - this.#endedMs > LINGER_MS;
-    if (isStuck || hasLingered || !this.#connection.look()) this.#socket.destroy();
+    if (isStuck) this.#options.limits.met("unread-answers");
+    const isSilent = !isStuck && !hasLingered && !this.#connection.look();
+    if (isSilent) this.#options.limits.met("silent-clients");
+    if (isStuck || hasLingered || isSilent) this.#socket.destroy();
   }
 
   /** An unexpected error ends only this connection. */
@@ -84,7 +87,7 @@ export class SocketConnection {
     }
   }
 
-  #write(pieces: readonly Buffer[]): void {
+  #write(pieces: readonly Uint8Array[]): void {
     if (pieces.length === 0) return;
     if (pieces.length > 1) this.#socket.cork();
     for (const piece of pieces) this.#socket.write(piece);

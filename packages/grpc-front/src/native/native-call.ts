@@ -1,6 +1,7 @@
 /** A call on a `node:http2` stream. */
 import { constants, type OutgoingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { ByteBudget } from "../byte-budget.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { CANCELLED, GrpcCall, TOO_MUCH_UNTAKEN, type GrpcCallOptions } from "../grpc-call.ts";
 import { GrpcCode } from "../grpc-error.ts";
 import { ANSWER_TIMEOUT_MS, SMALL_ANSWER_BYTES } from "../limits.ts";
@@ -14,6 +15,7 @@ import { LATTICE_CODE, type Status } from "../status.ts";
 /** The part of a connection that its calls use. */
 export interface NativeCallHost {
   readonly peer: Peer;
+  readonly limits: FrontLimits;
   readonly longAnswerPlaces: LongAnswerPlaces;
   /** Counts answer bytes until the client has received them. */
   readonly answerBudget: ByteBudget;
@@ -60,7 +62,7 @@ export class NativeCall extends GrpcCall {
 
   send(message: Uint8Array): boolean {
     if (this.isOver || this.#stream.destroyed) return false;
-    if (this.isPlain) return this.#sendPlain(message);
+    if (this.isPlain) return this.#write(message);
     this.counts?.countSent(message.length);
     this.#sendHead();
     return this.#stream.write(framed(message));
@@ -83,8 +85,7 @@ export class NativeCall extends GrpcCall {
   protected sendPart(part: Uint8Array): boolean {
     if (this.#stream.destroyed) return false;
     this.#sendHead();
-    this.#expectTaken();
-    return this.#stream.write(part);
+    return this.#write(part);
   }
 
   protected finish(status: Status, response?: Uint8Array): void {
@@ -121,7 +122,7 @@ export class NativeCall extends GrpcCall {
 
   protected handled(): void {}
 
-  #sendPlain(part: Uint8Array): boolean {
+  #write(part: Uint8Array): boolean {
     if (this.#stream.write(part)) return true;
     this.#expectTaken();
     return false;
@@ -142,6 +143,7 @@ export class NativeCall extends GrpcCall {
   #finishInPieces(status: Status, response: Uint8Array): void {
     const { answerBudget } = this.#host;
     if (answerBudget.isExceeded) {
+      this.#host.limits.met("answer-bytes");
       this.finish(TOO_MUCH_UNTAKEN);
       return;
     }
@@ -165,10 +167,10 @@ export class NativeCall extends GrpcCall {
 
   #expectTaken(): void {
     clearTimeout(this.#untaken);
-    this.#untaken = setTimeout(
-      () => this.#stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM),
-      ANSWER_TIMEOUT_MS,
-    );
+    this.#untaken = setTimeout(() => {
+      this.#host.limits.met("unread-answers");
+      this.#stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    }, ANSWER_TIMEOUT_MS);
   }
 
   #receive(bytes: Uint8Array): void {
