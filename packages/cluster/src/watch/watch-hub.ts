@@ -15,7 +15,6 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { CLOSED_STATE_POLL_MS } from "../limits.ts";
-import { ignoreDamage } from "../repair/damages.ts";
 import { StepTurns } from "../services/step-turns.ts";
 import { Backlog } from "./backlog.ts";
 import { isBefore, startOf, type KeyEvent } from "./key-event.ts";
@@ -155,7 +154,7 @@ export class WatchHub {
   }
 
   #start(): void {
-    if (!this.#isServing) this.#serveAll().catch(ignoreDamage);
+    if (!this.#isServing) void this.#serveAll();
   }
 
   async #serveAll(): Promise<void> {
