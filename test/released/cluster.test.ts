@@ -282,7 +282,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
   it("handles every request like current members, and can be updated and downgraded under load", async () => {
     const released = secondReleasedCommand();
     const cluster = await MixedCluster.start(released);
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+    const [first, second] = cluster.members as [MemberProcess, MemberProcess];
     const { run, expectSame } = await underLoad(cluster);
     await run([first, LATTICE]);
     await expectSame();
@@ -291,6 +291,18 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
     const [theirs, ours] = await playAuth(cluster.addresses);
     expect(ours).toBe(theirs);
     expect(await sendRandomKeyRequests(cluster.addresses, 3)).toBeGreaterThan(100);
+    expect(new Set(await cluster.stateHashes()).size).toBe(1);
+  });
+
+  it("replaces a current member that has lost its state, because it cannot repair it", async () => {
+    const cluster = await MixedCluster.start(secondReleasedCommand());
+    const [first] = cluster.members as [MemberProcess];
+    await writeMuch(first);
+    await first.end("SIGTERM");
+    rmSync(join(first.dataDirectory, "state"), { recursive: true });
+    await cluster.change(first, LATTICE);
+    await cluster.serving(first);
+    expect(first.output).toMatch(/run an older release.*\n.*continues as the new member/);
     expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });
 });

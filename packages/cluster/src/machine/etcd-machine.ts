@@ -13,6 +13,7 @@ import type { CheckpointedStorage, Table } from "@lattice/storage";
 import { AUTH_TABLES } from "../auth/auth-rows.ts";
 import { AuthState } from "../auth/auth-state.ts";
 import { isUnderWay, readImport } from "../import/target/import-rows.ts";
+import { comparedState } from "../repair/compared-state.ts";
 import { Sessions, SESSION_TABLES } from "../sessions/sessions.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { makeIndexes } from "../store/make-indexes.ts";
@@ -83,6 +84,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
   #isImporting = false;
   readonly #writes = new Set<Promise<void>>();
   #adopting: Promise<void> = Promise.resolve();
+  #maintaining: Promise<unknown> = Promise.resolve();
   listener: MachineListener = NO_LISTENER;
 
   constructor({
@@ -174,7 +176,18 @@ export class EtcdMachine implements StateMachine<Outcome> {
 
   /** Writes a checkpoint and shrinks the file. */
   async defragment(): Promise<void> {
-    await this.#write((storage) => storage.defragment());
+    await this.#maintain(() => this.#write((storage) => storage.defragment()));
+  }
+
+  /** Checks the whole file. Rejects with `corrupt`. */
+  async verify(): Promise<void> {
+    await this.#maintain(() => this.#storage.verify());
+  }
+
+  /** The file cannot be defragmented while it is being verified. */
+  #maintain(run: () => Promise<unknown>): Promise<unknown> {
+    this.#maintaining = this.#maintaining.then(run, run);
+    return this.#maintaining;
   }
 
   async #write(run: (storage: CheckpointedStorage) => Promise<void>): Promise<EntryId> {
@@ -193,10 +206,14 @@ export class EtcdMachine implements StateMachine<Outcome> {
   view(): StateView {
     const view = this.#storage.view();
     const table = (name: string) => view.table(name);
+    const { storeTypes } = this;
     return {
       id: readApplied(table(META_TABLE)),
       async *pieces() {
         yield* encodeState(STATE_TABLES, table);
+      },
+      async *comparedPieces() {
+        yield* comparedState(STATE_TABLES, table, storeTypes);
       },
       async [Symbol.asyncDispose]() {
         view.close();

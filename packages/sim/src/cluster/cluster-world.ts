@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import {
   isJoint,
+  isMember,
   memberId,
   membersOf,
   membershipOf,
@@ -14,7 +15,7 @@ import {
   type MemberId,
 } from "@lattice/raft";
 import { MemoryPeers } from "@lattice/raft-net";
-import { reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
+import { askToReplace, reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
 import { Prng } from "../prng.ts";
 import { LEADER, LEADING, type RaftAction, type RaftPlan } from "../raft/action.ts";
 import { wayOf } from "../raft/raft-network.ts";
@@ -24,7 +25,8 @@ import { Violation } from "../violation.ts";
 import { KeyClients } from "./key-clients.ts";
 import { versionRaisedBy, type KeyAnswer } from "./key-machine.ts";
 import { makeReleaseHistories, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
-import { Server } from "./server.ts";
+import { CLUSTER, Server, type ServerWorld } from "./server.ts";
+import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
@@ -36,12 +38,14 @@ export class ClusterWorld {
   readonly queue = new EventQueue();
   readonly ways: Ways;
   readonly clients: KeyClients;
-  readonly servers: readonly Server[];
+  readonly servers: Server[];
   /** A hash of the entry that was first applied at each index. */
   readonly #appliedAt = new Map<LogIndex, string>();
   /** The membership according to the last applied entry. */
   #membership = NO_MEMBERS;
   readonly #chance: Prng;
+  readonly #world: ServerWorld;
+  #isReplacing = false;
   #partitions = 0;
   isOver = false;
 
@@ -61,12 +65,15 @@ export class ClusterWorld {
       peers,
       settings: plan.settings,
       first: membershipOf(ids.slice(0, plan.voterCount)),
+      ids: () => this.servers.map(({ id }) => id),
+      count: (what: string) => trace.count(what),
       tell: (who: MemberId, text: string) => this.tell(who, text),
       diesAtWrite: (server: Server) => this.#diesAtWrite(server),
       applied: (who: MemberId, entry: Committed, answers: readonly KeyAnswer[]) =>
         this.#applied(who, entry, answers),
       isTooOld: (server: Server) => this.#restartAs(server, "current"),
     };
+    this.#world = world;
     this.servers = ids.map((id, place) => {
       const isFirst = id <= plan.voterCount;
       const release = histories[place]!.first;
@@ -128,6 +135,7 @@ export class ClusterWorld {
       if (server.release === "earlier") server.crash();
       server.install("current");
       server.fault = "none";
+      server.files.isRotting = false;
       server.rate.set(1, this.queue.nowMs);
       server.resume();
       void server.start();
@@ -161,6 +169,22 @@ export class ClusterWorld {
       case "disk":
         for (const server of this.#named(action.member)) this.#breakDisk(server, action);
         break;
+      case "rot":
+        for (const server of this.#named(action.member)) this.#rotLog(server);
+        break;
+      case "rot-snapshots":
+        for (const { files } of this.#named(action.member)) {
+          files.isRotting = true;
+          this.#later(action.forMs, () => (files.isRotting = false));
+        }
+        break;
+      case "rot-state":
+        for (const server of this.#named(action.member)) this.#rotState(server, action.forMs);
+        break;
+      case "compare":
+        for (const { running } of this.#named(action.member))
+          running?.process.run("compare", () => void running.node.compareStates().catch(() => undefined));
+        break;
       case "isolate":
       case "partition":
       case "estrange":
@@ -174,6 +198,7 @@ export class ClusterWorld {
         this.#tryAtLeader((node) => node.transfer(this.servers[action.to]!.id));
         break;
       case "change": {
+        if (this.#isReplacing || action.changes.some(({ member }) => this.servers[member]!.isRetired)) break;
         const changes = action.changes.map(({ kind, member }) => ({ kind, member: memberId(member + 1) }));
         this.#tryAtLeader((node) => node.changeMembership(changes));
         break;
@@ -223,6 +248,62 @@ export class ClusterWorld {
       server.fault = "none";
       void server.start();
     });
+  }
+
+  /** The checksums of the log find a flipped bit. A new server takes the place, if a majority is left to admit it. */
+  #rotLog(server: Server): void {
+    const status = this.leader?.running?.node.status();
+    if (status === undefined || status.commit < status.last.index || isJoint(status.membership)) return;
+    if (status.membership.voters.length < 3 || !isMember(status.membership, server.id)) return;
+    if (this.#isReplacing || this.servers.some(({ lostUpTo }) => lostUpTo !== undefined)) return;
+    server.crash();
+    server.isRetired = true;
+    void this.#replace(server.id);
+  }
+
+  async #replace(replaced: MemberId): Promise<void> {
+    const world = this.#world;
+    const { scheduler, peers } = world;
+    const by = memberId(this.servers.length + 1);
+    const random = this.#chance.fork(`server ${by}`);
+    const server = new Server(by, { world, random, isFirst: false, release: "current" });
+    server.isReplacement = true;
+    this.servers.push(server);
+    void server.start();
+    this.#isReplacing = true;
+    const { signal } = new AbortController();
+    await askToReplace({
+      ...{ cluster: CLUSTER, replaced, by, note: new Uint8Array(), signal },
+      members: this.servers.map(
+        ({ id: to }) =>
+          (method, request) =>
+            peers.introduce({ from: by, to }, { method, request, signal }),
+      ),
+      clock: new ServerClock({
+        scheduler,
+        process: new Process(scheduler),
+        rate: new ClockRate(),
+        label: "replace",
+      }),
+    });
+    this.#isReplacing = false;
+    this.trace.count("members replaced");
+  }
+
+  /** Spares the last server from which all damaged ones can recover. That one may be in a minority. */
+  #rotState(server: Server, forMs: number): void {
+    if (server.running === undefined || server.release === "earlier") return;
+    const damaged = this.servers.filter((each) => each === server || each.lostUpTo !== undefined);
+    const needed = Math.max(
+      ...damaged.map(({ lostUpTo, running }) => lostUpTo ?? running!.machine.applied.index),
+    );
+    const canRepair = ({ running }: Server): boolean =>
+      running !== undefined &&
+      running.machine.applied.index >= needed &&
+      damaged.every(({ id }) => isMember(running.node.status().membership, id));
+    if (!this.servers.some((each) => each !== server && canRepair(each))) return;
+    server.loseState();
+    this.#later(forMs, () => void server.start());
   }
 
   #cut(action: RaftAction & { readonly kind: "isolate" | "partition" | "estrange" }): void {
