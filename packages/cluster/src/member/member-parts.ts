@@ -10,6 +10,7 @@ import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { NO_LEADER_TIMEOUTS, WATCHES_PER_CALL } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { Outcome } from "../machine/outcome.ts";
+import type { Damages } from "../repair/damages.ts";
 import { LeaderWatch } from "../services/leader-watch.ts";
 import type { StoreHost } from "../store/store-host.ts";
 import type { SlowRequests } from "../warnings/slow-requests.ts";
@@ -58,6 +59,7 @@ export interface MemberPartsOptions {
   readonly release: string;
   readonly log: Log;
   readonly counts: MemberCounts;
+  readonly damages: Damages;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
 }
