@@ -79,7 +79,7 @@ export class Applier<Result> {
   /** Resolves when the queue has no entry up to `index`. Returns undefined if that is so now. */
   until(index: number): Promise<void> | undefined {
     if (this.#fault !== undefined) return Promise.reject(this.#fault);
-    if (this.#queue.length === 0 || index < this.#queue[0]!.entry.index) return undefined;
+    if (this.#isPast(index)) return undefined;
     const waiter = { index, ...Promise.withResolvers<void>() };
     this.#waiting.push(waiter);
     return waiter.promise;
@@ -130,9 +130,8 @@ export class Applier<Result> {
     if (this.#queue.length === 0) this.#forecast = undefined;
     else this.#preview({ index: this.#queue[0]!.entry.index, at: 0 });
     if (this.#waiting.length === 0) return;
-    const first = this.#queue[0]?.entry.index ?? Infinity;
-    for (const { index, resolve } of this.#waiting) if (index < first) resolve();
-    this.#waiting = this.#waiting.filter(({ index }) => index >= first);
+    for (const { index, resolve } of this.#waiting) if (this.#isPast(index)) resolve();
+    this.#waiting = this.#waiting.filter(({ index }) => !this.#isPast(index));
   }
 
   #paused({ next }: Run<Result>, { results, forecast }: ApplyPause<Result>): void {
@@ -188,6 +187,10 @@ export class Applier<Result> {
         this.answeredIndex = queued.entry.index;
       next.at += 1;
     }
+  }
+
+  #isPast(index: number): boolean {
+    return this.#queue.length === 0 || index < this.#queue[0]!.entry.index;
   }
 
   #at(index: number): QueuedEntry | undefined {

@@ -45,3 +45,19 @@ it("during a long request, entries are committed, and foreseen results come befo
   expect(await Promise.all([long, ...waiting])).toEqual(["3: long is 1", "5: late is 1", "6: soon is 2"]);
   expect(await Promise.all(reads)).toEqual(["2", "2"]);
 });
+
+it("a member that stops during a long request finishes it first", async () => {
+  await using cluster = await Cluster.start(1);
+  const { node, machine } = await cluster.leader();
+  await node.propose(bytes("a=1"));
+  const gate = { isDone: false, pauses: 0 };
+  slowDown(machine, gate);
+  const refused = node.propose(bytes("long=1")).catch(() => "refused");
+  await until(() => gate.pauses > 0);
+  const stopped = node.stop();
+  const { pauses } = gate;
+  await until(() => gate.pauses > pauses + 100);
+  gate.isDone = true;
+  await stopped;
+  expect([await refused, machine.disk.kept.texts.get("long")]).toEqual(["refused", "1"]);
+});

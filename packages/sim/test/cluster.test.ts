@@ -6,6 +6,7 @@ import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
 const SEEDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 4 : 8;
+const RARE_SEEDS_MAX = 100;
 
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
 
@@ -26,8 +27,15 @@ describe("a simulated cluster of whole servers", () => {
     expect(total.get("history linearizable")).toBe(SEEDS);
     for (const what of ["answers", "unknown", "action crash", "messages lost"])
       expect(total.get(what), what).toBeGreaterThan((30 * SEEDS) / 8);
-    for (const what of ["states fetched", "snapshots damaged", "comparison agreed"])
-      expect(total.get(what), what).toBeGreaterThan(0);
+    // These are rare, and which seeds have them changes with every change of the members.
+    const missing = new Set(["states fetched", "snapshots damaged", "comparison agreed"]).difference(total);
+    for (const seed of [...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)].slice(SEEDS)) {
+      if (missing.size === 0) break;
+      const { violation, counts } = await simulateCluster(makeRaftPlan(seed));
+      expect(violation).toBeUndefined();
+      for (const what of counts.keys()) missing.delete(what);
+    }
+    expect([...missing]).toEqual([]);
     // In each simulation, some servers were upgraded during the faults, and all reached the latest version.
     expect(total.get("action restart as current")).toBeGreaterThan((5 * SEEDS) / 8);
     expect(total.get("version raised")).toBeGreaterThanOrEqual(SEEDS);

@@ -239,11 +239,11 @@ export class Server {
   /** Some processes pause within every request, now and then for longer than an election timeout. */
   #stepping(clock: ServerClock): Stepping {
     const { electionTimeoutMs } = this.#world.settings;
+    const random = this.#random.fork(`steps at ${this.#world.scheduler.nowMs}`);
     const paused = (): void => {
-      if (this.#random.chance(LONG_STEP_CHANCE))
-        clock.delayTurn(2 * electionTimeoutMs * this.#random.unit() ** 4);
+      if (random.chance(LONG_STEP_CHANCE)) clock.delayTurn(2 * electionTimeoutMs * random.unit() ** 4);
     };
-    return { keysPerStep: this.#random.pick(KEYS_PER_STEP), paused };
+    return { keysPerStep: random.pick(KEYS_PER_STEP), paused };
   }
 
   #openLog(): MemoryRaftStorage {
