@@ -5,7 +5,6 @@
 import type { Message, Raft } from "@lattice/raft";
 import type { PeerNetwork } from "@lattice/raft-net";
 import type { MonotonicClock } from "./monotonic-clock.ts";
-import { bestSuccessor } from "./transfers.ts";
 
 export interface LeadershipHandoverOptions {
   readonly raft: Raft;
@@ -24,7 +23,7 @@ export class LeadershipHandover {
   constructor(options: LeadershipHandoverOptions) {
     this.#options = options;
     const { raft, clock, timeoutMs } = options;
-    const successor = bestSuccessor(raft);
+    const successor = raft.bestSuccessor;
     if (successor === undefined || raft.transfer(successor) !== undefined) this.#isOver = true;
     else this.#tickUntil(clock.nowMs() + timeoutMs);
   }

@@ -1,6 +1,8 @@
 /**
  * Holds an election (Raft §5.2), after a pre-vote that tells whether it can win (thesis §9.6). A pre-vote
  * changes no terms, so a member that reconnects does not depose the leader.
+ *
+ * An election that has timed out stays open during the next pre-vote, because votes from slow disks come late.
  */
 import { nextTerm, NOBODY, type MemberId } from "./ids.ts";
 import type { MemberState } from "./member-state.ts";
@@ -9,31 +11,37 @@ import { membersOf } from "./membership.ts";
 import { voteVerdict } from "./quorum.ts";
 import type { Campaign, Role, Transitions } from "./role.ts";
 
+type Votes = Map<MemberId, boolean>;
+
 export class Candidate implements Role {
-  readonly name: "pre-candidate" | "candidate";
   readonly #state: MemberState;
   readonly #transitions: Transitions;
-  readonly #votes: Map<MemberId, boolean>;
+  /** Undefined unless it asks whether it could win the next term. */
+  #preVotes: Votes | undefined;
+  /** Undefined unless it has started the current term. */
+  #votes: Votes | undefined;
 
-  constructor(
-    state: MemberState,
-    transitions: Transitions,
-    isPre: boolean,
-    votes = new Map<MemberId, boolean>(),
-  ) {
-    this.name = isPre ? "pre-candidate" : "candidate";
+  constructor(state: MemberState, transitions: Transitions) {
     this.#state = state;
     this.#transitions = transitions;
-    this.#votes = votes;
   }
 
+  get name(): "pre-candidate" | "candidate" {
+    return this.#preVotes === undefined ? "candidate" : "pre-candidate";
+  }
+
+  /** Also called for each further attempt. */
   begin(kind: Campaign): void {
     const state = this.#state;
     state.leader = NOBODY;
     if (state.hurries !== undefined) state.hurries += 1;
     state.retryElection();
     const isPre = kind === "pre-vote";
-    if (!isPre) state.enterTerm(nextTerm(state.term), state.id);
+    this.#preVotes = isPre ? new Map() : undefined;
+    if (!isPre) {
+      state.enterTerm(nextTerm(state.term), state.id);
+      this.#votes = new Map();
+    }
     const { lastIndex, lastTerm, membership } = state.log;
     for (const to of membersOf(membership)) {
       if (to === state.id || !isAsked(state, to)) continue;
@@ -48,7 +56,7 @@ export class Candidate implements Role {
       if (isPre) state.send({ ...request, term: nextTerm(state.term) });
       else state.sendAfterPersist(request);
     }
-    if (isPre) this.#count(state.id, true);
+    if (isPre) this.#count(this.#preVotes, state.id, true);
   }
 
   step(message: Message): void {
@@ -61,21 +69,23 @@ export class Candidate implements Role {
         this.#transitions.redeliver(message);
         return;
       case "vote":
-        if (message.isPre === (this.name === "pre-candidate")) this.#count(message.from, message.isGranted);
+        this.#count(message.isPre ? this.#preVotes : this.#votes, message.from, message.isGranted);
         break;
       default:
     }
   }
 
   tick(wasStalled: boolean): void {
-    if (wasStalled) this.#state.restartElectionTimer();
-    else if (this.#state.nowMs >= this.#state.electionAtMs) this.#transitions.campaign("pre-vote");
+    const state = this.#state;
+    const isDue = state.nowMs >= state.electionAtMs;
+    if (wasStalled || (isDue && state.isDiskSlow)) state.restartElectionTimer();
+    else if (isDue) this.#transitions.campaign("pre-vote");
   }
 
   /** The candidate's own vote counts once it is on disk, and only in its own term. */
   persisted(): void {
     const { id, term, durable } = this.#state;
-    if (this.name === "candidate" && durable.term === term && durable.vote === id) this.#count(id, true);
+    if (durable.term === term && durable.vote === id) this.#count(this.#votes, id, true);
   }
 
   flush(): void {}
@@ -83,21 +93,29 @@ export class Candidate implements Role {
   end(): void {}
 
   describe(): unknown {
-    return { votes: [...this.#votes].map(([member, isGranted]) => ({ member, isGranted })) };
+    return { preVotes: describeVotes(this.#preVotes), votes: describeVotes(this.#votes) };
   }
 
   clone(state: MemberState, transitions: Transitions): Role {
-    return new Candidate(state, transitions, this.name === "pre-candidate", new Map(this.#votes));
+    const copy = new Candidate(state, transitions);
+    copy.#preVotes = this.#preVotes && new Map(this.#preVotes);
+    copy.#votes = this.#votes && new Map(this.#votes);
+    return copy;
   }
 
-  #count(from: MemberId, isGranted: boolean): void {
-    if (!this.#votes.has(from)) this.#votes.set(from, isGranted);
+  #count(votes: Votes | undefined, from: MemberId, isGranted: boolean): void {
+    if (votes === undefined) return;
+    if (!votes.has(from)) votes.set(from, isGranted);
     const state = this.#state;
-    const verdict = voteVerdict(state.log.membership, this.#votes);
+    const verdict = voteVerdict(state.log.membership, votes);
     if (verdict === "lost") this.#transitions.follow(state.term, NOBODY);
-    else if (verdict === "won" && this.name === "candidate") this.#transitions.lead();
+    else if (verdict === "won" && votes === this.#votes) this.#transitions.lead();
     else if (verdict === "won") this.#transitions.campaign("vote");
   }
+}
+
+function describeVotes(votes: Votes | undefined): unknown {
+  return votes && [...votes].map(([member, isGranted]) => ({ member, isGranted }));
 }
 
 function isAsked({ log: { membership } }: MemberState, id: MemberId): boolean {

@@ -41,7 +41,8 @@ export class Follower implements Role {
         this.#receive(message);
         return;
       case "timeout-now":
-        this.#transitions.campaign("transfer");
+        // It would have to hand over again.
+        if (state.writeMs < state.options.electionTimeoutMs) this.#transitions.campaign("transfer");
         return;
       case "read-reply":
         this.#answerRead(message.read, message.index);
@@ -59,8 +60,12 @@ export class Follower implements Role {
     }
     if (wasStalled) state.restartElectionTimer();
     if (state.nowMs < state.electionAtMs) return;
-    if (state.mayCampaign) this.#transitions.campaign("pre-vote");
-    else state.restartElectionTimer();
+    if (state.mayCampaign && !state.isDiskSlow) {
+      this.#transitions.campaign("pre-vote");
+      return;
+    }
+    if (state.mayCampaign) state.leader = NOBODY;
+    state.restartElectionTimer();
   }
 
   /**

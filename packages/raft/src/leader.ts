@@ -43,6 +43,8 @@ export type Proposed = { readonly index: LogIndex; readonly term: number } | Ref
 interface Transfer {
   readonly to: MemberId;
   readonly givenUpAtMs: number;
+  /** The leader began it itself, because its disk is too slow. */
+  readonly isRelief: boolean;
   isSent: boolean;
 }
 
@@ -51,6 +53,8 @@ interface Transfer {
  * that must first catch up (thesis §4.2.1).
  */
 const PROMOTABLE_PART = 0.9;
+/** In election timeouts: how long the others must have been fast before they relieve a leader with a slow disk. */
+const RELIEF_AFTER = 5;
 const NO_DATA = new Uint8Array();
 
 export class Leader implements Role {
@@ -66,6 +70,8 @@ export class Leader implements Role {
   #heartbeatAtMs = 0;
   /** Until then, it does not step down because of silent followers. */
   #judgesFromMs: number;
+  /** Until then, it does not hand over because of its disk. */
+  #reliefFromMs = -Infinity;
 
   constructor(state: MemberState, transitions: Transitions, replicator = new Replicator(state)) {
     this.#state = state;
@@ -86,6 +92,10 @@ export class Leader implements Role {
 
   get transferTarget(): MemberId {
     return this.#transfer?.to ?? NOBODY;
+  }
+
+  get relief(): MemberId {
+    return this.#transfer?.isRelief === true ? this.#transfer.to : NOBODY;
   }
 
   get replicator(): Replicator {
@@ -132,7 +142,7 @@ export class Leader implements Role {
     if (!log.membership.voters.includes(to))
       return { reason: "invalid", message: `member ${to} is not a voter` };
     if (this.#transfer !== undefined && this.#transfer.to !== to) return { reason: "transferring" };
-    this.#transfer ??= { to, givenUpAtMs: nowMs + options.electionTimeoutMs, isSent: false };
+    this.#transfer ??= { to, givenUpAtMs: nowMs + options.electionTimeoutMs, isRelief: false, isSent: false };
     return undefined;
   }
 
@@ -171,6 +181,7 @@ export class Leader implements Role {
     }
     if (this.#transfer !== undefined && nowMs >= this.#transfer.givenUpAtMs) this.#transfer = undefined;
     this.#replicator.forgetLeavers();
+    if (this.#state.isDiskStalled) this.#seekRelief();
     if (nowMs < this.#heartbeatAtMs) return;
     this.#beginRound();
     this.#heartbeatAtMs = nowMs + options.heartbeatMs;
@@ -211,6 +222,7 @@ export class Leader implements Role {
       uncommittedBytes: this.#uncommittedBytes,
       heartbeatAtMs: this.#heartbeatAtMs,
       judgesFromMs: this.#judgesFromMs,
+      reliefFromMs: this.#reliefFromMs,
     };
   }
 
@@ -222,7 +234,25 @@ export class Leader implements Role {
     copy.#uncommittedBytes = this.#uncommittedBytes;
     copy.#heartbeatAtMs = this.#heartbeatAtMs;
     copy.#judgesFromMs = this.#judgesFromMs;
+    copy.#reliefFromMs = this.#reliefFromMs;
     return copy;
+  }
+
+  /**
+   * Hands over if a write has waited for an election timeout, while the others commit without this member in half that
+   * time. If they cannot, a new leader would wait for a slow disk too, and the election would only add to the delay.
+   */
+  #seekRelief(): void {
+    const { nowMs, writes, commit, log, options } = this.#state;
+    const timeoutMs = options.electionTimeoutMs;
+    const laterMs = nowMs + RELIEF_AFTER * timeoutMs;
+    if (nowMs - writes.sinceMsAfter(commit) >= timeoutMs / 2) this.#reliefFromMs = laterMs;
+    if (nowMs < this.#reliefFromMs || nowMs - writes.sinceMs < timeoutMs || commit <= log.stable) return;
+    const to = this.#replicator.bestSuccessor;
+    if (to === undefined || this.#transfer !== undefined) return;
+    this.#transfer = { to, givenUpAtMs: nowMs + timeoutMs, isRelief: true, isSent: false };
+    // A transfer holds up proposals, so a failed one is not repeated at once.
+    this.#reliefFromMs = laterMs;
   }
 
   #replied(

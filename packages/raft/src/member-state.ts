@@ -34,6 +34,9 @@ export interface Incoming {
   readonly receivedBytes: number;
 }
 
+/** In election timeouts. A disk that has recovered from a long stall must not delay an election as long. */
+const SLOW_WRITE_REMEMBERED_MAX = 10;
+
 export class MemberState {
   readonly id: MemberId;
   readonly options: RaftOptions;
@@ -62,6 +65,8 @@ export class MemberState {
   /** The snapshot for followers that need one. */
   offered: SnapshotMeta | undefined;
   writes = new PendingWrites();
+  /** The last write that took half an election timeout or more, and until when it counts. */
+  slowWrite = { tookMs: 0, untilMs: -Infinity };
 
   messages: Message[] = [];
   afterPersist: Message[] = [];
@@ -103,6 +108,37 @@ export class MemberState {
   /** Whether this member has heard a leader recently. It then does not vote for others (thesis §4.2.3). */
   get defendsLeader(): boolean {
     return this.leader === this.id || this.nowMs - this.leaderHeardAtMs < this.options.electionTimeoutMs;
+  }
+
+  /** Whether a write has waited for half an election timeout. A vote would have to wait behind it. */
+  get isDiskStalled(): boolean {
+    return this.nowMs - this.writes.sinceMs >= this.options.electionTimeoutMs / 2;
+  }
+
+  /** How long a write takes, as far as the pending ones and the last slow one show. */
+  get writeMs(): number {
+    const { nowMs, writes, slowWrite } = this;
+    return Math.max(nowMs - writes.sinceMs, nowMs < slowWrite.untilMs ? slowWrite.tookMs : 0);
+  }
+
+  /**
+   * A member with a slow disk starts no election. So a healthy member goes first, and if all are slow, a candidate
+   * gives its voters as much time as its own vote took.
+   */
+  get isDiskSlow(): boolean {
+    return this.writeMs >= this.options.electionTimeoutMs / 2;
+  }
+
+  finishWrites(writeId: number): void {
+    const { nowMs, writes, options } = this;
+    if (this.isDiskStalled) {
+      const tookMs = nowMs - writes.sinceMs;
+      const forMs = Math.min(tookMs, SLOW_WRITE_REMEMBERED_MAX * options.electionTimeoutMs);
+      this.slowWrite = { tookMs, untilMs: nowMs + forMs + options.electionTimeoutMs };
+    }
+    const { stable, hardState } = writes.finish(writeId);
+    this.log.markStable(stable);
+    if (hardState !== undefined) this.durable = hardState;
   }
 
   restartElectionTimer(): void {
@@ -188,7 +224,7 @@ export class MemberState {
   clone(): MemberState {
     const copy = new MemberState({ ...this, log: this.log.clone() });
     const { term, vote, commit, handed, applied, leader, leaderHeardAtMs, electionAtMs } = this;
-    const { install, incoming, offered, hurries, leaseBarredUntilMs } = this;
+    const { install, incoming, offered, hurries, leaseBarredUntilMs, slowWrite } = this;
     Object.assign(copy, { term, vote, commit, handed, applied, leader, leaderHeardAtMs, electionAtMs });
     Object.assign(copy, {
       install,
@@ -196,6 +232,7 @@ export class MemberState {
       offered,
       hurries,
       leaseBarredUntilMs,
+      slowWrite,
       writes: this.writes.clone(),
     });
     copy.messages = [...this.messages];

@@ -1,6 +1,6 @@
 /**
  * Writes that are not durable yet. If entries are replaced during a write, its end does not prove that the
- * new ones are durable.
+ * new ones are durable. The time that writes wait shows whether the disk is slow.
  */
 import { minIndex, NO_INDEX, type LogIndex } from "./ids.ts";
 import type { HardState } from "./storage.ts";
@@ -10,6 +10,7 @@ interface PendingWrite {
   /** When the write has finished, the log is durable up to here. */
   last: LogIndex;
   readonly hardState: HardState | undefined;
+  sinceMs: number;
 }
 
 export class PendingWrites {
@@ -24,9 +25,24 @@ export class PendingWrites {
     return this.#pending.length === 0;
   }
 
-  add(last: LogIndex, hardState: HardState | undefined): void {
+  /** When the oldest write began to wait; Infinity if there is none. */
+  get sinceMs(): number {
+    return this.#pending[0]?.sinceMs ?? Infinity;
+  }
+
+  /** The same for writes with entries after `index`. */
+  sinceMsAfter(index: LogIndex): number {
+    return this.#pending.find(({ last }) => last > index)?.sinceMs ?? Infinity;
+  }
+
+  add(last: LogIndex, hardState: HardState | undefined, nowMs = 0): void {
     this.#lastId += 1;
-    this.#pending.push({ id: this.#lastId, last, hardState });
+    this.#pending.push({ id: this.#lastId, last, hardState, sinceMs: nowMs });
+  }
+
+  /** The process was paused for this long, which says nothing about the disk. */
+  excuse(pausedMs: number): void {
+    for (const write of this.#pending) write.sinceMs += pausedMs;
   }
 
   /** The entries after `index` were removed. */

@@ -99,7 +99,9 @@ export class Raft {
     const passed = nowMs - state.nowMs;
     if (passed <= 0) return;
     state.nowMs = nowMs;
-    this.#role.tick(passed >= state.options.electionTimeoutMs / 2);
+    const wasStalled = passed >= state.options.electionTimeoutMs / 2;
+    if (wasStalled) state.writes.excuse(passed);
+    this.#role.tick(wasStalled);
   }
 
   step(message: Message): void {
@@ -176,7 +178,7 @@ export class Raft {
     this.#role.flush();
     const state = this.#state;
     const write = this.#takeWrite();
-    if (write !== undefined) state.writes.add(state.log.lastIndex, write.hardState);
+    if (write !== undefined) state.writes.add(state.log.lastIndex, write.hardState, state.nowMs);
     const { messages, afterPersist, reads } = state;
     state.messages = [];
     state.afterPersist = [];
@@ -194,10 +196,7 @@ export class Raft {
 
   /** All writes up to `writeId` are durable. */
   persisted(writeId: number): void {
-    const state = this.#state;
-    const { stable, hardState } = state.writes.finish(writeId);
-    state.log.markStable(stable);
-    if (hardState !== undefined) state.durable = hardState;
+    this.#state.finishWrites(writeId);
     this.#role.persisted();
   }
 
@@ -288,6 +287,16 @@ export class Raft {
     return this.#role.name;
   }
 
+  /** The voter that could take over soonest. Undefined if there is none, or this member is not the leader. */
+  get bestSuccessor(): MemberId | undefined {
+    return this.#role instanceof Leader ? this.#role.replicator.bestSuccessor : undefined;
+  }
+
+  /** The member to which this leader hands over because its own disk is too slow, or `NOBODY`. */
+  get relief(): MemberId {
+    return this.#role instanceof Leader ? this.#role.relief : NOBODY;
+  }
+
   /** From then on, a tick starts an election. A caller can tick at that moment, to lose no time. */
   get electionAtMs(): number {
     return this.#role instanceof Leader ? Infinity : this.#state.electionAtMs;
@@ -352,7 +361,7 @@ export class Raft {
     const state = this.#state;
     if (!state.mayCampaign) return;
     this.#role.end();
-    const candidate = new Candidate(state, this.#transitions, kind === "pre-vote");
+    const candidate = this.#role instanceof Candidate ? this.#role : new Candidate(state, this.#transitions);
     this.#role = candidate;
     candidate.begin(kind);
   }
@@ -382,6 +391,8 @@ export class Raft {
     const mayGrant = request.term === state.term ? isFree : isPre && request.term > state.term;
     const isGranted = mayGrant && state.log.isBehind({ index: lastIndex, term: lastTerm });
     if (isPre) {
+      // A new term would only add to the writes that its vote waits for, and void a vote that is among them.
+      if (isGranted && state.isDiskStalled) return;
       state.send({ type: "vote", to: from, isPre, isGranted, term: isGranted ? request.term : state.term });
       return;
     }

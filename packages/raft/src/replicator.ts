@@ -27,6 +27,17 @@ export class Replicator {
     return id === this.#state.id ? this.#state.log.stable : (this.#peers.get(id)?.match ?? NO_INDEX);
   }
 
+  /** The voter with the most entries on its disk, among those that have replied recently. */
+  get bestSuccessor(): MemberId | undefined {
+    const { voters } = this.#state.log.membership;
+    let best: MemberId | undefined;
+    for (const [id, progress] of this.#peers) {
+      const isBetter = best === undefined || progress.match > this.matchOf(best);
+      if (isBetter && voters.includes(id) && this.#isThere(progress)) best = id;
+    }
+    return best;
+  }
+
   /**
    * Call it after a change of membership. Removed members receive entries for one more election timeout, so
    * that they learn about it.
