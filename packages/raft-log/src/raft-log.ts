@@ -15,9 +15,9 @@ import type { RecoveredLog, SegmentPlace } from "./recover-log.ts";
 export interface LogDisk {
   /**
    * Resolves when the write is durable; only then is it called again. New segments are filled with zeros
-   * first. `isAlone`: this is a single request, and no other is pending.
+   * first.
    */
-  write(write: SegmentWrite, how: { readonly isAlone: boolean }): Promise<void>;
+  write(write: SegmentWrite): Promise<void>;
   /** Never rejects. The segments may reappear after a crash. */
   remove(segments: readonly number[]): Promise<void>;
   close(): Promise<void>;
@@ -90,7 +90,7 @@ export class RaftLog implements RaftStorage {
       await new Promise<void>((resolve) => this.#schedule(resolve));
       const group = this.#group();
       try {
-        await this.#commit({ isAlone: group.length === 1 && this.#waiting.length === 0 });
+        await this.#commit();
       } catch (error) {
         this.#fail(group, LatticeError.from(error));
         break;
@@ -118,10 +118,10 @@ export class RaftLog implements RaftStorage {
     return group;
   }
 
-  async #commit(how: { readonly isAlone: boolean }): Promise<void> {
+  async #commit(): Promise<void> {
     const write = this.#writer.take();
     if (!write) return;
-    await this.#disk.write(write, how);
+    await this.#disk.write(write);
     if (write.removable.length > 0) this.#remove(write.removable);
   }
 

@@ -5,6 +5,8 @@
  *     no metadata of the file system, so a sync takes half as long as for a growing file.
  *  2. The next segment is created in the background when the current one is half full.
  *  3. Nothing is overwritten and no file is reused, so old content can never be mistaken for the log.
+ *  4. Once the log is open, only the thread pool touches the files. Any write or sync can stall for minutes, however fast
+ *     the last one was, and the member must go on answering.
  */
 import {
   close,
@@ -25,7 +27,6 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { DataSync } from "./data-sync.ts";
 import { toWriteError } from "./fault.ts";
 import type { LogEnd, SegmentWrite } from "./log-writer.ts";
 import type { LogDisk } from "./raft-log.ts";
@@ -36,8 +37,6 @@ const NAME = /^(\d{10,})\.raft$/;
 const FILL_BYTES = 1 << 20;
 /** Linux caches a file in pieces as large as its writes, and each later write and sync looks at a whole piece. */
 const ZEROS = new Uint8Array(64 << 10);
-/** Up to this size, a write to the page cache is faster than switching threads. */
-const IN_PLACE_BYTES_MAX = 64 << 10;
 
 const openFile = promisify(open);
 const closeFile = promisify(close);
@@ -84,7 +83,6 @@ export function listSegments(directory: string): SegmentBytes[] {
 
 export class SegmentFiles implements LogDisk {
   readonly #options: SegmentFilesOptions;
-  readonly #sync = new DataSync();
   #current: Segment | undefined;
   /**
    * Resolves with undefined if the next segment could not be created. `#begin` then tries again and reports
@@ -100,15 +98,14 @@ export class SegmentFiles implements LogDisk {
     this.#current = { number: segment, fd, bytes: segmentBytes };
   }
 
-  async write(to: SegmentWrite, { isAlone }: { readonly isAlone: boolean }): Promise<void> {
+  async write(to: SegmentWrite): Promise<void> {
     const { bytes, offset } = to;
     try {
       const { fd } = to.offset === 0 ? await this.#begin(to) : this.#current!;
-      const isSmall = bytes.length <= IN_PLACE_BYTES_MAX;
-      if (isSmall) writeAllSync(fd, bytes, offset);
-      else await writeAll(fd, bytes, offset);
-      const syncMs = await this.#sync.run(fd, { mayBlock: isAlone && isSmall });
-      this.#options.onSync?.(syncMs);
+      await writeAll(fd, bytes, offset);
+      const sinceMs = performance.now();
+      await syncFile(fd);
+      this.#options.onSync?.(performance.now() - sinceMs);
     } catch (error) {
       throw toWriteError(error, this.#path(to.segment));
     }

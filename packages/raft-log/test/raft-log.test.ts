@@ -18,13 +18,13 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 /** A disk in memory whose writes finish when the test calls `answer`. */
 class HeldDisk implements LogDisk {
   readonly files = new Map<number, Uint8Array>();
-  readonly writes: { readonly write: SegmentWrite; readonly isAlone: boolean }[] = [];
+  readonly writes: { readonly write: SegmentWrite }[] = [];
   #answer: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined;
   isClosed = false;
 
-  write(write: SegmentWrite, { isAlone }: { readonly isAlone: boolean }): Promise<void> {
+  write(write: SegmentWrite): Promise<void> {
     expect(this.#answer).toBeUndefined();
-    this.writes.push({ write, isAlone });
+    this.writes.push({ write });
     return new Promise((resolve, reject) => {
       this.#answer = { resolve, reject };
     });
@@ -70,14 +70,14 @@ describe("concurrent writes", () => {
     expect(disk.writes.length).toBe(1);
     await disk.answer();
     await Promise.all(first);
-    expect(disk.writes.map(({ isAlone }) => isAlone)).toEqual([false, false]);
+    expect(disk.writes.length).toBe(2);
     await disk.answer();
     await Promise.all(second);
     const alone = log.write({ entries: [entry(6, 1)] });
     await turn();
     await disk.answer();
     await alone;
-    expect(disk.writes.map(({ isAlone }) => isAlone)).toEqual([false, false, true]);
+    expect(disk.writes.length).toBe(3);
     await log.close();
     expect(
       recoverLog([...disk.files].map(([number, bytes]) => ({ number, bytes }))).persisted.entries,
