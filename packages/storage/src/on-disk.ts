@@ -1,5 +1,6 @@
 /** `#on-disk` in Node: the exports that need files. */
 export { claimDirectory, directoryError, type ClaimedDirectory } from "./claim-directory.ts";
+export { createLmdbStorage } from "./lmdb/background-merge.ts";
 export { openLmdbStorage, removeLmdbStorage } from "./lmdb/lmdb-storage.ts";
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
 export { makeDirectory, renameDurably, replaceFile, syncDirectory } from "./durable-files.ts";

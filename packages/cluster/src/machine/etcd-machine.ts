@@ -54,6 +54,8 @@ export interface EtcdMachineOptions {
   readonly directory: string;
   /** Opens a storage with `STATE_TABLES`, and creates it if it does not exist. */
   readonly openStorage: (path: string) => CheckpointedStorage;
+  /** Creates such a storage without blocking this thread. */
+  readonly createStorage?: ((path: string) => Promise<void>) | undefined;
   /** A monotonic clock in milliseconds for the expiry of auth tokens, which are not part of the state. */
   readonly nowMs: () => number;
   /** The store types that this member knows. Default: none. */
@@ -88,6 +90,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
   constructor({
     directory,
     openStorage,
+    createStorage,
     nowMs,
     storeTypes = new Map(),
     supportedVersion = LATEST_VERSION,
@@ -98,6 +101,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
       directory,
       tables: STATE_TABLES,
       open: openStorage,
+      create: createStorage,
       prepare: (storage) => this.#prepare(storage),
     });
     this.#storage = this.#directory.openCurrent();
@@ -212,8 +216,8 @@ export class EtcdMachine implements StateMachine<Outcome> {
     return this.#directory.stagedId;
   }
 
-  async unstage(): Promise<void> {
-    this.#directory.unstage();
+  unstage(): Promise<void> {
+    return this.#directory.unstage();
   }
 
   adopt(): Promise<void> {
@@ -223,8 +227,8 @@ export class EtcdMachine implements StateMachine<Outcome> {
 
   async #adopt(): Promise<void> {
     await Promise.allSettled(this.#writes);
+    await this.#directory.adopt();
     await this.#storage.close();
-    this.#directory.adopt();
     this.#storage = this.#directory.openCurrent();
     this.#keys = this.#openKeys();
     this.#applied = readApplied(this.#storage.table(META_TABLE));
@@ -232,6 +236,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
     this.sessions.reload(this.#storage);
     this.#readRest();
     this.listener.replaced();
+    await this.#directory.removeLast();
   }
 
   close(): Promise<void> {

@@ -6,11 +6,14 @@
  *   N           a state; a lower N is left over from a replacement
  *   N.staging   being written
  *   N.staged    complete; the file `id` names its last log entry
+ *
+ * After the start, other threads wait for the disk, because a member must answer while it receives a state.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PackReader, PackWriter, readEntryId, writeEntryId, type EntryId } from "@lattice/raft";
-import { makeDirectory, renameDurably, syncDirectory, type CheckpointedStorage } from "@lattice/storage";
+import { makeDirectory, syncInBackground, type CheckpointedStorage } from "@lattice/storage";
 import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
 import { StateReader } from "./state-stream.ts";
 
@@ -21,11 +24,14 @@ export interface StateDirectoryOptions {
   readonly directory: string;
   readonly tables: readonly string[];
   readonly open: OpenStateStorage;
+  /** Creates a storage without blocking this thread. Default: `open` creates it. */
+  readonly create?: ((path: string) => Promise<void>) | undefined;
   /** Checks a received state and builds its indexes. If it rejects, the state is not staged. */
   readonly prepare: (storage: CheckpointedStorage) => Promise<void>;
 }
 
 const ID_FILE = "id";
+const WHOLLY = { recursive: true, force: true };
 const NUMBER = /^\d+$/;
 
 /**
@@ -53,7 +59,7 @@ export class StateDirectory {
     const names = readdirSync(options.directory);
     const numbers = names.filter((name) => NUMBER.test(name)).map(Number);
     this.#current = Math.max(1, ...numbers);
-    for (const name of names) if (!this.#counts(name)) this.#remove(name);
+    for (const name of names) if (!this.#counts(name)) rmSync(join(options.directory, name), WHOLLY);
     this.#stagedId = names.includes(this.#stagedName) ? this.#readId() : undefined;
   }
 
@@ -66,33 +72,37 @@ export class StateDirectory {
   }
 
   async stage(id: EntryId, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-    this.unstage();
+    await this.unstage();
     const name = `${this.#current + 1}.staging`;
     try {
       await this.#write(name, pieces);
-      this.#writeId(name, id);
-      this.#rename(name, this.#stagedName);
+      await this.#writeId(name, id);
+      await this.#rename(name, this.#stagedName);
       this.#stagedId = id;
     } catch (error) {
-      this.#remove(name);
+      await this.#remove(name);
       throw error;
     }
   }
 
-  unstage(): void {
+  async unstage(): Promise<void> {
     this.#stagedId = undefined;
-    this.#remove(this.#stagedName);
+    await this.#remove(this.#stagedName);
   }
 
-  /** Replaces the current state with the staged one. The current storage must be closed. */
-  adopt(): void {
-    this.#rename(this.#stagedName, String(this.#current + 1));
+  /** Makes the staged state the current one. The storage of the last one may stay open until `removeLast`. */
+  async adopt(): Promise<void> {
+    await this.#rename(this.#stagedName, String(this.#current + 1));
     this.#stagedId = undefined;
-    this.#remove(String(this.#current));
     this.#current += 1;
   }
 
+  removeLast(): Promise<void> {
+    return this.#remove(String(this.#current - 1));
+  }
+
   async #write(name: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.#options.create?.(this.#pathOf(name));
     await using storage = this.#options.open(this.#pathOf(name));
     const reader = new StateReader(storage);
     for await (const piece of pieces) {
@@ -121,19 +131,21 @@ export class StateDirectory {
     return readEntryId(new PackReader(readFileSync(path)));
   }
 
-  #writeId(name: string, id: EntryId): void {
+  async #writeId(name: string, id: EntryId): Promise<void> {
     const writer = new PackWriter();
     writeEntryId(writer, id);
     const directory = join(this.#options.directory, name);
-    writeFileSync(join(directory, ID_FILE), writer.written, { mode: 0o600, flush: true });
-    syncDirectory(directory);
+    await writeFile(join(directory, ID_FILE), writer.written, { mode: 0o600, flush: true });
+    await syncInBackground(directory);
   }
 
-  #rename(from: string, to: string): void {
-    renameDurably(join(this.#options.directory, from), join(this.#options.directory, to));
+  async #rename(from: string, to: string): Promise<void> {
+    const { directory } = this.#options;
+    await rename(join(directory, from), join(directory, to));
+    await syncInBackground(directory);
   }
 
-  #remove(name: string): void {
-    rmSync(join(this.#options.directory, name), { recursive: true, force: true });
+  #remove(name: string): Promise<void> {
+    return rm(join(this.#options.directory, name), WHOLLY);
   }
 }

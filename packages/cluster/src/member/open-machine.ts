@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
-import { openLmdbStorage } from "@lattice/storage";
+import { createLmdbStorage, openLmdbStorage } from "@lattice/storage";
 import { EtcdMachine, STATE_TABLES } from "../machine/etcd-machine.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { assertTableNames } from "../store/store-rows.ts";
@@ -15,6 +15,7 @@ export function openMachine(options: ClusterMemberOptions): EtcdMachine {
   return new EtcdMachine({
     directory: join(options.dataDirectory, "state"),
     openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
+    createStorage: (path) => createLmdbStorage({ path, tables: STATE_TABLES }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,

@@ -13,14 +13,17 @@ export interface MergeOptions {
   readonly changes: ReadonlyMap<string, ArrayBuffer>;
 }
 
-export interface CopyOptions {
+export interface CreateOptions {
   readonly path: string;
   readonly tables: readonly string[];
+}
+
+export interface CopyOptions extends CreateOptions {
   /** Must not exist yet. */
   readonly to: string;
 }
 
-export type WorkerRequest = (MergeOptions | CopyOptions) & { readonly number: number };
+export type WorkerRequest = (MergeOptions | CopyOptions | CreateOptions) & { readonly number: number };
 
 export interface WorkerAnswer {
   readonly number: number;
@@ -54,7 +57,15 @@ export function copyInBackground(options: CopyOptions): Promise<void> {
   return ask(options, []);
 }
 
-function ask(options: MergeOptions | CopyOptions, transferred: readonly ArrayBuffer[]): Promise<void> {
+/** Creates an empty storage, so that opening it does not have to wait for the disk. */
+export function createLmdbStorage(options: CreateOptions): Promise<void> {
+  return ask(options, []);
+}
+
+function ask(
+  options: MergeOptions | CopyOptions | CreateOptions,
+  transferred: readonly ArrayBuffer[],
+): Promise<void> {
   worker ??= start();
   const number = ++last;
   const request: WorkerRequest = { ...options, number };

@@ -18,7 +18,7 @@
  *    correct.
  * 2. An idle file is closed only while another file is opened, and never during a range.
  */
-import { closeSync, openSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
+import { closeSync, openSync, renameSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { dirname } from "node:path";
 import { assert, LatticeError, utf8 } from "@lattice/model";
@@ -39,7 +39,7 @@ import {
 } from "./lmdb-table.ts";
 import { nextUse, noteClosed, noteOpened, openWithinBounds, type IdleFile } from "./open-files.ts";
 import { hasRoomToOpen, prepareFile } from "./prepare-file.ts";
-import { renameDurably, syncDirectory, syncFile } from "../durable-files.ts";
+import { syncDirectory, syncFile } from "../durable-files.ts";
 
 const META = "@storage";
 const FORMAT = 1;
@@ -186,13 +186,16 @@ export class LmdbFile implements TableSource, IdleFile {
     }
   }
 
-  /** Replaces the file with a copy that has all its rows. Returns false during a read. No view may be open. */
+  /**
+   * Replaces the file with a copy that has all its rows. Returns false during a read. No view may be open. The directory
+   * must be synced before the next write.
+   */
   replaceBy(copy: string): boolean {
     const { size } = statSync(copy);
     if (!hasRoomToOpen(this.path)) throw noRoom(this.path);
     return this.#reopen(
       () => {
-        renameDurably(copy, this.path);
+        renameSync(copy, this.path);
         this.#inode = statSync(this.path).ino;
       },
       () => assert(endOf(this.#root) === size, "a file that was replaced is opened again"),

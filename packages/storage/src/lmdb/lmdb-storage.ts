@@ -21,7 +21,8 @@
  * the state durable.
  */
 import { existsSync, rmSync, statSync } from "node:fs";
-import { resolve } from "node:path";
+import { rm } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { assert, LatticeError } from "@lattice/model";
 import {
@@ -356,8 +357,9 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       if (statSync(to).size >= this.#file.bytes) return;
       while (this.#views.size === 0 && !this.#file.replaceBy(to)) await setImmediate();
       if (this.#views.size > 0) throw new LatticeError("in-use", `${path} is being read by a view`);
+      await syncInBackground(dirname(path));
     } finally {
-      rmSync(to, { force: true });
+      await rm(to, { force: true });
     }
   }
 

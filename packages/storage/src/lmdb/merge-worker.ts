@@ -14,7 +14,9 @@ parentPort!.on("message", (request: WorkerRequest) => {
 
 async function answer(request: WorkerRequest): Promise<WorkerAnswer> {
   try {
-    await ("to" in request ? copy(request) : merge(request));
+    if ("changes" in request) await merge(request);
+    else if ("to" in request) await copy(request);
+    else await LmdbFile.open({ ...request, sync: true }).close();
     return { number: request.number };
   } catch (error) {
     const { code, message, details } = LatticeError.from(error);

@@ -7,12 +7,12 @@ const AT_ONCE_MAX = 16;
 let runningCount = 0;
 const waiting: (() => void)[] = [];
 
-/** Makes a database file durable without blocking the event loop. Throws `disk-full` or `internal`. */
+/** Makes a file, or the entries of a directory, durable without blocking the event loop. Throws `disk-full` or `internal`. */
 export async function syncInBackground(path: string): Promise<void> {
   if (runningCount < AT_ONCE_MAX) runningCount += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
   try {
-    const file = await open(path, "r+");
+    const file = await open(path, "r");
     try {
       await file.sync();
     } finally {
