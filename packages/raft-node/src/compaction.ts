@@ -14,6 +14,7 @@ import {
   type Raft,
 } from "@lattice/raft";
 import type { Exclusive } from "./exclusive.ts";
+import type { DiskWatch } from "./disk-watch.ts";
 import type { Driver } from "./driver.ts";
 import { SNAPSHOT_BYTES, SNAPSHOT_RETRY_MS, TAIL_BYTES, TAIL_COUNT } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
@@ -24,6 +25,7 @@ export interface CompactionOptions {
   /** Serializes checkpoints, views and installed snapshots. */
   readonly machineTurn: Exclusive;
   readonly clock: MonotonicClock;
+  readonly watch: DiskWatch;
   readonly snapshotCount: number;
   readonly tailCount?: number | undefined;
   /** Entries after this index are kept. */
@@ -59,9 +61,9 @@ export class Compaction {
   }
 
   async #run(driver: Driver): Promise<void> {
-    const { machine, machineTurn, clock, failed } = this.#options;
+    const { machine, machineTurn, clock, watch, failed } = this.#options;
     try {
-      const id = await machineTurn.run(() => machine.checkpoint());
+      const id = await machineTurn.run(() => watch.watch(machine.checkpoint()));
       driver.addTask(async (log) => {
         const { raft } = driver;
         // The leader may have sent a newer snapshot.

@@ -3,16 +3,17 @@
  *
  * Rules
  *  1. It takes requests at most once per turn of the event loop, so that all input of a turn shares messages, a write and an entry.
- *  2. It hands messages to the operating system before it writes to disk, because a write may block everything else.
+ *  2. It hands messages to the operating system before it writes to disk, so that all members write at the same time.
  *  3. A follower starts a write before it applies earlier entries, because the leader waits only for the write.
  *  4. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
  */
 import { LatticeError } from "@lattice/model";
-import type { Entry, MemberId, Message, Raft, RaftStorage, ReadResult } from "@lattice/raft";
+import type { Entry, MemberId, Message, Raft, ReadResult } from "@lattice/raft";
 import type { PeerNetwork } from "@lattice/raft-net";
 import { CommitNews } from "./commit-news.ts";
+import { HELD_REPLIES_MAX } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
-import { WriteQueue, type WriteSteps } from "./write-queue.ts";
+import { WriteQueue, type WriteSteps, type WrittenLog } from "./write-queue.ts";
 
 export interface DriverPorts {
   readonly clock: MonotonicClock;
@@ -39,7 +40,7 @@ export class Driver {
   readonly raft: Raft;
   readonly #ports: DriverPorts;
   readonly #writes: WriteQueue;
-  readonly #log: RaftStorage;
+  readonly #log: WrittenLog;
   readonly #tickMs: number;
   readonly #news: CommitNews;
   /** Messages that wait for a write to disk. */
@@ -51,7 +52,7 @@ export class Driver {
   #tickAtMs = Infinity;
   #isOver = false;
 
-  constructor(options: { raft: Raft; log: RaftStorage; tickMs: number; ports: DriverPorts }) {
+  constructor(options: { raft: Raft; log: WrittenLog; tickMs: number; ports: DriverPorts }) {
     this.raft = options.raft;
     this.#log = options.log;
     this.#ports = options.ports;
@@ -104,7 +105,7 @@ export class Driver {
   }
 
   /** See `WriteQueue.addTask`. */
-  addTask(run: (log: RaftStorage) => Promise<void>): void {
+  addTask(run: (log: WrittenLog) => Promise<void>): void {
     this.#writes.addTask(() => run(this.#log));
   }
 
@@ -152,6 +153,7 @@ export class Driver {
     for (const message of messages) this.#send(message);
     this.#ports.network.flush();
     if (afterPersist.length > 0) this.#held.push({ writeId, messages: afterPersist });
+    if (this.#held.length > HELD_REPLIES_MAX) this.#held.shift();
     if (write !== undefined) this.#writes.add(writeId, write);
     if (reads.length > 0) this.#ports.readsAnswered(reads);
     const deferred = this.#deferred;

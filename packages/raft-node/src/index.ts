@@ -5,7 +5,7 @@ export { leaderIn, reasonOf, type Reason } from "./errors.ts";
 export { MemorySnapshotFiles } from "./memory-snapshot-files.ts";
 export { systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
 export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
-export type { RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
+export type { DiskChange, RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
 export { askToReplace, type AskToReplaceOptions, type Replacement } from "./replacement.ts";
 export { snapshotDirectory } from "./snapshot-directory.ts";
 export type * from "./snapshot-files.ts";

@@ -35,6 +35,15 @@ export const SNAPSHOT_RETRY_MS = 1000;
  * After this many election timeouts, a silent follower gets no snapshot, so that the log can be compacted.
  */
 export const SILENT_TIMEOUTS_MAX = 10;
+/** The log grows by this much for a follower that receives a snapshot, or by the size of that snapshot if it is larger. */
+export const PINNED_BYTES_MAX = 128 << 20;
+
+/** In election timeouts: a checkpoint of the state that takes this long is slow. For a write to the log, it is one. */
+export const SLOW_CHECKPOINT_TIMEOUTS = 3;
+/** A disk has recovered when no write was slow for this many times that limit. */
+export const DISK_RECOVERY_TIMES = 5;
+/** Replies that wait for a write. Older ones are dropped, so that a stalled disk does not fill the memory. */
+export const HELD_REPLIES_MAX = 1024;
 
 /** How often a paused member checks for disk space. */
 export const RESUME_POLL_MS = 1000;

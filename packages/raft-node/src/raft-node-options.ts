@@ -8,6 +8,12 @@ import type { Replacement } from "./replacement.ts";
 import type { SnapshotFiles } from "./snapshot-files.ts";
 import type { StateMachine } from "./state-machine.ts";
 
+export interface DiskChange {
+  readonly part: "log" | "state";
+  readonly isSlow: boolean;
+  readonly slowMs: number;
+}
+
 export interface RaftNodeEvents {
   /** `leader` is `NOBODY` if this member knows none. */
   readonly leaderChanged: (leader: MemberId, term: Term) => void;
@@ -20,6 +26,10 @@ export interface RaftNodeEvents {
   /** The disk is full. Until `resumed`, nothing is applied, so the state becomes stale. */
   readonly paused: (why: LatticeError) => void;
   readonly resumed: () => void;
+  /** Writes to the log, or checkpoints of the state, have begun or ceased to take `slowMs` or longer. */
+  readonly diskChanged: (disk: DiskChange) => void;
+  /** This leader hands over to a member, because its own disk is slow and a majority is fast. */
+  readonly relieved: (by: MemberId) => void;
   /** This leader uses no lease, because that member has no leases or a shorter election timeout. */
   readonly leaseRefused: (member: MemberId) => void;
   /** The member failed for good. Call `stop`. */

@@ -29,27 +29,29 @@ import {
   type Term,
 } from "@lattice/raft";
 import type { CallHandler, CallOptions, HandleOptions, PeerNetwork, RefusedBecause } from "@lattice/raft-net";
+import { AwakeClock } from "./awake-clock.ts";
 import { openOrBegin } from "./bootstrap.ts";
 import { ClusterVersion, type MemberVersion } from "./cluster-version.ts";
 import { committedOf } from "./committed.ts";
 import { Compaction } from "./compaction.ts";
+import { DiskWatch } from "./disk-watch.ts";
 import { failure } from "./errors.ts";
 import { Exclusive } from "./exclusive.ts";
 import { Driver } from "./driver.ts";
 import { DriverSupervisor, type SupervisorState } from "./driver-supervisor.ts";
-import { REQUEST_BYTES_MAX, SNAPSHOT_COUNT_DEFAULT } from "./limits.ts";
+import { REQUEST_BYTES_MAX, SLOW_CHECKPOINT_TIMEOUTS, SNAPSHOT_COUNT_DEFAULT } from "./limits.ts";
 import { MembershipChanges } from "./membership-changes.ts";
 import { systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
 import { raftOptionsOf, tickMsOf } from "./pace.ts";
 import { Proposals } from "./proposals.ts";
-import type { RaftNodeOptions } from "./raft-node-options.ts";
+import type { DiskChange, RaftNodeOptions } from "./raft-node-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { Replacements, SelfPromotion } from "./replacement.ts";
 import { decodeGroups } from "./request-group.ts";
 import { settleStaged, SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import { LeaseGuard } from "./lease-guard.ts";
-import { bestSuccessor, Transfers } from "./transfers.ts";
+import { Transfers } from "./transfers.ts";
 
 export interface RaftNodeStatus extends RaftStatus {
   /** If it is not `running`, the other fields are the last known ones. */
@@ -61,6 +63,8 @@ const PROPOSE = "raft.propose";
 const NOTHING = new Uint8Array();
 
 export class RaftNode<Result> implements AsyncDisposable {
+  /** Stands still while this process is paused. */
+  readonly awakeClock: MonotonicClock;
   readonly #options: RaftNodeOptions<Result>;
   readonly #raftOptions: RaftOptions;
   readonly #network: PeerNetwork;
@@ -76,6 +80,8 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #receiver: SnapshotReceiver;
   readonly #version: ClusterVersion;
   readonly #leaseGuard: LeaseGuard;
+  readonly #logWatch: DiskWatch;
+  readonly #stateWatch: DiskWatch;
   /** Drops messages to members that are too old for the cluster version. */
   readonly #messages: Pick<PeerNetwork, "send" | "flush">;
   readonly #calls = new AbortController();
@@ -83,6 +89,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   #promotion: SelfPromotion | undefined;
   readonly #supervisor: DriverSupervisor;
   #leader: { readonly id: MemberId; readonly term: Term };
+  #relief: MemberId = NOBODY;
   #tickedAtMs = -Infinity;
   #hasBeenMember: boolean;
   #stopped: Promise<void> | undefined;
@@ -133,6 +140,9 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#network = network;
     this.#clock = clock;
     const { electionTimeoutMs, chunkBytesMax } = this.#raftOptions;
+    this.awakeClock = new AwakeClock(clock, electionTimeoutMs / 4);
+    this.#logWatch = this.#watchDisk("log", electionTimeoutMs);
+    this.#stateWatch = this.#watchDisk("state", SLOW_CHECKPOINT_TIMEOUTS * electionTimeoutMs);
     const nowMs = () => clock.nowMs();
     const timeoutMs = options.requestTimeoutMs ?? 5000 + 2 * electionTimeoutMs;
     const waiting = { nowMs, timeoutMs, patienceMs: electionTimeoutMs, wake: () => this.#driver.wake() };
@@ -166,6 +176,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#receiver = new SnapshotReceiver({ ...common, files, adopted: (meta) => this.#adopted(meta) });
     this.#compaction = new Compaction({
       ...common,
+      watch: this.#stateWatch,
       snapshotCount: options.snapshotCount ?? SNAPSHOT_COUNT_DEFAULT,
       tailCount: options.tailCount,
       pinned: () => this.#sender.pinned,
@@ -227,6 +238,14 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   /**
+   * Like `readBarrier`, but needs no disk: it waits for the state machine only for a heartbeat interval. So it may prove
+   * no more than that the leader still had a majority after this call.
+   */
+  confirmLeader(): Promise<void> {
+    return this.#reads.add(undefined, this.#raftOptions.heartbeatMs);
+  }
+
+  /**
    * Resolves when the new membership is applied here. Rejects with `not-leader` on other members than the
    * leader.
    */
@@ -279,6 +298,14 @@ export class RaftNode<Result> implements AsyncDisposable {
     return this.#supervisor.driver;
   }
 
+  #watchDisk(part: DiskChange["part"], slowMs: number): DiskWatch {
+    return new DiskWatch({
+      nowMs: () => this.awakeClock.nowMs(),
+      slowMs,
+      changed: (isSlow) => this.#options.events?.diskChanged?.({ part, isSlow, slowMs }),
+    });
+  }
+
   #startDriver(log: RaftStorage, failed: (error: LatticeError) => void): Driver {
     const { id, random = Math.random, machine } = this.#options;
     const raft = new Raft({
@@ -291,7 +318,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     });
     const driver: Driver = new Driver({
       raft,
-      log,
+      log: { write: (write) => this.#logWatch.watch(log.write(write)), close: () => log.close() },
       tickMs: this.#tickMs,
       ports: {
         clock: this.#clock,
@@ -319,6 +346,10 @@ export class RaftNode<Result> implements AsyncDisposable {
     const nowMs = this.#clock.nowMs();
     if (nowMs - this.#tickedAtMs < this.#tickMs) return;
     this.#tickedAtMs = nowMs;
+    // The clock takes a long time without a reading for a pause.
+    this.awakeClock.nowMs();
+    this.#logWatch.tick();
+    this.#stateWatch.tick();
     this.#version.tick(raft);
     this.#proposals.tick(raft);
     this.#reads.tick();
@@ -342,6 +373,7 @@ export class RaftNode<Result> implements AsyncDisposable {
       bytes += entry.data.length;
     }
     this.#compaction.applied(bytes);
+    this.#sender.applied(bytes);
     this.#reads.applied(machine.applied.index);
   }
 
@@ -372,7 +404,9 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#transfers.look(raft);
     this.#compaction.look(driver);
     this.#sender.look(driver);
-    const { leader, term: now } = raft;
+    const { leader, term: now, relief } = raft;
+    if (relief !== this.#relief && relief !== NOBODY) this.#options.events?.relieved?.(relief);
+    this.#relief = relief;
     if (leader === this.#leader.id && now === this.#leader.term) return;
     this.#leader = { id: leader, term: now };
     this.#options.events?.leaderChanged?.(leader, now);
@@ -448,7 +482,7 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   /** If nobody can take over, the member stops anyway. */
   async #handOver(): Promise<void> {
-    const successor = bestSuccessor(this.#driver.raft);
+    const successor = this.#driver.raft.bestSuccessor;
     if (successor !== undefined) await this.transfer(successor).catch(() => undefined);
   }
 }

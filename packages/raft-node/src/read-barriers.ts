@@ -17,6 +17,8 @@ export interface ReadBarriersOptions {
 
 interface Barrier {
   readonly sinceMs: number;
+  /** From then on, it waits only for the leader's answer, not for the state machine. */
+  readonly lenientFromMs: number;
   readonly resolve: () => void;
   readonly reject: (error: LatticeError) => void;
   isSettled: boolean;
@@ -39,7 +41,7 @@ export class ReadBarriers {
     this.#options = options;
   }
 
-  add(signal: AbortSignal | undefined): Promise<void> {
+  add(signal: AbortSignal | undefined, applyWaitMs = Infinity): Promise<void> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     if (this.#waitingCount >= WAITING_READS_MAX) return Promise.reject(failure("too-many-requests"));
     return new Promise((resolve, reject) => {
@@ -49,8 +51,10 @@ export class ReadBarriers {
         this.#waitingCount -= 1;
         signal?.removeEventListener("abort", onAbort);
       };
+      const sinceMs = this.#options.nowMs();
       const barrier: Barrier = {
-        sinceMs: this.#options.nowMs(),
+        sinceMs,
+        lenientFromMs: sinceMs + applyWaitMs,
         isSettled: false,
         resolve: () => {
           settle();
@@ -108,10 +112,16 @@ export class ReadBarriers {
   tick(): void {
     this.#isPaused = false;
     if (this.#queue.length > 0) this.#options.wake();
-    const overdueMs = this.#options.nowMs() - this.#options.timeoutMs;
-    for (const barrier of this.#all()) {
-      if (barrier.sinceMs <= overdueMs) this.#reject(barrier, failure("timeout"));
+    const nowMs = this.#options.nowMs();
+    for (const { barriers } of this.#known) {
+      for (const barrier of barriers)
+        if (barrier.lenientFromMs <= nowMs && !barrier.isSettled) barrier.resolve();
     }
+    for (const barrier of this.#all()) {
+      if (barrier.sinceMs <= nowMs - this.#options.timeoutMs) this.#reject(barrier, failure("timeout"));
+    }
+    // A member whose disk has stalled applies nothing.
+    this.#known = this.#known.filter(({ barriers }) => barriers.some(({ isSettled }) => !isSettled));
   }
 
   /** Queues reads again whose requests were lost with the Raft instance. */

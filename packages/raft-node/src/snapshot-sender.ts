@@ -6,7 +6,7 @@ import { LatticeError } from "@lattice/model";
 import type { LogIndex, Message, Raft, SnapshotMeta } from "@lattice/raft";
 import type { Exclusive } from "./exclusive.ts";
 import type { Driver } from "./driver.ts";
-import { SILENT_TIMEOUTS_MAX, SNAPSHOT_RETRY_MS } from "./limits.ts";
+import { PINNED_BYTES_MAX, SILENT_TIMEOUTS_MAX, SNAPSHOT_RETRY_MS } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
 import { writePieces } from "./piece-file.ts";
 import type { SnapshotFile, SnapshotFiles } from "./snapshot-files.ts";
@@ -26,6 +26,8 @@ interface Offer {
   readonly driver: Driver;
   readonly snapshot: SnapshotMeta;
   readonly file: SnapshotFile;
+  /** Applied since the offer. */
+  pinnedBytes: number;
 }
 
 type Chunk = Message & { readonly type: "snapshot" };
@@ -56,12 +58,19 @@ export class SnapshotSender {
     this.#making = this.#make(driver);
   }
 
-  /** Stops sending to followers that have been silent for too long. */
+  applied(bytes: number): void {
+    if (this.#offer !== undefined) this.#offer.pinnedBytes += bytes;
+  }
+
+  /** Stops sending to followers that have been silent for too long, or whose disk is so slow that the log fills the memory. */
   tick(driver: Driver): void {
     const { clock, electionTimeoutMs } = this.#options;
     const sinceMs = clock.nowMs() - electionTimeoutMs * SILENT_TIMEOUTS_MAX;
+    const pinnedBytes = this.#offer?.pinnedBytes ?? 0;
     for (const [id, { outgoing, heardAtMs }] of driver.raft.peers) {
-      if (outgoing !== undefined && heardAtMs < sinceMs) driver.input((raft) => raft.snapshotFailed(id));
+      if (outgoing === undefined) continue;
+      const isTooSlow = pinnedBytes > Math.max(PINNED_BYTES_MAX, outgoing.snapshot.sizeBytes);
+      if (isTooSlow || heardAtMs < sinceMs) driver.input((raft) => raft.snapshotFailed(id));
     }
   }
 
@@ -93,7 +102,7 @@ export class SnapshotSender {
       this.#makingIndex = pieces.id.index;
       file = await files.create(`out-${pieces.id.index}`);
       const size = await writePieces(file, pieces.pieces());
-      this.#offered({ driver, file, snapshot: { ...pieces.id, membership, ...size } });
+      this.#offered({ driver, file, snapshot: { ...pieces.id, membership, ...size }, pinnedBytes: 0 });
     } catch {
       // Raft still wants a snapshot, so `look` tries again.
       this.#notBeforeMs = clock.nowMs() + SNAPSHOT_RETRY_MS;

@@ -4,6 +4,8 @@
  */
 import type { PersistentChange, RaftStorage } from "@lattice/raft";
 
+export type WrittenLog = Pick<RaftStorage, "write" | "close">;
+
 export interface WriteSteps {
   /** Stores chunks of a snapshot durably. */
   readonly keep: (change: PersistentChange) => Promise<void>;
@@ -14,7 +16,7 @@ export interface WriteSteps {
 }
 
 export interface WriteQueueOptions {
-  readonly log: RaftStorage;
+  readonly log: WrittenLog;
   readonly steps: WriteSteps;
   /** Everything up to this write is durable. */
   readonly persisted: (writeId: number) => void;

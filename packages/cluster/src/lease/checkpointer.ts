@@ -1,7 +1,7 @@
 /**
  * Saves the remaining time of leases in the log, for one term of a leader.
  *
- * Invariant: a renewal is confirmed only when the log has no checkpoint that is older than it.
+ * Invariant: a renewal is confirmed for the full TTL only when the log has no checkpoint that is older than it.
  */
 import { LEASE_CHECKPOINT_MS, LEASE_CHECKPOINT_SLOT_MS, LEASE_CHECKPOINTS_MAX } from "../limits.ts";
 import { ExpiryQueue } from "./expiry-queue.ts";
@@ -62,6 +62,11 @@ export class Checkpointer {
     plan.dueAtMs = this.#ports.nowMs() + ms;
     if (plan.dueAtMs < plan.queuedAtMs) this.#enqueue(plan);
     this.#arm();
+  }
+
+  /** Whether the log may have a checkpoint of the lease that counts. */
+  isSaved(id: bigint): boolean {
+    return (this.#plans.get(id)?.serial ?? 0) !== 0;
   }
 
   /** Resolves when no earlier checkpoint of the lease counts. */

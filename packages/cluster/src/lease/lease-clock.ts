@@ -12,6 +12,8 @@ export interface LeaderLeaseClockPorts {
   readonly nowMs: () => number;
   /** Resolves if this member was the leader when this was called. Rejects with an `EtcdError`. */
   readonly confirmLead: () => Promise<void>;
+  /** The same, but it also waits until all that was committed is applied here, which needs this member's disk. */
+  readonly catchUp: () => Promise<void>;
   /** The TTL with which a lease was granted. Undefined if the lease does not exist. */
   readonly grantedSeconds: (id: bigint) => number | undefined;
   /** Resolves when this member learns of another leader, or after a short wait. */
@@ -32,10 +34,12 @@ const REPEATABLE: readonly EtcdErrorName[] = [
 
 export class LeaderLeaseClock implements LeaseClock {
   readonly #ports: LeaderLeaseClockPorts;
+  /** Rejects the calls that wait for the current leader. */
+  readonly #waiting = new Set<(error: EtcdError) => void>();
 
   constructor(ports: LeaderLeaseClockPorts) {
     this.#ports = ports;
-    ports.leaderCalls.handle(RENEW, (request) => this.#serveRenew(leaseId(request)));
+    ports.leaderCalls.handle(RENEW, (request) => this.#whileLeaderStays(this.#serveRenew(leaseId(request))));
     ports.leaderCalls.handle(TIME_TO_LIVE, (request) => this.#serveTimeToLive(leaseId(request)));
   }
 
@@ -49,6 +53,11 @@ export class LeaderLeaseClock implements LeaseClock {
     return { grantedSeconds: reader.uint(), leftSeconds: reader.uint() };
   }
 
+  /** The last leader may never answer, and the lease runs at the next one. */
+  leaderChanged(): void {
+    for (const reject of this.#waiting) reject(EtcdError.of("leaderChanged"));
+  }
+
   /**
    * Retries until the timeout, so that clients that keep a lease alive do not notice a change of the leader.
    */
@@ -58,7 +67,7 @@ export class LeaderLeaseClock implements LeaseClock {
     const givenUpAtMs = nowMs() + timeoutMs;
     for (;;) {
       try {
-        return await leaderCalls.call(method, request);
+        return await this.#whileLeaderStays(leaderCalls.call(method, request));
       } catch (error) {
         if (!isRepeatable(error) || nowMs() >= givenUpAtMs) throw error;
         await leaderChange();
@@ -66,18 +75,38 @@ export class LeaderLeaseClock implements LeaseClock {
     }
   }
 
+  #whileLeaderStays(answer: Promise<Uint8Array>): Promise<Uint8Array> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(reject);
+      void answer.then(resolve, reject).finally(() => this.#waiting.delete(reject));
+    });
+  }
+
   async #serveRenew(id: bigint): Promise<Uint8Array> {
-    const { lessor, nowMs, confirmLead } = this.#ports;
+    const { lessor, confirmLead, catchUp } = this.#ports;
+    const release = lessor.hold(id);
+    try {
+      // The grant may be committed, but not applied here yet.
+      const seconds = (await this.#renewAfter(confirmLead, id)) ?? (await this.#renewAfter(catchUp, id));
+      return packed((writer) => writer.uint(seconds ?? 0));
+    } finally {
+      release();
+    }
+  }
+
+  /** Resolves with undefined if the lessor has no such lease. */
+  async #renewAfter(confirm: () => Promise<void>, id: bigint): Promise<number | undefined> {
+    const { lessor, nowMs } = this.#ports;
     const fromMs = nowMs();
-    await confirmLead();
+    await confirm();
     const renewed = await lessor.renew(id, fromMs);
     if (renewed === "moved") throw EtcdError.of("notLeader");
-    return packed((writer) => writer.uint(renewed === "gone" ? 0 : renewed));
+    return renewed === "gone" ? undefined : renewed;
   }
 
   async #serveTimeToLive(id: bigint): Promise<Uint8Array> {
-    const { lessor, confirmLead, grantedSeconds } = this.#ports;
-    await confirmLead();
+    const { lessor, catchUp, grantedSeconds } = this.#ports;
+    await catchUp();
     if (!lessor.isPrimary) throw EtcdError.of("notLeader");
     const leftMs = lessor.remainingMs(id);
     const granted = grantedSeconds(id);

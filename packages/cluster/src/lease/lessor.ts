@@ -6,6 +6,9 @@
  * keep a lease that nobody renews from living forever, it gets a checkpoint soon after its grant, soon after a change of
  * the leader, and half a TTL after a renewal. Every lease lasts at least one election timeout under a new leader.
  *
+ * A slow disk must not cost a lease. So a lease does not expire while a renewal waits, and a renewal that waits too long
+ * for the log is answered with the time that every leader grants.
+ *
  * Times are milliseconds of a monotonic clock.
  */
 import type { Term } from "@lattice/raft";
@@ -41,9 +44,15 @@ interface LiveLease {
   readonly ttlMs: number;
   expiresAtMs: number;
   isRevoking: boolean;
+  /** Renewals that have arrived and have no answer yet. */
+  holdCount: number;
+  /** Since when renewals have waited for the log to withdraw a checkpoint. */
+  withdrawingSinceMs: number | undefined;
 }
 
 const RETRY_MS = 500;
+/** The part of its TTL that a renewal waits for the log. Clients renew after a third, so they have another one left. */
+const WITHDRAWAL_PART = 1 / 3;
 /** System timers cannot be longer than 24 days. */
 const TIMER_MS_MAX = 86_400_000;
 
@@ -54,6 +63,7 @@ export class Lessor {
   readonly #ended = new Set<() => void>();
   /** The term in which this member leads. Undefined if it does not lead. */
   #term: Term | undefined;
+  #graceMs = 0;
   #revoking = 0;
   #cancelTimer: () => void = () => {};
   #timerAtMs = Infinity;
@@ -72,6 +82,7 @@ export class Lessor {
   promote(term: Term, graceMs: number): void {
     this.demote();
     this.#term = term;
+    this.#graceMs = graceMs;
     const { nowMs, after, checkpoint } = this.#ports;
     this.#checkpointer = new Checkpointer({
       ...{ nowMs, after },
@@ -107,9 +118,20 @@ export class Lessor {
     this.#checkpointer?.applied(checkpoint);
   }
 
+  /** Keeps a lease from expiring until the returned function is called, and for its TTL after that. */
+  hold(id: bigint): () => void {
+    const lease = this.#leases.get(id);
+    if (lease === undefined || !this.#isAlive(lease)) return () => {};
+    lease.holdCount += 1;
+    return () => {
+      lease.holdCount -= 1;
+      if (this.#leases.get(id) === lease) this.#extend(id, lease, this.#ports.nowMs());
+    };
+  }
+
   /**
    * Renews a lease for its full TTL, counted from `fromMs`: the time before leadership was confirmed.
-   * Resolves with the TTL in seconds, once the next leader would grant it as well. Resolves with `gone` if
+   * Resolves with the seconds that the next leader would grant as well. Resolves with `gone` if
    * the lease does not exist or has been revoked, and with `moved` if this member does not lead.
    */
   async renew(id: bigint, fromMs: number): Promise<number | "gone" | "moved"> {
@@ -117,8 +139,10 @@ export class Lessor {
       if (!this.isPrimary) return "moved";
       const lease = this.#leases.get(id);
       if (lease === undefined) return "gone";
-      if (!lease.isRevoking && lease.expiresAtMs > this.#ports.nowMs())
-        return this.#extend(id, lease, fromMs);
+      if (this.#isAlive(lease)) {
+        this.#extend(id, lease, fromMs);
+        return this.#checkpointer!.isSaved(id) ? this.#withdraw(id, lease) : lease.ttlMs / 1000;
+      }
       await new Promise<void>((resolve) => this.#ended.add(resolve));
     }
   }
@@ -131,13 +155,33 @@ export class Lessor {
     return lease && lease.expiresAtMs - this.#ports.nowMs();
   }
 
-  async #extend(id: bigint, lease: LiveLease, fromMs: number): Promise<number> {
+  #isAlive({ isRevoking, holdCount, expiresAtMs }: LiveLease): boolean {
+    return !isRevoking && (holdCount > 0 || expiresAtMs > this.#ports.nowMs());
+  }
+
+  #extend(id: bigint, lease: LiveLease, fromMs: number): void {
     const expiresAtMs = fromMs + lease.ttlMs;
     // The queue still has the old time. `#expire` corrects that.
     if (expiresAtMs > lease.expiresAtMs) lease.expiresAtMs = expiresAtMs;
     this.#planCheckpoint(id, lease, lease.ttlMs / 2);
-    await this.#checkpointer!.withdraw(id);
-    return lease.ttlMs / 1000;
+  }
+
+  /** Resolves with the seconds that every later leader grants: the TTL, or only the grace if the log is too slow. */
+  #withdraw(id: bigint, lease: LiveLease): Promise<number> {
+    const { nowMs, after } = this.#ports;
+    const graceSeconds = Math.floor(Math.min(this.#graceMs, lease.ttlMs) / 1000);
+    lease.withdrawingSinceMs ??= nowMs();
+    const untilMs = lease.withdrawingSinceMs + Math.max(this.#graceMs, lease.ttlMs * WITHDRAWAL_PART);
+    const waitMs = Math.min(Math.max(0, untilMs - nowMs()), TIMER_MS_MAX);
+    return new Promise((resolve, reject) => {
+      // 0 would tell the client that the lease is gone.
+      const cancel = graceSeconds > 0 ? after(waitMs, () => resolve(graceSeconds)) : undefined;
+      const withdrawn = (): void => {
+        lease.withdrawingSinceMs = undefined;
+        resolve(lease.ttlMs / 1000);
+      };
+      void this.#checkpointer!.withdraw(id).then(withdrawn, reject).finally(cancel);
+    });
   }
 
   #inheritedMs({ id, ttlSeconds, remainingSeconds }: LeaseRow, graceMs: number): number {
@@ -148,7 +192,13 @@ export class Lessor {
   }
 
   #add({ id, ttlSeconds, remainingSeconds }: LeaseRow, leftMs: number): void {
-    const lease = { ttlMs: ttlSeconds * 1000, expiresAtMs: this.#ports.nowMs() + leftMs, isRevoking: false };
+    const lease: LiveLease = {
+      ttlMs: ttlSeconds * 1000,
+      expiresAtMs: this.#ports.nowMs() + leftMs,
+      isRevoking: false,
+      holdCount: 0,
+      withdrawingSinceMs: undefined,
+    };
     this.#leases.set(id, lease);
     this.#queue.add(id, lease.expiresAtMs);
     this.#checkpointer!.add(id, { isSaved: remainingSeconds > 0 });
@@ -162,7 +212,7 @@ export class Lessor {
 
   #savableMs(id: bigint): number | undefined {
     const lease = this.#leases.get(id);
-    if (lease === undefined || lease.isRevoking) return undefined;
+    if (lease === undefined || lease.isRevoking || lease.holdCount > 0) return undefined;
     return Math.min(lease.ttlMs, lease.expiresAtMs - this.#ports.nowMs());
   }
 
@@ -186,6 +236,7 @@ export class Lessor {
       const lease = this.#leases.get(id);
       if (lease === undefined || lease.isRevoking) continue;
       if (lease.expiresAtMs > nowMs) this.#queue.add(id, lease.expiresAtMs);
+      else if (lease.holdCount > 0) this.#queue.add(id, nowMs + lease.ttlMs);
       else void this.#revoke(id, lease);
     }
     // At the limit, the next revocation that finishes continues.

@@ -5,7 +5,7 @@
 import { EtcdError } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { NOBODY, PackReader, PackWriter, type MemberId } from "@lattice/raft";
-import type { RaftNode } from "@lattice/raft-node";
+import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import type { Outcome } from "../machine/outcome.ts";
 
 export type LeaderHandler = (request: Uint8Array) => Promise<Uint8Array>;
@@ -13,6 +13,7 @@ export type LeaderHandler = (request: Uint8Array) => Promise<Uint8Array>;
 export interface LeaderCallsOptions {
   readonly self: MemberId;
   readonly node: Pick<RaftNode<Outcome>, "leader" | "network">;
+  readonly clock: MonotonicClock;
   readonly timeoutMs: number;
 }
 
@@ -42,15 +43,19 @@ export class LeaderCalls {
    * effect.
    */
   async call(method: string, request: Uint8Array): Promise<Uint8Array> {
-    const { self, node, timeoutMs } = this.#options;
+    const { self, node, clock, timeoutMs } = this.#options;
     const { leader, network } = node;
     if (leader === NOBODY) throw EtcdError.of("noLeader");
     if (leader === self) return this.#handlers.get(method)!(request);
+    const overdue = new AbortController();
+    const cancel = clock.after(timeoutMs, () => overdue.abort());
     let answer: Uint8Array;
     try {
-      answer = await network.call(leader, method, request, { signal: AbortSignal.timeout(timeoutMs) });
+      answer = await network.call(leader, method, request, { signal: overdue.signal });
     } catch (error) {
       throw callFailure(error);
+    } finally {
+      cancel();
     }
     return decodeAnswer(answer);
   }

@@ -11,7 +11,7 @@ const CHANGE_WAIT_MS = 100;
 
 export interface LeadershipOptions {
   readonly self: MemberId;
-  readonly node: Pick<RaftNode<Outcome>, "readBarrier" | "transfer">;
+  readonly node: Pick<RaftNode<Outcome>, "readBarrier" | "confirmLeader" | "transfer">;
   readonly machine: Pick<EtcdMachine, "membership">;
   readonly clock: MonotonicClock;
 }
@@ -63,10 +63,13 @@ export class Leadership {
   }
 
   /** Resolves if this member was still the leader when this was called. Rejects with an `EtcdError`. */
-  async confirm(): Promise<void> {
-    if (!this.isOwn) throw EtcdError.of("notLeader");
-    await this.#options.node.readBarrier().catch(throwEtcdError);
-    if (!this.isOwn) throw EtcdError.of("notLeader");
+  confirm(): Promise<void> {
+    return this.#confirmBy(() => this.#options.node.readBarrier());
+  }
+
+  /** The same, but if the disk is slow, the state may lack entries that were committed before. */
+  confirmWithoutDisk(): Promise<void> {
+    return this.#confirmBy(() => this.#options.node.confirmLeader());
   }
 
   /** Hands leadership to another voter. Rejects with an `EtcdError`. */
@@ -80,5 +83,11 @@ export class Leadership {
     } catch (error) {
       throw reasonOf(error) === "timeout" ? EtcdError.of("timeoutLeaderTransfer") : etcdErrorOf(error);
     }
+  }
+
+  async #confirmBy(ask: () => Promise<void>): Promise<void> {
+    if (!this.isOwn) throw EtcdError.of("notLeader");
+    await ask().catch(throwEtcdError);
+    if (!this.isOwn) throw EtcdError.of("notLeader");
   }
 }

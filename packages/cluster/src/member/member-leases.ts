@@ -13,16 +13,16 @@ import { encodeLeaseCheckpoints, encodeLeaseExpiry, type LeaseExpiry } from "../
 import { RequestKind } from "../machine/request.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import type { Leadership } from "./leadership.ts";
-import type { RaftMemberPort } from "./raft-member-port.ts";
 
 /** The first cluster version in which all members count leases down. */
 const COUNTDOWN_VERSION = 2;
 
 export interface MemberLeasesOptions {
   readonly machine: Pick<EtcdMachine, "keys" | "versions">;
-  readonly port: Pick<RaftMemberPort, "proposeOwn">;
+  readonly port: { proposeOwn(kind: RequestKind, body: Uint8Array): Promise<unknown> };
   readonly leadership: Leadership;
   readonly leaderCalls: LeaderCalls;
+  /** Must stand still while the process is paused, because it reads no renewals then. */
   readonly clock: MonotonicClock;
   readonly electionTimeoutMs: number;
   readonly requestTimeoutMs: number;
@@ -56,7 +56,8 @@ export class MemberLeases {
       lessor: this.#lessor,
       leaderCalls,
       nowMs: () => clock.nowMs(),
-      confirmLead: () => leadership.confirm(),
+      confirmLead: () => leadership.confirmWithoutDisk(),
+      catchUp: () => leadership.confirm(),
       grantedSeconds: (lease) => machine.keys.lease(lease)?.ttlSeconds,
       leaderChange: () => leadership.nextChange(),
       timeoutMs,
@@ -85,6 +86,7 @@ export class MemberLeases {
   leaderChanged(isNewTerm: boolean): void {
     const { isOwn, hasLeader } = this.#options.leadership;
     this.#countdowns.leaderChanged(hasLeader);
+    this.clock.leaderChanged();
     if (isOwn && (isNewTerm || !this.#leads)) void this.#promote();
     else if (!isOwn) this.#demote();
   }

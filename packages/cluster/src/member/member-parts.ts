@@ -26,6 +26,7 @@ import { MemberList } from "./member-list.ts";
 import { openStoreHost } from "./open-store-host.ts";
 import type { Log } from "./options.ts";
 import { RaftMemberPort } from "./raft-member-port.ts";
+import type { SlowDiskReport } from "./slow-disk-report.ts";
 import { SpaceMonitor } from "./space-monitor.ts";
 
 export interface MemberPartsOptions {
@@ -50,6 +51,7 @@ export interface MemberPartsOptions {
   readonly release: string;
   readonly log: Log;
   readonly counts: MemberCounts;
+  readonly slowDisk: SlowDiskReport;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
 }
@@ -87,7 +89,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
     headerWriter,
     counts: options.counts,
   });
-  const leaderCalls = new LeaderCalls({ self, node, timeoutMs: requestTimeoutMs });
+  const leaderCalls = new LeaderCalls({ self, node, clock, timeoutMs: requestTimeoutMs });
   const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log });
   const appliedWaiters = new AppliedWaiters();
   const gate = new AuthGate({
@@ -110,7 +112,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       timeoutMs: requestTimeoutMs,
       learnersMax: options.learnersMax,
     }),
-    leases: new MemberLeases({ ...shared, electionTimeoutMs, requestTimeoutMs }),
+    leases: new MemberLeases({ ...shared, clock: node.awakeClock, electionTimeoutMs, requestTimeoutMs }),
     stores: openStoreHost({ ...shared, clusterId, members, space, gate }),
     sweeper: new CompactionSweeper({ ...shared, signal }),
     hub: new WatchHub(new KeyHistory(machine), machine.revision),

@@ -28,6 +28,7 @@ import type { ClientEndpoint, ClusterMemberOptions, Log } from "./options.ts";
 import { peerAddressesOf } from "./peer-url.ts";
 import { publishMember } from "./publish-member.ts";
 import { RunningMember, type ClusterMember, type Ended } from "./running-member.ts";
+import { SlowDiskReport } from "./slow-disk-report.ts";
 import type { Timing } from "./timing.ts";
 
 export interface RunMemberOptions {
@@ -42,6 +43,7 @@ interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
+  readonly slowDisk: SlowDiskReport;
   /** Called if the member must end by itself. */
   readonly over: (ended: Ended) => void;
 }
@@ -55,6 +57,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
   const over = Promise.withResolvers<Ended>();
   const counts = new MemberCounts();
+  const slowDisk = new SlowDiskReport(options.dataDirectory, options.log ?? noLog);
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
@@ -62,10 +65,11 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     over: over.resolve,
+    slowDisk,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember({ ...run, counts }, node, peers);
+  const member: LocalMember = createMember({ ...run, counts, slowDisk }, node, peers);
   try {
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
@@ -129,6 +133,8 @@ async function startNode(
             "warn",
             `--lease-reads waits for member ${by.toString(16)}: give it that flag and the same --election-timeout`,
           ),
+        diskChanged: hooks.slowDisk.diskChanged,
+        relieved: hooks.slowDisk.relieved,
         resumed: () => log("info", "is active again"),
         failed: (error) => {
           log("error", error.message);
@@ -144,7 +150,7 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine, counts }: RunMemberOptions & { readonly counts: MemberCounts },
+  { options, seat, machine, counts, slowDisk }: RunMemberOptions & Pick<MemberParts, "counts" | "slowDisk">,
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -153,7 +159,7 @@ function createMember(
   const { memberId: id, clusterId, name, known } = seat;
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log, counts },
+    ...{ dataDirectory, quotaBytes, release, log, counts, slowDisk },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
     jwt: options.jwt && new JwtTokens(options.jwt),

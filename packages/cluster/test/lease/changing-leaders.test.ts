@@ -96,6 +96,7 @@ class World {
         get term() {
           return now().term;
         },
+        confirmWithoutDisk: async () => {},
         confirm: async () => this.catchUp(await Promise.resolve(at)),
       },
       leaderCalls: {

@@ -45,6 +45,7 @@ export class MemberMetrics {
       gauge("etcd_debugging_mvcc_keys_total", "Keys that exist.", keyCount ?? []),
       gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.", watchStreams),
       ...health.metrics(),
+      ...parts.slowDisk.metrics(),
       ...callMetrics(methods),
       ...this.#process.metrics(),
       ...ifPossible(fileMetrics),
