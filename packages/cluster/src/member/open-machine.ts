@@ -14,8 +14,9 @@ import type { ClusterMemberOptions } from "./options.ts";
 export function openMachine(options: ClusterMemberOptions): EtcdMachine {
   return new EtcdMachine({
     directory: join(options.dataDirectory, "state"),
-    openStorage: (path) => openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint" }),
-    createStorage: (path) => createLmdbStorage({ path, tables: STATE_TABLES }),
+    openStorage: (path) =>
+      openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true }),
+    createStorage: (path) => createLmdbStorage({ path, tables: STATE_TABLES, checksums: true }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,

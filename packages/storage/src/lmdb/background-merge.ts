@@ -16,9 +16,12 @@ export interface MergeOptions {
 export interface CreateOptions {
   readonly path: string;
   readonly tables: readonly string[];
+  readonly checksums?: boolean;
 }
 
-export interface CopyOptions extends CreateOptions {
+export interface CopyOptions {
+  readonly path: string;
+  readonly tables: readonly string[];
   /** Must not exist yet. */
   readonly to: string;
 }
