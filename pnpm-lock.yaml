@@ -1079,6 +1079,9 @@ importers:
       '@lattice/check':
         specifier: workspace:*
         version: link:../check
+      '@lattice/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../etcd-proto

@@ -13,6 +13,7 @@ import {
   type Seat,
   type ServerProgram,
 } from "../../../packages/testkit/src/clusters/index.ts";
+import { Calm } from "./calm.ts";
 import { RecordedHistory } from "./history.ts";
 import { HeavyLoad } from "./load/heavy-load.ts";
 import { SmallDisks } from "./small-disks.ts";
@@ -36,6 +37,7 @@ export class ChaosWorld implements AsyncDisposable {
   readonly disks: SmallDisks | undefined;
   readonly history = new RecordedHistory();
   readonly heavyLoad: HeavyLoad;
+  readonly calm = new Calm();
   /** Initial number of members. */
   readonly size: number;
   /** Members that a fault currently affects. */

@@ -93,6 +93,7 @@ function tell({
   writes,
   events,
   leasesExpired,
+  renewals,
   typedOperations,
   outcomes,
   verdict,
@@ -103,7 +104,7 @@ function tell({
   }
   console.log(
     `${operations} operations (${writes} acknowledged writes, ${unknown} without an answer), ` +
-      `${events} events, ${leasesExpired} expired leases, ${typedOperations} operations on a core:kvstore: ${verdict}, ${faults.length} faults`,
+      `${events} events, ${renewals} renewals, ${leasesExpired} expired leases, ${typedOperations} operations on a core:kvstore: ${verdict}, ${faults.length} faults`,
   );
   for (const fault of faults.slice(0, 20)) console.log(`FAULT ${fault}`);
 }

@@ -25,6 +25,7 @@ import type { Fault } from "./faults/fault.ts";
 import type { RecordedOperation } from "./history.ts";
 import { LeaseKeeper } from "./load/lease-keeper.ts";
 import { stayInPlace } from "./load/stay-in-place.ts";
+import { SteadyLease } from "./load/steady-lease.ts";
 import { StoreClient } from "./load/store-client.ts";
 import { TYPED_STORE_FLAGS, TypedStore } from "./load/typed-store.ts";
 import { Watcher } from "./load/watcher.ts";
@@ -54,6 +55,8 @@ export interface ChaosResult {
   readonly writes: number;
   readonly events: number;
   readonly leasesExpired: number;
+  /** Renewals of the leases that must never expire. */
+  readonly renewals: number;
   /** Operations of the `core:kvstore`. */
   readonly typedOperations: number;
   readonly outcomes: ReadonlyMap<string, number>;
@@ -99,6 +102,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
 class Load {
   readonly watchers: Watcher[];
   readonly keepers: LeaseKeeper[];
+  readonly steady: SteadyLease[];
   /** etcd has no store types. */
   readonly typed: TypedStore | undefined;
   readonly #world: ChaosWorld;
@@ -136,6 +140,10 @@ class Load {
       const below = seededNumbers(seed + 1000 + at);
       return new LeaseKeeper({ name: `k${at}`, client: newClient(50 + at), nextAddress, below, signal });
     });
+    this.steady = [
+      new SteadyLease({ world, signal }),
+      ...world.members.map((_, place) => new SteadyLease({ world, place, signal })),
+    ];
     this.watchers = Array.from({ length: WATCHERS }, (_, at) => {
       return new Watcher({
         name: `watcher ${at + 1}`,
@@ -152,7 +160,7 @@ class Load {
     this.#working = [
       ...workloads,
       ...staying,
-      ...this.keepers.map((keeper) => keeper.run()),
+      ...[...this.keepers, ...this.steady].map((keeper) => keeper.run()),
       ...(this.typed === undefined ? [] : [this.typed.run()]),
     ];
     this.#watching = this.watchers.map((watcher) => watcher.run());
@@ -270,7 +278,7 @@ async function check(world: ChaosWorld, load: Load, directory: string): Promise<
       ...(await differingHashes(world.members, revision)),
       ...(await differingMembers(world.members)),
       ...watchers.flatMap((watcher) => watcher.faults),
-      ...load.keepers.flatMap((keeper) => keeper.faults),
+      ...[...load.keepers, ...load.steady].flatMap((keeper) => keeper.faults),
       ...seen.faults,
       ...faults,
       ...found.faults,
@@ -338,6 +346,7 @@ function resultOf(world: ChaosWorld, load: Load, { verdict, faults }: Found): Ch
     writes: operations.filter(({ op, result }) => op.type !== "get" && result !== undefined).length,
     events: Math.max(...load.watchers.map(({ events }) => events.length)),
     leasesExpired: load.keepers.reduce((sum, { expired }) => sum + expired, 0),
+    renewals: load.steady.reduce((sum, { renewals }) => sum + renewals, 0),
     typedOperations: load.typed?.operations.length ?? 0,
     outcomes: outcomeCounts,
   };

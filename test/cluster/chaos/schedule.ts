@@ -53,6 +53,7 @@ function newDraw(below: (bound: number) => number): Draw {
 }
 
 async function runFault(world: ChaosWorld, fault: Fault, draw: Draw): Promise<void> {
+  using _ = fault.sparesLeases === true ? undefined : world.calm.disturb();
   const undo: Undo | undefined = await fault.begin(world, draw);
   if (undo === undefined) return;
   await delay(draw.forMs);

@@ -50,6 +50,9 @@ export class RaftTotals implements Totals<RaftFigures> {
   #historyLines(): string[] {
     const [linearizable, unknown] = [this.count("history linearizable"), this.count("history unknown")];
     if (linearizable + unknown === 0) return [];
-    return [`${linearizable} histories are linearizable, ${unknown} took too long to check`];
+    return [
+      `${linearizable} histories are linearizable, ${unknown} took too long to check`,
+      `${this.count("leases renewed")} leases granted or renewed; ${this.count("leases expired")} expired`,
+    ];
   }
 }

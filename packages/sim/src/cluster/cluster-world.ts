@@ -12,23 +12,26 @@ import {
   NO_MEMBERS,
   type LogIndex,
   type MemberId,
+  type Term,
 } from "@lattice/raft";
 import { MemoryPeers } from "@lattice/raft-net";
 import { reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
 import { Prng } from "../prng.ts";
-import { LEADER, LEADING, type RaftAction, type RaftPlan } from "../raft/action.ts";
+import { FINE_WEATHER, LEADER, LEADING, nameOf, type RaftAction, type RaftPlan } from "../raft/action.ts";
 import { wayOf } from "../raft/raft-network.ts";
+import { waitsOf } from "../raft/sickness.ts";
 import { EventQueue } from "../scheduler.ts";
 import type { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { KeyClients } from "./key-clients.ts";
 import { versionRaisedBy, type KeyAnswer } from "./key-machine.ts";
+import { LeaseClients } from "./lease-clients.ts";
+import { isLeaseRequest } from "./lease-requests.ts";
 import { makeReleaseHistories, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
 import { Server } from "./server.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
-const FINE_WEATHER = { latencyMs: 1, jitterMs: 1, loss: 0, duplication: 0 };
 
 export class ClusterWorld {
   readonly plan: RaftPlan;
@@ -42,6 +45,7 @@ export class ClusterWorld {
   /** The membership according to the last applied entry. */
   #membership = NO_MEMBERS;
   readonly #chance: Prng;
+  readonly #leases: LeaseClients;
   #partitions = 0;
   isOver = false;
 
@@ -65,6 +69,7 @@ export class ClusterWorld {
       diesAtWrite: (server: Server) => this.#diesAtWrite(server),
       applied: (who: MemberId, entry: Committed, answers: readonly KeyAnswer[]) =>
         this.#applied(who, entry, answers),
+      expires: (id: bigint, term: Term) => this.#leases.expires(id, term),
       isTooOld: (server: Server) => this.#restartAs(server, "current"),
     };
     this.servers = ids.map((id, place) => {
@@ -72,6 +77,7 @@ export class ClusterWorld {
       const release = histories[place]!.first;
       return new Server(id, { world, random: random.fork(`server ${id}`), isFirst, release });
     });
+    this.#leases = new LeaseClients({ plan, servers: this.servers, scheduler, trace, random: random.fork("leases") });
     for (const [place, server] of this.servers.entries()) {
       void server.start();
       for (const { atMs, to } of histories[place]!.changes)
@@ -136,7 +142,7 @@ export class ClusterWorld {
   }
 
   perform(action: RaftAction): void {
-    this.trace.count(`action ${action.kind}`);
+    this.trace.count(`action ${nameOf(action)}`);
     this.tell("all", JSON.stringify(action));
     switch (action.kind) {
       case "write":
@@ -154,6 +160,11 @@ export class ClusterWorld {
         break;
       case "pause":
         for (const server of this.#named(action.member)) server.pause(action.forMs);
+        break;
+      case "slow-processor":
+        for (const server of this.#named(action.member)) {
+          for (const ms of waitsOf(action)) this.#later(ms, () => server.pause(action.waitMs));
+        }
         break;
       case "clock-rate":
         for (const server of this.#named(action.member)) server.rate.set(action.rate, this.queue.nowMs);
@@ -271,6 +282,9 @@ export class ClusterWorld {
     if (entry.kind === "membership") this.#membership = entry.membership;
     if (entry.kind !== "requests") return;
     for (const [at, request] of entry.requests.entries()) {
+      const [change] = answers[at]!.leases ?? [];
+      if (change?.kind === "revoked") this.#leases.expired(change.id, entry.id.term);
+      if (isLeaseRequest(request)) continue;
       if (versionRaisedBy(request) === undefined) this.clients.applied(request, answers[at]!);
       else this.#raised();
     }

@@ -2,7 +2,8 @@
  * The state machine of simulated clusters: the key space that ships, on memory storage that keeps only its
  * last checkpoint in a crash.
  */
-import { etcdserverpb, type EtcdError } from "@lattice/etcd-proto";
+import type { LeaseChange } from "@lattice/cluster/leases";
+import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import { dumpTables, KeySpace, MVCC_TABLES, TableRestore, type KeySpaceWriter } from "@lattice/mvcc";
 import { logIndex, NO_INDEX, NO_TERM, PackReader, PackWriter, term, type EntryId } from "@lattice/raft";
 import {
@@ -13,6 +14,7 @@ import {
   type StateView,
 } from "@lattice/raft-node";
 import { MemoryStorage, type Table, type TableReader } from "@lattice/storage";
+import { applyLeaseRequest, isLeaseRequest } from "./lease-requests.ts";
 
 const META_TABLE = "meta";
 const TABLES = [...MVCC_TABLES, META_TABLE];
@@ -26,6 +28,7 @@ export interface KeyAnswer {
   readonly revision: number;
   readonly version: number;
   readonly response: etcdserverpb.TxnResponse | EtcdError;
+  readonly leases?: readonly LeaseChange[];
 }
 
 /** Called after an entry was applied, with the result of each of its requests. */
@@ -93,7 +96,7 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
       const meta = table(META_TABLE);
       return this.keys.write(table, (writer) =>
         committed.map((entry) =>
-          entry.kind === "requests" ? entry.requests.map((bytes) => this.#answer(writer, meta, bytes)) : [],
+          entry.kind === "requests" ? entry.requests.map((bytes) => isLeaseRequest(bytes) ? leaseAnswer(writer, meta, applyLeaseRequest(writer, bytes, entry.id.term)) : this.#answer(writer, meta, bytes)) : [],
         ),
       );
     });
@@ -169,6 +172,12 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
 }
 
 const NO_REQUEST = etcdserverpb.TxnRequest.create();
+
+function leaseAnswer({ revision }: KeySpaceWriter, meta: Table, done: LeaseChange[] | EtcdError): KeyAnswer {
+  const answer = { revision, version: readVersion(meta) };
+  if (done instanceof EtcdError) return { ...answer, response: done };
+  return { ...answer, response: etcdserverpb.TxnResponse.create(), leases: done };
+}
 
 export function versionRaisedBy([kind, version]: Uint8Array): number | undefined {
   return kind === RAISE ? version : undefined;

@@ -31,10 +31,17 @@ export class Process {
   readonly #scheduler: Scheduler;
   readonly #mourners = new Set<() => void>();
   #pausedUntilMs = 0;
+  #awakeSinceMs: number;
   #hasEnded = false;
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler;
+    this.#awakeSinceMs = scheduler.nowMs;
+  }
+
+  /** The start, or the end of the last pause. */
+  get awakeSinceMs(): number {
+    return this.#awakeSinceMs;
   }
 
   get hasEnded(): boolean {
@@ -58,6 +65,7 @@ export class Process {
 
   pause(forMs: number): void {
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#scheduler.nowMs + forMs);
+    this.#awakeSinceMs = this.#pausedUntilMs;
   }
 
   resume(): void {

@@ -2,20 +2,19 @@
  * A simulated server: its disks, and the process that runs on them, if any. The disks outlive the process.
  */
 import { LatticeError } from "@lattice/model";
-import { MemoryRaftStorage, type Membership, type MemberId } from "@lattice/raft";
+import { MemoryRaftStorage, type Membership, type MemberId, type Term } from "@lattice/raft";
 import type { ClusterId, MemoryPeers } from "@lattice/raft-net";
 import { MemorySnapshotFiles, RaftNode, type Committed } from "@lattice/raft-node";
 import type { Prng } from "../prng.ts";
-import type { RaftSettings } from "../raft/action.ts";
+import type { DiskFault, RaftSettings } from "../raft/action.ts";
+import { delayWrite } from "../raft/sickness.ts";
 import type { Scheduler } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { KeyMachine, MachineDisk, type KeyAnswer } from "./key-machine.ts";
 import { SUPPORTED_VERSIONS, VERSION_METHOD, type Release } from "./releases.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
+import { ServerLeases } from "./server-leases.ts";
 
-export type DiskFault = "none" | "slow" | "full" | "failing";
-
-const SLOW_DISK_TIMES = 20;
 /**
  * How many times larger snapshot chunks are than for Raft members alone, because a key space is larger than
  * their state.
@@ -32,6 +31,8 @@ export interface ServerWorld {
   /** Returns whether the process dies during this write. The callee restarts it later. */
   readonly diesAtWrite: (server: Server) => boolean;
   readonly applied: (who: MemberId, entry: Committed, answers: readonly KeyAnswer[]) => void;
+  /** The server has decided that a lease has expired. */
+  readonly expires: (id: bigint, term: Term) => void;
   /** Called when the server has stopped because its release is too old for the cluster. */
   readonly isTooOld: (server: Server) => void;
 }
@@ -40,6 +41,7 @@ export interface RunningServer {
   readonly process: Process;
   readonly machine: KeyMachine;
   readonly node: RaftNode<KeyAnswer>;
+  readonly leases: ServerLeases;
 }
 
 export class Server {
@@ -55,7 +57,9 @@ export class Server {
   #running: RunningServer | undefined;
   #release: Release;
   #hasBeenCurrent = false;
-  fault: DiskFault = "none";
+  fault: DiskFault | "none" = "none";
+  /** When it last became active again after a full disk; Infinity while it waits for space. */
+  fullAtMs = -Infinity;
 
   constructor(
     id: MemberId,
@@ -101,16 +105,19 @@ export class Server {
   /** Resolves when the server is running or has failed to start. */
   async start(): Promise<void> {
     if (this.isUp) return;
-    const { scheduler, settings, peers, first, tell, applied } = this.#world;
+    const { scheduler, settings, peers, first, tell, applied, expires } = this.#world;
     const process = new Process(scheduler);
     this.#process = process;
     this.#hasBeenCurrent ||= this.#release === "current";
     const lacks = this.#release === "earlier" ? VERSION_METHOD : undefined;
     const clock = new ServerClock({ scheduler, process, rate: this.rate, label: `timer ${this.id}` });
+    let leases: ServerLeases | undefined;
+    this.fullAtMs = -Infinity;
     try {
-      const machine = new KeyMachine(this.#machineDisk, SUPPORTED_VERSIONS[this.#release], (entry, answers) =>
-        applied(this.id, entry, answers),
-      );
+      const machine = new KeyMachine(this.#machineDisk, SUPPORTED_VERSIONS[this.#release], (entry, answers) => {
+        applied(this.id, entry, answers);
+        leases?.applied(answers);
+      });
       const node = await RaftNode.start<KeyAnswer>({
         id: this.id,
         machine,
@@ -134,14 +141,28 @@ export class Server {
         events: {
           failed: (error) => this.#failed(process, error),
           removed: (why) => tell(this.id, why),
-          leaderChanged: (leader, term) => tell(this.id, `follows ${leader} in term ${term}`),
-          stateReplaced: ({ index }) =>
-            tell(this.id, `installs a snapshot at index ${index} from the leader`),
-          paused: ({ message }) => tell(this.id, `pauses: ${message}`),
-          resumed: () => tell(this.id, "resumes"),
+          leaderChanged: (leader, term) => {
+            tell(this.id, `follows ${leader} in term ${term}`);
+            leases?.leaderChanged(leader, term);
+          },
+          stateReplaced: ({ index }) => {
+            tell(this.id, `installs a snapshot at index ${index} from the leader`);
+            leases?.replaced();
+          },
+          paused: ({ message }) => {
+            tell(this.id, `pauses: ${message}`);
+            this.fullAtMs = Infinity;
+          },
+          resumed: () => {
+            tell(this.id, "resumes");
+            this.fullAtMs = scheduler.nowMs;
+          },
+          relieved: (by) => tell(this.id, `hands over to ${by} because of its disk`),
         },
       });
-      if (!process.hasEnded) this.#running = { process, machine, node };
+      if (process.hasEnded) return;
+      leases = new ServerLeases({ node, machine, clock, expires });
+      this.#running = { process, machine, node, leases };
     } catch (error) {
       this.#failed(process, LatticeError.from(error));
     }
@@ -193,9 +214,10 @@ export class Server {
   #write(): Promise<void> {
     const { scheduler, settings } = this.#world;
     const process = this.#process;
-    const ms = settings.diskMs * (this.fault === "slow" ? SLOW_DISK_TIMES : 1);
+    const after = (ms: number, run: () => void): void => void scheduler.after(ms, `disk ${this.id}`, run);
+    const write = { after, fault: () => this.fault, ms: settings.diskMs, settings, random: this.#random };
     return new Promise((resolve, reject) => {
-      scheduler.after(ms, `disk ${this.id}`, () => {
+      delayWrite(write, () => {
         if (process === undefined || process.hasEnded || this.#world.diesAtWrite(this)) return;
         if (this.fault === "full") reject(new LatticeError("disk-full", "the simulated disk is full"));
         else if (this.fault === "failing") reject(new LatticeError("internal", "the simulated disk fails"));

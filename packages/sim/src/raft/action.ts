@@ -8,6 +8,9 @@ export const LEADER = -1;
 /** Instead of a member's number: all members that consider themselves the leader. */
 export const LEADING = -2;
 
+/** A write takes 20 times as long if `slow`, up to four election timeouts if `crawling`, and never ends while `stalled`. */
+export type DiskFault = "slow" | "crawling" | "stalled" | "full" | "failing";
+
 export type RaftAction = { readonly atMs: number } & (
   | { readonly kind: "write"; readonly member: number; readonly count: number; readonly bytes: number }
   | { readonly kind: "read"; readonly member: number }
@@ -18,11 +21,19 @@ export type RaftAction = { readonly atMs: number } & (
       readonly connectionsBreak: boolean;
     }
   | { readonly kind: "pause"; readonly member: number; readonly forMs: number }
+  /** The process gets a processor for `runMs`, and then waits for `waitMs`, again and again. */
+  | {
+      readonly kind: "slow-processor";
+      readonly member: number;
+      readonly runMs: number;
+      readonly waitMs: number;
+      readonly forMs: number;
+    }
   | { readonly kind: "clock-rate"; readonly member: number; readonly rate: number }
   | {
       readonly kind: "disk";
       readonly member: number;
-      readonly fault: "slow" | "full" | "failing";
+      readonly fault: DiskFault;
       readonly forMs: number;
     }
   | { readonly kind: "rot"; readonly member: number; readonly forMs: number }
@@ -58,7 +69,15 @@ export type RaftAction = { readonly atMs: number } & (
   | { readonly kind: "campaign"; readonly member: number }
 );
 
+export function nameOf(action: RaftAction): string {
+  return action.kind === "disk" ? `${action.fault}-disk` : action.kind;
+}
+
 export type Draft = RaftAction extends infer A ? (A extends RaftAction ? Omit<A, "atMs"> : never) : never;
+
+export function changesWhoHearsWhom({ kind }: Draft): boolean {
+  return ["partition", "isolate", "estrange", "weather", "change"].includes(kind);
+}
 
 export interface Change {
   readonly kind: "add-voter" | "add-learner" | "remove";
@@ -72,6 +91,8 @@ export interface Weather {
   readonly loss: number;
   readonly duplication: number;
 }
+
+export const FINE_WEATHER: Weather = { latencyMs: 1, jitterMs: 1, loss: 0, duplication: 0 };
 
 export interface RaftPlan {
   readonly seed: string;

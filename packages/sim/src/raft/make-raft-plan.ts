@@ -3,6 +3,8 @@
  */
 import { Prng } from "../prng.ts";
 import {
+  changesWhoHearsWhom,
+  FINE_WEATHER,
   LEADER,
   LEADING,
   type Change,
@@ -16,6 +18,8 @@ import { anyScene } from "./scenes.ts";
 
 const VOTER_COUNTS = [1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7];
 const SPARE_COUNT = 2;
+/** The part of the plans with a perfect network and the same members throughout, in which more must keep working. */
+const SICK_PART = 0.2;
 
 export function makeRaftPlan(seed: string): RaftPlan {
   const random = new Prng(BigInt(`0x${seed}`)).fork("raft plan");
@@ -29,7 +33,8 @@ export function makeRaftPlan(seed: string): RaftPlan {
   const faultEveryMs = random.spread(150, 1500);
   const changeEveryMs = random.chance(0.5) ? random.spread(600, 4000) : Infinity;
   const clientEveryMs = random.spread(20, 200);
-  const weather = weatherOf(random);
+  const isOnlySick = random.chance(SICK_PART);
+  const weather = isOnlySick ? FINE_WEATHER : weatherOf(random);
   const stage = {
     random,
     settings,
@@ -38,6 +43,7 @@ export function makeRaftPlan(seed: string): RaftPlan {
     change: () => drafts.change(),
   };
   every(faultEveryMs, (atMs) => add(atMs, drafts.fault()));
+  every(random.spread(1000, 8000), (atMs) => add(atMs, drafts.sickness()));
   every(changeEveryMs, (atMs) => add(atMs, drafts.change()));
   every(clientEveryMs, (atMs) => add(atMs, drafts.client()));
   every(random.spread(800, 6000), (atMs) => add(atMs, { kind: "transfer", to: random.below(memberCount) }));
@@ -49,6 +55,7 @@ export function makeRaftPlan(seed: string): RaftPlan {
     for (let atMs = firstMs; atMs < untilMs; atMs += random.spread(ms / 3, ms * 2)) happens(atMs);
   }
   function add(atMs: number, draft: Draft): void {
+    if (isOnlySick && changesWhoHearsWhom(draft)) return;
     actions.push({ ...draft, atMs: Math.round(atMs * 10) / 10 });
   }
   actions.sort((a, b) => a.atMs - b.atMs);
@@ -147,6 +154,17 @@ class Drafts {
       default:
         return this.#partition(forMs);
     }
+  }
+
+  /** A member that is neither healthy nor dead. It lasts long, so that several members are often sick at once. */
+  sickness(): Draft {
+    const random = this.#random;
+    const member = random.chance(0.5) ? LEADER : this.#anyMember();
+    const { electionTimeoutMs } = this.#size.settings;
+    const forMs = electionTimeoutMs * random.spread(1, 25);
+    if (random.chance(0.75)) return { kind: "disk", member, fault: random.pick(["crawling", "stalled"]), forMs };
+    const waitMs = electionTimeoutMs * random.spread(0.05, 1.2);
+    return { kind: "slow-processor", member, runMs: waitMs * random.spread(0.05, 0.5), waitMs, forMs };
   }
 
   change(): Draft {

@@ -18,6 +18,7 @@ import {
   type Term,
 } from "@lattice/raft";
 import type { Prng } from "../prng.ts";
+import type { DiskFault } from "./action.ts";
 import { INITIAL_STATE, type MachineState } from "./machine-state.ts";
 import type { DiskLog } from "./disk-log.ts";
 
@@ -45,7 +46,7 @@ export class RaftDisk {
   readonly entries: Entry[] = [];
   /** The durable state of the state machine, apart from snapshots. */
   state: MachineState = INITIAL_STATE;
-  fault: "none" | "slow" | "full" | "failing" = "none";
+  fault: DiskFault | "none" = "none";
   /** The log as bytes, if the plan uses the real log format. */
   readonly #log: DiskLog | undefined;
   readonly #snapshots = new Map<number, Uint8Array>();

@@ -12,7 +12,7 @@ import {
 } from "@lattice/raft";
 import { Prng } from "../prng.ts";
 import type { Trace } from "../trace.ts";
-import { LEADER, LEADING, type RaftAction, type RaftPlan } from "./action.ts";
+import { FINE_WEATHER, LEADER, LEADING, nameOf, type RaftAction, type RaftPlan } from "./action.ts";
 import { Clients } from "./clients.ts";
 import { RaftEventQueue } from "./event-queue.ts";
 import { Invariants } from "./invariants.ts";
@@ -20,6 +20,7 @@ import { mix } from "./machine-state.ts";
 import { RaftDisk } from "./raft-disk.ts";
 import { RaftNetwork, wayOf } from "./raft-network.ts";
 import { RealLog } from "./real-log.ts";
+import { waitsOf } from "./sickness.ts";
 import { SimMember } from "./sim-member.ts";
 
 export class RaftWorld {
@@ -95,7 +96,7 @@ export class RaftWorld {
   }
 
   perform(action: RaftAction): void {
-    this.trace.count(`action ${action.kind}`);
+    this.trace.count(`action ${nameOf(action)}`);
     this.#tell("all", () => JSON.stringify(action));
     switch (action.kind) {
       case "write":
@@ -109,9 +110,11 @@ export class RaftWorld {
         for (const member of this.#named(action.member)) this.#crash(member, action);
         return;
       case "pause":
+        for (const member of this.#named(action.member)) this.#pause(member, action.forMs);
+        return;
+      case "slow-processor":
         for (const member of this.#named(action.member)) {
-          member.pause();
-          this.queue.after(action.forMs, () => member.resume());
+          for (const ms of waitsOf(action)) this.queue.after(ms, () => this.#pause(member, action.waitMs));
         }
         return;
       case "clock-rate":
@@ -160,7 +163,7 @@ export class RaftWorld {
   repair(): void {
     this.isOver = true;
     this.network.cut(new Set());
-    this.network.weather = { latencyMs: 1, jitterMs: 1, loss: 0, duplication: 0 };
+    this.network.weather = FINE_WEATHER;
     for (const member of this.members) {
       member.disk.fault = "none";
       member.setClockRate(1);
@@ -250,6 +253,12 @@ export class RaftWorld {
     if (!member.crash()) return;
     if (connectionsBreak) for (const other of this.members) other.input((raft) => raft.peerLost(member.id));
     this.queue.after(forMs, () => this.#start(member));
+  }
+
+  #pause(member: SimMember, forMs: number): void {
+    if (this.isOver) return;
+    member.pause();
+    this.queue.after(forMs, () => member.resume());
   }
 
   #start(member: SimMember): void {

@@ -32,6 +32,7 @@ import {
 } from "./machine-state.ts";
 import type { DiskWrite, RaftDisk } from "./raft-disk.ts";
 import type { RaftNetwork } from "./raft-network.ts";
+import { delayWrite } from "./sickness.ts";
 
 export interface Surroundings {
   readonly settings: RaftSettings;
@@ -265,10 +266,13 @@ export class SimMember {
     this.#writes = [];
     this.disk.begin(this.#inFlight.map(({ write }) => write));
     const life = this.#life;
-    const slowness = this.disk.fault === "slow" ? 20 : 1;
-    queue.after(settings.diskMs * slowness * this.#random.unit() * 2, () => {
-      if (life === this.#life && this.isUp) this.#endWrite();
-    });
+    const after = (ms: number, run: () => void): void =>
+      queue.after(ms, () => {
+        if (life === this.#life && this.isUp) run();
+      });
+    const random = this.#random;
+    const ms = settings.diskMs * random.unit() * 2;
+    delayWrite({ after, fault: () => this.disk.fault, ms, settings, random }, () => this.#endWrite());
   }
 
   #endWrite(): void {

@@ -3,12 +3,16 @@ import { bridge, clientsAway, isolate, oneWay, reset } from "./connections.ts";
 import { fullDisk } from "./disks.ts";
 import type { Fault } from "./fault.ts";
 import { kill, killAll, pause, stop } from "./processes.ts";
+import { slowDisk, slowProcessor, stalledDisk } from "./sickness.ts";
 
 export const allFaults: readonly Fault[] = [
   kill,
   killAll,
   stop,
   pause,
+  slowDisk,
+  stalledDisk,
+  slowProcessor,
   isolate,
   oneWay,
   bridge,

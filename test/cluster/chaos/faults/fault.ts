@@ -4,6 +4,8 @@ export interface Fault {
   readonly name: string;
   /** Relative frequency. */
   readonly weight: number;
+  /** Set if every member must go on renewing leases during this fault. */
+  readonly sparesLeases?: boolean;
   /** Logs the fault and returns how to undo it. Undefined if it is not possible now. */
   begin(world: ChaosWorld, draw: Draw): Promise<Undo | undefined>;
 }
