@@ -65,7 +65,7 @@ export class MemberState {
   /** The snapshot for followers that need one. */
   offered: SnapshotMeta | undefined;
   writes = new PendingWrites();
-  /** The last write that took half an election timeout or more, and until when it counts. */
+  /** The longest of the recent writes that took half an election timeout or more, and until when it counts. */
   slowWrite = { tookMs: 0, untilMs: -Infinity };
 
   messages: Message[] = [];
@@ -115,7 +115,7 @@ export class MemberState {
     return this.nowMs - this.writes.sinceMs >= this.options.electionTimeoutMs / 2;
   }
 
-  /** How long a write takes, as far as the pending ones and the last slow one show. */
+  /** How long a write takes, as far as the pending ones and recent slow ones show. */
   get writeMs(): number {
     const { nowMs, writes, slowWrite } = this;
     return Math.max(nowMs - writes.sinceMs, nowMs < slowWrite.untilMs ? slowWrite.tookMs : 0);
@@ -134,7 +134,8 @@ export class MemberState {
     if (this.isDiskStalled) {
       const tookMs = nowMs - writes.sinceMs;
       const forMs = Math.min(tookMs, SLOW_WRITE_REMEMBERED_MAX * options.electionTimeoutMs);
-      this.slowWrite = { tookMs, untilMs: nowMs + forMs + options.electionTimeoutMs };
+      const untilMs = Math.max(this.slowWrite.untilMs, nowMs + forMs + options.electionTimeoutMs);
+      this.slowWrite = { tookMs: this.writeMs, untilMs };
     }
     const { stable, hardState } = writes.finish(writeId);
     this.log.markStable(stable);

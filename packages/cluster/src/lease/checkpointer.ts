@@ -28,6 +28,8 @@ interface Plan {
   queuedAtMs: number;
   /** Identifies the latest checkpoint that may be in the log; 0 if there is none. */
   serial: number;
+  /** Renewals share it, so that they do not flood a slow log. */
+  withdrawal?: { readonly serial: number; readonly done: Promise<unknown> } | undefined;
 }
 
 export class Checkpointer {
@@ -74,7 +76,14 @@ export class Checkpointer {
     const plan = this.#plans.get(id);
     if (plan === undefined || plan.serial === 0) return;
     const { serial } = plan;
-    await this.#ports.propose([{ id, remainingSeconds: 0 }]);
+    if (plan.withdrawal?.serial !== serial)
+      plan.withdrawal = { serial, done: this.#ports.propose([{ id, remainingSeconds: 0 }]) };
+    const { withdrawal } = plan;
+    try {
+      await withdrawal.done;
+    } finally {
+      if (plan.withdrawal === withdrawal) plan.withdrawal = undefined;
+    }
     if (plan.serial === serial) plan.serial = 0;
   }
 

@@ -12,6 +12,8 @@ class World {
   readonly checkpoints: LeaseCheckpoint[][] = [];
   isReachable = true;
   checkpointsFail = false;
+  /** Checkpoints are committed once it resolves. */
+  disk: Promise<void> | undefined;
   checkpointed = (): void => {};
   #timers: { atMs: number; callback: () => void }[] = [];
   readonly lessor = new Lessor({
@@ -34,6 +36,7 @@ class World {
       if (this.checkpointsFail) throw new Error("no leader");
       this.checkpoints.push([...checkpoints]);
       this.checkpointed();
+      if (this.disk !== undefined) await this.disk;
       for (const { id, remainingSeconds } of checkpoints) {
         const row = this.rows.get(id);
         if (row !== undefined) this.rows.set(id, { ...row, remainingSeconds });
@@ -78,6 +81,50 @@ test("a lease expires after its TTL and not before, and a renewal grants the ful
   await world.pass(9_000);
   expect(world.goneIds).toEqual([2n, 1n]);
   expect(await world.lessor.renew(1n, world.nowMs)).toBe("gone");
+});
+
+test("a lease does not expire while a renewal waits, and has its full TTL afterwards", async () => {
+  const world = new World();
+  world.lessor.promote(term(1), 0);
+  world.grant(1n, 10);
+  await world.pass(9_000);
+  const release = world.lessor.hold(1n);
+  await world.pass(25_000);
+  release();
+  await world.pass(9_999);
+  expect(world.goneIds).toEqual([]);
+  await world.pass(1);
+  expect(world.goneIds).toEqual([1n]);
+});
+
+test("a renewal that comes too late does not hold a lease", async () => {
+  const world = new World();
+  world.lessor.promote(term(1), 0);
+  world.grant(1n, 10);
+  world.nowMs += 10_001;
+  world.lessor.hold(1n);
+  await world.pass(0);
+  expect(world.goneIds).toEqual([1n]);
+});
+
+test("while the log cannot withdraw a checkpoint, renewals get the time that every leader grants", async () => {
+  const world = new World();
+  const disk = Promise.withResolvers<void>();
+  world.disk = disk.promise;
+  world.rows.set(1n, { id: 1n, ttlSeconds: 9, remainingSeconds: 5 });
+  world.lessor.promote(term(1), 1_000);
+  const answers: unknown[] = [];
+  const renew = () => void world.lessor.renew(1n, world.nowMs).then((answer) => answers.push(answer));
+  renew();
+  await world.pass(2_999);
+  expect(answers).toEqual([]);
+  await world.pass(1);
+  renew();
+  await world.pass(0);
+  expect(answers).toEqual([1, 1]);
+  expect(world.checkpoints).toEqual([[{ id: 1n, remainingSeconds: 0 }]]);
+  disk.resolve();
+  expect(await world.lessor.renew(1n, world.nowMs)).toBe(9);
 });
 
 test("a renewal counts from the time of its request", async () => {

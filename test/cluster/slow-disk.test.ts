@@ -1,0 +1,102 @@
+/** Real members, whose system calls strace holds up or records. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { calls, EtcdClient, lattice, TestCluster, type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
+import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES } from "./chaos/delay-disk.ts";
+
+const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
+const PATIENCE = { timeout: 100_000, interval: 200 };
+const CALL = { deadlineMs: 60_000 };
+
+describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
+  let directory: string;
+  let cluster: TestCluster;
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), "lattice-slow-disk-"));
+    cluster = await TestCluster.start({ program: lattice(LATTICE), size: 3, directory });
+  }, 120_000);
+
+  afterAll(async () => {
+    await cluster.end();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  it("stalls: the leader says so and hands over, and every member goes on renewing leases", async () => {
+    const sick = await cluster.leader();
+    const healthy = cluster.members.find((member) => member !== sick)!;
+    using client = new EtcdClient(healthy.address);
+    const { id } = await client.call(calls.leaseGrant, { ttl: 600n }, CALL);
+    const renewEverywhere = () => Promise.all(cluster.members.map((member) => renew(member, id)));
+    // After fast writes, a stall is the greatest surprise.
+    for (let left = 50; left > 0; left--) await put(healthy, 1);
+
+    const restore = await delayDisk(sick.pid, { calls: `${WRITES},${SYNCS}`, ms: FOREVER_MS });
+    try {
+      const leaderAfterPut = () => put(healthy, 1).then(async () => (await cluster.leader()).name);
+      await expect.poll(leaderAfterPut, PATIENCE).not.toBe(sick.name);
+      await expect.poll(renewEverywhere, PATIENCE).toEqual([600n, 600n, 600n]);
+      await expect.poll(() => sick.output, PATIENCE).toContain("slow disk: writes to the log take more than 1000 ms");
+      const metrics = await (await fetch(`http://${sick.address}/metrics`)).text();
+      expect(metrics).toContain('lattice_disk_slow{part="log"} 1');
+    } finally {
+      await restore();
+    }
+    await cluster.untilServing(sick);
+    await expect.poll(renewEverywhere, PATIENCE).toEqual([600n, 600n, 600n]);
+  });
+
+  it("is never synced by the main thread, not even for a snapshot from the leader or a defragmentation", async () => {
+    const leader = await cluster.leader();
+    const behind = cluster.members.find((member) => member !== leader)!;
+    await behind.end("SIGKILL");
+    // More than the log keeps for followers.
+    for (let left = 20; left > 0; left--) await expect.poll(() => put(leader, 1 << 20), PATIENCE).toBe(true);
+    for (const member of cluster.members) member.pause();
+    behind.start();
+    using client = new EtcdClient(behind.address);
+    await expect.poll(() => client.call(calls.status, {}, CALL), PATIENCE).toBeDefined();
+
+    const record = join(directory, "syncs");
+    const strace = spawn("strace", ["-f", "-o", record, "-e", `trace=${SYNCS}`, "-p", `${behind.pid}`]);
+    const closed = once(strace, "close");
+    try {
+      await once(strace.stderr, "data");
+      for (const member of cluster.members) member.resume();
+      await cluster.untilServing(behind);
+      await expect.poll(() => put(behind, 1), PATIENCE).toBe(true);
+      const { header } = await client.call(calls.range, { key: Buffer.from("none") }, CALL);
+      await client.call(calls.compact, { revision: header!.revision, physical: true }, CALL);
+      await client.call(calls.defragment, {}, CALL);
+    } finally {
+      strace.kill();
+      await closed;
+    }
+    expect(behind.output).toContain("its state came from the leader");
+    const syncs = readFileSync(record, "utf8").split("\n").filter((line) => line.includes("sync("));
+    expect(syncs).not.toEqual([]);
+    expect(syncs.filter((line) => Number.parseInt(line, 10) === behind.pid)).toEqual([]);
+  });
+});
+
+/** Resolves with whether it succeeded. */
+async function put({ address }: MemberProcess, bytes: number): Promise<boolean> {
+  using client = new EtcdClient(address);
+  const request = { key: Buffer.from("key"), value: Buffer.alloc(bytes) };
+  return await client.call(calls.put, request, CALL).then(() => true, () => false);
+}
+
+async function renew({ address }: MemberProcess, id: bigint): Promise<bigint | undefined> {
+  using client = new EtcdClient(address);
+  const stream = client.keepAlive(CALL);
+  stream.send({ id });
+  try {
+    return (await stream.next())?.ttl;
+  } finally {
+    stream.cancel();
+  }
+}
