@@ -5,7 +5,7 @@
  * If a client waits at the follower, the append is sent at once. Raft tolerates late and lost messages, so
  * the delay affects only latency.
  */
-import { type Append, type MemberId, type Message } from "@lattice/raft";
+import type { Append, MemberId } from "@lattice/raft";
 import { COMMIT_NEWS_MS } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
 
@@ -21,8 +21,7 @@ export class CommitNews {
   }
 
   /** Returns whether the message is delayed. It replaces an earlier one. */
-  keeps(message: Message): message is Append {
-    if (message.type !== "append") return false;
+  keeps(message: Append): boolean {
     const isNews = message.entries.length === 0;
     if (isNews) this.#held.set(message.to, message);
     else this.#held.delete(message.to);

@@ -13,6 +13,7 @@ import type { PeerNetwork } from "@lattice/raft-net";
 import { CommitNews } from "./commit-news.ts";
 import { HELD_REPLIES_MAX } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
+import { isSpare, SpareAppends } from "./spare-appends.ts";
 import { WriteQueue, type WriteSteps, type WrittenLog } from "./write-queue.ts";
 
 export interface DriverPorts {
@@ -43,6 +44,7 @@ export class Driver {
   readonly #log: WrittenLog;
   readonly #tickMs: number;
   readonly #news: CommitNews;
+  readonly #appends: SpareAppends;
   /** Messages that wait for a write to disk. */
   #held: HeldMessages[] = [];
   /** Committed entries that let a write go first. The next turn applies them. */
@@ -58,10 +60,15 @@ export class Driver {
     this.#ports = options.ports;
     this.#tickMs = options.tickMs;
     const { clock, network } = options.ports;
+    this.#appends = new SpareAppends({
+      clock,
+      isSpare: (member) => isSpare(this.raft, member),
+      send: (message) => network.send(message),
+    });
     this.#news = new CommitNews({
       clock,
       send: (messages) => {
-        for (const message of messages) network.send(message);
+        for (const message of messages) this.#appends.send(message);
         network.flush();
       },
     });
@@ -99,8 +106,9 @@ export class Driver {
     this.wake();
   }
 
-  /** Sends a member the commit index now, because a client waits there. */
+  /** Sends a member its entries and the commit index now, because a client waits there. */
   hurry(member: MemberId): void {
+    this.#appends.hurry(member);
     this.#news.hurry(member);
   }
 
@@ -191,9 +199,10 @@ export class Driver {
 
   #send(message: Message): void {
     if (message.type === "snapshot") this.#ports.sendChunk(message);
-    else if (!this.#news.keeps(message)) this.#ports.network.send(message);
+    else if (message.type !== "append") this.#ports.network.send(message);
+    else if (!this.#news.keeps(message)) this.#appends.send(message);
     // The reader must apply the entries up to the read index.
-    if (message.type === "read-reply") this.#news.hurry(message.to);
+    if (message.type === "read-reply") this.hurry(message.to);
   }
 
   #fail(error: unknown): void {
@@ -207,6 +216,7 @@ export class Driver {
     this.#cancelTick();
     this.#cancelTurn?.();
     this.#news.end();
+    this.#appends.end();
     this.#held = [];
   }
 }

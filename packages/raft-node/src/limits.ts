@@ -25,6 +25,10 @@ export const TAIL_BYTES = 8 << 20;
 
 /** How much later a follower without waiting clients learns the commit index. */
 export const COMMIT_NEWS_MS = 2;
+/** A follower that is not needed for a majority gets new entries at most this often. */
+export const SPARE_BATCH_MS = 5;
+/** It gets them at once for this long after a client has waited there. */
+export const WANTED_MS = 100;
 
 /** A piece of the state in a snapshot. */
 export const PIECE_BYTES_MAX = 64 << 20;

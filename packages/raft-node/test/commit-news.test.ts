@@ -1,4 +1,4 @@
-import { logIndex, memberId, term, type Append, type Entry, type Message } from "@lattice/raft";
+import { logIndex, memberId, term, type Append, type Entry } from "@lattice/raft";
 import { FakeClock } from "@lattice/testkit";
 import { beforeEach, expect, it } from "vitest";
 import { CommitNews } from "../src/commit-news.ts";
@@ -47,11 +47,6 @@ it("a member with waiting requests is told at once", () => {
   news.hurry(B);
   expect(sent).toEqual(["2:1"]);
   expect(clock.timerCount).toBe(0);
-});
-
-it("other messages are not delayed", () => {
-  const heartbeat = { type: "heartbeat", to: A } as unknown as Message;
-  expect(news.keeps(heartbeat)).toBe(false);
 });
 
 it("nothing is sent after the end", () => {

@@ -15,7 +15,11 @@ it("the awake clock counts only the start of a pause", () => {
 it("a slow disk is reported once, before its write ends, and again when it has been fast for a while", async () => {
   let nowMs = 0;
   const changes: [atMs: number, isSlow: boolean][] = [];
-  const watch = new DiskWatch({ nowMs: () => nowMs, slowMs: 10, changed: (isSlow) => changes.push([nowMs, isSlow]) });
+  const watch = new DiskWatch({
+    nowMs: () => nowMs,
+    slowMs: 10,
+    changed: (isSlow) => changes.push([nowMs, isSlow]),
+  });
   for (const ms of [9, 40, 1, 40, 9, 9, 9, 9, 9, 9, 9]) {
     const { promise, resolve } = Promise.withResolvers<void>();
     const write = watch.watch(promise);
