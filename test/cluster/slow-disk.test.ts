@@ -1,11 +1,17 @@
 /** Real members, whose system calls strace holds up or records. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { calls, EtcdClient, lattice, TestCluster, type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
+import {
+  calls,
+  EtcdClient,
+  lattice,
+  TestCluster,
+  type MemberProcess,
+} from "../../packages/testkit/src/clusters/index.ts";
 import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES } from "./chaos/delay-disk.ts";
 
 const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
@@ -40,7 +46,9 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
       const leaderAfterPut = () => put(healthy, 1).then(async () => (await cluster.leader()).name);
       await expect.poll(leaderAfterPut, PATIENCE).not.toBe(sick.name);
       await expect.poll(renewEverywhere, PATIENCE).toEqual([600n, 600n, 600n]);
-      await expect.poll(() => sick.output, PATIENCE).toContain("slow disk: writes to the log take more than 1000 ms");
+      await expect
+        .poll(() => sick.output, PATIENCE)
+        .toContain("slow disk: writes to the log take more than 1000 ms");
       const metrics = await (await fetch(`http://${sick.address}/metrics`)).text();
       expect(metrics).toContain('lattice_disk_slow{part="log"} 1');
     } finally {
@@ -76,8 +84,10 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
       strace.kill();
       await closed;
     }
-    expect(behind.output).toContain("its state came from the leader");
-    const syncs = readFileSync(record, "utf8").split("\n").filter((line) => line.includes("sync("));
+    expect(existsSync(join(behind.dataDirectory, "state/1")), "the first state is still there").toBe(false);
+    const syncs = readFileSync(record, "utf8")
+      .split("\n")
+      .filter((line) => line.includes("sync("));
     expect(syncs).not.toEqual([]);
     expect(syncs.filter((line) => Number.parseInt(line, 10) === behind.pid)).toEqual([]);
   });
@@ -87,7 +97,10 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
 async function put({ address }: MemberProcess, bytes: number): Promise<boolean> {
   using client = new EtcdClient(address);
   const request = { key: Buffer.from("key"), value: Buffer.alloc(bytes) };
-  return await client.call(calls.put, request, CALL).then(() => true, () => false);
+  return await client.call(calls.put, request, CALL).then(
+    () => true,
+    () => false,
+  );
 }
 
 async function renew({ address }: MemberProcess, id: bigint): Promise<bigint | undefined> {

@@ -31,7 +31,11 @@ class Ward {
   readonly others: SimMember[];
 
   constructor(seed: number, voterCount = 3) {
-    this.world = new RaftWorld({ plan: planOf(seed, voterCount), trace: new Trace({ keepsTimeline: false }), keepsHistory: false });
+    this.world = new RaftWorld({
+      plan: planOf(seed, voterCount),
+      trace: new Trace({ keepsTimeline: false }),
+      keepsHistory: false,
+    });
     this.pass(6);
     this.first = this.world.leader!;
     this.others = this.world.members.filter((member) => member !== this.first);
@@ -64,15 +68,18 @@ class Ward {
 const idsOf = (members: readonly SimMember[]): number[] => members.map(({ id }) => id);
 
 describe.each(SEEDS)("with seed %i", (seed) => {
-  it.each(["stalled", "crawling"] as const)("a leader whose disk is %s hands over, and stays a follower", (fault) => {
-    const ward = new Ward(seed);
-    ward.infect([ward.first], fault);
-    ward.pass(4);
-    const next = ward.world.leader!;
-    expect(next.id).not.toBe(ward.first.id);
-    ward.world.perform({ kind: "transfer", to: ward.first.id - 1, atMs: 0 });
-    expect(idsOf(ward.pass(20))).toEqual([next.id]);
-  });
+  it.each(["stalled", "crawling"] as const)(
+    "a leader whose disk is %s hands over, and stays a follower",
+    (fault) => {
+      const ward = new Ward(seed);
+      ward.infect([ward.first], fault);
+      ward.pass(4);
+      const next = ward.world.leader!;
+      expect(next.id).not.toBe(ward.first.id);
+      ward.world.perform({ kind: "transfer", to: ward.first.id - 1, atMs: 0 });
+      expect(idsOf(ward.pass(20))).toEqual([next.id]);
+    },
+  );
 
   it.each([
     { slow: "a follower", voters: 3, places: [1] },
@@ -82,7 +89,10 @@ describe.each(SEEDS)("with seed %i", (seed) => {
     { slow: "the only member", voters: 1, places: [0] },
   ])("the leader stays and commits with slow disks at $slow", ({ voters, places }) => {
     const ward = new Ward(seed, voters);
-    ward.infect(places.map((place) => [ward.first, ...ward.others][place]!), "crawling");
+    ward.infect(
+      places.map((place) => [ward.first, ...ward.others][place]!),
+      "crawling",
+    );
     expect(idsOf(ward.pass(30))).toEqual([ward.first.id]);
     expect(ward.commitsWithin(10)).toBe(true);
   });
@@ -107,15 +117,34 @@ describe.each(SEEDS)("with seed %i", (seed) => {
 });
 
 describe("whole servers lose no renewed lease", () => {
-  const disk = (member: number, fault: DiskFault): RaftAction => ({ kind: "disk", member, fault, atMs: 5_000, forMs: 9_000 });
-  const writes = Array.from({ length: 16 }, (_, at): RaftAction => ({ kind: "write", member: at % 3, count: 1, bytes: 4, atMs: 1_000 * at }));
+  const disk = (member: number, fault: DiskFault): RaftAction => ({
+    kind: "disk",
+    member,
+    fault,
+    atMs: 5_000,
+    forMs: 9_000,
+  });
+  const writes = Array.from({ length: 16 }, (_, at): RaftAction => ({
+    kind: "write",
+    member: at % 3,
+    count: 1,
+    bytes: 4,
+    atMs: 1_000 * at,
+  }));
 
   it.each<{ when: string; faults: RaftAction[] }>([
     { when: "the leader's disk stalls", faults: [disk(LEADER, "stalled")] },
     { when: "all disks stall", faults: [0, 1, 2].map((member) => disk(member, "stalled")) },
-    { when: "all are paused", faults: [0, 1, 2].map((member) => ({ kind: "pause", member, atMs: 5_000, forMs: 6_000 })) },
+    {
+      when: "all are paused",
+      faults: [0, 1, 2].map((member) => ({ kind: "pause", member, atMs: 5_000, forMs: 6_000 })),
+    },
   ])("when $when", async ({ faults }) => {
-    const { violation, counts } = await simulateCluster({ ...planOf(2, 3), untilMs: 17_000, actions: [...writes, ...faults] });
+    const { violation, counts } = await simulateCluster({
+      ...planOf(2, 3),
+      untilMs: 17_000,
+      actions: [...writes, ...faults],
+    });
     expect(violation).toBeUndefined();
     expect(counts.get("leases renewed")).toBeGreaterThan(10);
   });

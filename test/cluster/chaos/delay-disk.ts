@@ -24,7 +24,8 @@ export async function delayDisk(pid: number, { calls, ms }: DiskDelay): Promise<
   const [said] = await Promise.race([once(strace.stderr, "data"), closed]);
   strace.stderr.resume();
   // A process that has just ended needs no delay.
-  if (!/attached|No such process/.test(String(said))) throw new Error(`strace cannot delay process ${pid}: ${said}`);
+  if (!/attached|No such process/.test(String(said)))
+    throw new Error(`strace cannot delay process ${pid}: ${said}`);
   return async () => {
     strace.kill("SIGKILL");
     await closed;

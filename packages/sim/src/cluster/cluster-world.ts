@@ -77,7 +77,13 @@ export class ClusterWorld {
       const release = histories[place]!.first;
       return new Server(id, { world, random: random.fork(`server ${id}`), isFirst, release });
     });
-    this.#leases = new LeaseClients({ plan, servers: this.servers, scheduler, trace, random: random.fork("leases") });
+    this.#leases = new LeaseClients({
+      plan,
+      servers: this.servers,
+      scheduler,
+      trace,
+      random: random.fork("leases"),
+    });
     for (const [place, server] of this.servers.entries()) {
       void server.start();
       for (const { atMs, to } of histories[place]!.changes)

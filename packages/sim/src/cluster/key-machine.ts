@@ -96,7 +96,13 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
       const meta = table(META_TABLE);
       return this.keys.write(table, (writer) =>
         committed.map((entry) =>
-          entry.kind === "requests" ? entry.requests.map((bytes) => isLeaseRequest(bytes) ? leaseAnswer(writer, meta, applyLeaseRequest(writer, bytes, entry.id.term)) : this.#answer(writer, meta, bytes)) : [],
+          entry.kind === "requests"
+            ? entry.requests.map((bytes) =>
+                isLeaseRequest(bytes)
+                  ? leaseAnswer(writer, meta, applyLeaseRequest(writer, bytes, entry.id.term))
+                  : this.#answer(writer, meta, bytes),
+              )
+            : [],
         ),
       );
     });

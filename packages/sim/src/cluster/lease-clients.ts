@@ -118,7 +118,8 @@ export class LeaseClients {
     this.#later(() => this.#keep(lease));
     if (nowMs < lease.dueAtMs || (lease.staysHome && lease.isAsking)) return;
     const isAlone = lease.staysHome || nowMs < lease.dueAtMs + RETRY_MS;
-    for (const server of isAlone ? [lease.home] : servers) this.#ask(lease, server, (leases) => leases.renew(lease.id));
+    for (const server of isAlone ? [lease.home] : servers)
+      this.#ask(lease, server, (leases) => leases.renew(lease.id));
   }
 
   #ask(lease: Lease, server: Server, call: (leases: ServerLeases) => Promise<number>): void {

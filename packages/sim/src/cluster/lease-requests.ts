@@ -1,5 +1,10 @@
 /** The requests about leases in a simulated log: a mark, the kind of the request, and its body as in a real member. */
-import { decodeLeaseCheckpoints, decodeLeaseExpiry, RequestKind, type LeaseChange } from "@lattice/cluster/leases";
+import {
+  decodeLeaseCheckpoints,
+  decodeLeaseExpiry,
+  RequestKind,
+  type LeaseChange,
+} from "@lattice/cluster/leases";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { KeySpaceWriter } from "@lattice/mvcc";
 import type { Term } from "@lattice/raft";
@@ -16,7 +21,11 @@ export function isLeaseRequest(request: Uint8Array): boolean {
 }
 
 /** `term` is that of the log entry. */
-export function applyLeaseRequest(keys: KeySpaceWriter, request: Uint8Array, term: Term): LeaseChange[] | EtcdError {
+export function applyLeaseRequest(
+  keys: KeySpaceWriter,
+  request: Uint8Array,
+  term: Term,
+): LeaseChange[] | EtcdError {
   const body = request.subarray(2);
   if (request[1] === RequestKind.LEASE_GRANT) {
     const granted = keys.grantLease(etcdserverpb.LeaseGrantRequest.fromBinary(body));
@@ -30,5 +39,7 @@ export function applyLeaseRequest(keys: KeySpaceWriter, request: Uint8Array, ter
   const { checkpoints, term: decidedIn } = decodeLeaseCheckpoints(body);
   if (decidedIn !== term) return EtcdError.of("notLeader");
   keys.checkpointLeases(checkpoints);
-  return checkpoints.flatMap((each) => (keys.lease(each.id) === undefined ? [] : { kind: "checkpointed", ...each }));
+  return checkpoints.flatMap((each) =>
+    keys.lease(each.id) === undefined ? [] : { kind: "checkpointed", ...each },
+  );
 }

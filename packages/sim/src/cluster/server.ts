@@ -114,10 +114,14 @@ export class Server {
     let leases: ServerLeases | undefined;
     this.fullAtMs = -Infinity;
     try {
-      const machine = new KeyMachine(this.#machineDisk, SUPPORTED_VERSIONS[this.#release], (entry, answers) => {
-        applied(this.id, entry, answers);
-        leases?.applied(answers);
-      });
+      const machine = new KeyMachine(
+        this.#machineDisk,
+        SUPPORTED_VERSIONS[this.#release],
+        (entry, answers) => {
+          applied(this.id, entry, answers);
+          leases?.applied(answers);
+        },
+      );
       const node = await RaftNode.start<KeyAnswer>({
         id: this.id,
         machine,

@@ -162,7 +162,8 @@ class Drafts {
     const member = random.chance(0.5) ? LEADER : this.#anyMember();
     const { electionTimeoutMs } = this.#size.settings;
     const forMs = electionTimeoutMs * random.spread(1, 25);
-    if (random.chance(0.75)) return { kind: "disk", member, fault: random.pick(["crawling", "stalled"]), forMs };
+    if (random.chance(0.75))
+      return { kind: "disk", member, fault: random.pick(["crawling", "stalled"]), forMs };
     const waitMs = electionTimeoutMs * random.spread(0.05, 1.2);
     return { kind: "slow-processor", member, runMs: waitMs * random.spread(0.05, 0.5), waitMs, forMs };
   }

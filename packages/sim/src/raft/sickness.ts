@@ -30,6 +30,10 @@ export function delayWrite({ after, fault, ms, settings, random }: DelayedWrite,
 }
 
 /** Returns when each wait for the processor begins, counted from the action. */
-export function waitsOf({ runMs, waitMs, forMs }: RaftAction & { readonly kind: "slow-processor" }): number[] {
+export function waitsOf({
+  runMs,
+  waitMs,
+  forMs,
+}: RaftAction & { readonly kind: "slow-processor" }): number[] {
   return Array.from({ length: Math.ceil(forMs / (runMs + waitMs)) }, (_, at) => at * (runMs + waitMs));
 }

@@ -30,7 +30,11 @@ export const stalledDisk: Fault = {
   async begin(world, draw) {
     if (!canDelayDisks) return undefined;
     const calls = draw.pick(2) === 0 ? SYNCS : `${WRITES},${SYNCS}`;
-    return delayDisks(world, await takeTargets(world, draw, 1), { calls, ms: FOREVER_MS, what: `stall ${calls}` });
+    return delayDisks(world, await takeTargets(world, draw, 1), {
+      calls,
+      ms: FOREVER_MS,
+      what: `stall ${calls}`,
+    });
   },
 };
 

@@ -44,7 +44,10 @@ export class SteadyLease {
     const { world, signal } = this.#options;
     while (!signal.aborted) {
       const renewedAt = performance.now();
-      const granted = await world.ask((client) => client.call(calls.leaseGrant, { ttl: TTL_SECONDS }, { deadlineMs: 2_000 }), 1);
+      const granted = await world.ask(
+        (client) => client.call(calls.leaseGrant, { ttl: TTL_SECONDS }, { deadlineMs: 2_000 }),
+        1,
+      );
       if (granted === undefined) await delay(EVERY_MS);
       else await this.#keep({ id: granted.id, renewedAt, isClaimed: false, isGone: false });
     }
@@ -88,7 +91,8 @@ export class SteadyLease {
 
   #judge({ id, renewedAt, isClaimed }: Kept): void {
     const { world, place } = this.#options;
-    if (!isClaimed || this.#lateAt > renewedAt || (place !== undefined && world.calm.sinceMs > renewedAt)) return;
+    if (!isClaimed || this.#lateAt > renewedAt || (place !== undefined && world.calm.sinceMs > renewedAt))
+      return;
     const where = place === undefined ? "all members" : "one member, and only disks were sick";
     const fault = `lease ${id.toString(16)} expired, although it was renewed every ${EVERY_MS} ms at ${where}`;
     world.note(fault);
