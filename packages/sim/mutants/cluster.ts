@@ -87,7 +87,7 @@ export const clusterMutants: readonly Mutant[] = [
   {
     name: "log-cut-before-checkpoint",
     file: COMPACTION,
-    find: "const id = await machineTurn.run(() => machine.checkpoint());",
+    find: "const id = await machineTurn.run(() => watch.watch(machine.checkpoint()));",
     replace: "const id = machine.applied;",
     about: "the log is truncated before the state is durable",
   },

@@ -34,8 +34,8 @@ const elections: readonly Mutant[] = [
   {
     name: "own-vote-before-disk",
     file: CANDIDATE,
-    find: "if (isPre) this.#count(state.id, true);",
-    replace: "this.#count(state.id, true);",
+    find: "if (isPre) this.#count(this.#preVotes, state.id, true);",
+    replace: "this.#count(this.#preVotes ?? this.#votes, state.id, true);",
     about: "a candidate counts its own vote before it is durable",
   },
   {
