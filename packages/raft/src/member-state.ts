@@ -36,6 +36,7 @@ export interface Incoming {
 
 /** In election timeouts. A disk that has recovered from a long stall must not delay an election as long. */
 const SLOW_WRITE_REMEMBERED_MAX = 10;
+const NO_SLOW_WRITE = { tookMs: 0, untilMs: -Infinity };
 
 export class MemberState {
   readonly id: MemberId;
@@ -65,8 +66,8 @@ export class MemberState {
   /** The snapshot for followers that need one. */
   offered: SnapshotMeta | undefined;
   writes = new PendingWrites();
-  /** The longest of the recent writes that took half an election timeout or more, and until when it counts. */
-  slowWrite = { tookMs: 0, untilMs: -Infinity };
+  /** The longest write since the last one that took less than half an election timeout, and until when it counts. */
+  slowWrite = NO_SLOW_WRITE;
 
   messages: Message[] = [];
   afterPersist: Message[] = [];
@@ -136,7 +137,7 @@ export class MemberState {
       const forMs = Math.min(tookMs, SLOW_WRITE_REMEMBERED_MAX * options.electionTimeoutMs);
       const untilMs = Math.max(this.slowWrite.untilMs, nowMs + forMs + options.electionTimeoutMs);
       this.slowWrite = { tookMs: this.writeMs, untilMs };
-    }
+    } else this.slowWrite = NO_SLOW_WRITE;
     const { stable, hardState } = writes.finish(writeId);
     this.log.markStable(stable);
     if (hardState !== undefined) this.durable = hardState;
