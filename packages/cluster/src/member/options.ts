@@ -62,6 +62,8 @@ export interface ClusterMemberOptions {
   readonly join?: readonly string[] | undefined;
   /** As in etcd, `initial` is not compared with an existing directory. Errors name etcd's flags. */
   readonly isLikeEtcd?: boolean | undefined;
+  /** Continues as the only member, after a majority was lost for good. It has no effect if it is left on. */
+  readonly forcesNewCluster?: boolean | undefined;
   /** After this many entries, the state is checkpointed and the log truncated. */
   readonly snapshotCount?: number | undefined;
   /** The number of older entries to keep for members that are slightly behind. */
@@ -107,5 +109,9 @@ export interface ClusterMemberOptions {
   readonly httpAccess?: HttpAccess | undefined;
   /** The gRPC server: our own, or one based on `node:http2` (`native`). Default: `own`. */
   readonly frontKind?: "own" | "native" | undefined;
+  /** Applying or reading keys for longer than this causes a warning. Default: 100 ms. */
+  readonly slowApplyMs?: number | undefined;
+  /** A unary call that takes longer causes a warning. Default: 300 ms. */
+  readonly slowRequestMs?: number | undefined;
   readonly log?: Log | undefined;
 }

@@ -57,6 +57,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("initial-cluster NAME=URL,…", "members of the cluster, for a new directory (only this member)"),
   honoured("initial-cluster-state STATE", "new, or existing to join after member add (new)"),
   honoured("initial-cluster-token TEXT", "distinguishes new clusters with the same addresses (etcd-cluster)"),
+  honoured("force-new-cluster", "continue as the only member, after a majority was lost for good"),
   honoured("heartbeat-interval MS", "time between heartbeats of the leader (100)"),
   honoured("election-timeout MS", "leader silence before a new election (1000)"),
   honoured("snapshot-count N", "entries between snapshots (10000)"),
@@ -102,6 +103,12 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   honoured("log-level LEVEL", "debug, info, warn, error, panic or fatal (info)"),
   honoured("log-format FORMAT", "json or console (console)"),
   honoured("log-outputs TARGET,…", "stderr, stdout or files; default and systemd/journal mean stderr"),
+  honoured(
+    "warning-apply-duration DURATION",
+    "warn if applying requests or reading keys takes longer (100ms)",
+  ),
+  honoured("warning-unary-request-duration DURATION", "warn if a request takes longer (300ms)"),
+  ignored("the duration of requests is always measured", "metrics DETAIL"),
   ignored("the log is always in the data directory", "wal-dir DIR"),
   ignored(
     "these tune etcd's storage",
@@ -161,8 +168,8 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
       "enable-log-rotation",
       "log-rotation-config-json JSON",
     ],
-    ...["warning-apply-duration DURATION", "warning-unary-request-duration DURATION", "enable-pprof"],
-    ...["metrics DETAIL", "enable-distributed-tracing", "distributed-tracing-address ADDRESS"],
+    ...["disable-log-sampling", "enable-pprof"],
+    ...["enable-distributed-tracing", "distributed-tracing-address ADDRESS"],
     ...["distributed-tracing-service-name NAME", "distributed-tracing-instance-id ID"],
     "distributed-tracing-sampling-rate N",
   ),
@@ -179,10 +186,6 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
   refused(
     { text: "list the members in --initial-cluster instead" },
     ...["discovery URL", "discovery-srv DOMAIN", "discovery-endpoints URL,…", "discovery-token TEXT"],
-  ),
-  refused(
-    { text: 'create a new cluster from a snapshot with "lattice cluster snapshot restore" instead' },
-    "force-new-cluster",
   ),
   refused(
     { text: "there is no v2 API; remove the setting once all clients use v3", harmless: ["off"] },
