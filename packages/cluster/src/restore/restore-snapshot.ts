@@ -160,7 +160,7 @@ async function writeState(path: string, state: NewState): Promise<WrittenState> 
   if (snapshot.format === "lattice") {
     // A temporary id. The transaction below replaces it.
     await directory.stage({ index: logIndex(INDEX_MIN), term: FIRST_TERM }, contentOf(snapshot));
-    directory.adopt();
+    await directory.adopt();
   }
   await using storage = directory.openCurrent();
   if (snapshot.format === "etcd") {
