@@ -13,8 +13,8 @@ export const SHORT_RANGE_BYTES = 64 << 10;
  * receives it.
  */
 export const HELD_RANGE_BYTES = 1 << 20;
-/** The size of such a part. */
-export const RANGE_PART_BYTES = 64 << 10;
+/** The size of such a part. Each takes a turn of the event loop, but from 128 KiB on it would need a memory map. */
+export const RANGE_PART_BYTES = 120 << 10;
 /** etcd's `--max-txn-ops`. */
 export const TXN_OPS_MAX = 128;
 /** A higher `--max-txn-ops` allows this many elements for each: 5 for a compare and both branches, and some spare. */
@@ -49,15 +49,27 @@ export const QUEUED_WATCH_BYTES_MAX = 1 << 20;
  * catching up can still start and cancel watches.
  */
 export const FULL_WATCH_REQUESTS_MAX = 1_000;
-/**
- * Revisions read from the history per turn of the event loop, for all lagging watches together: a few
- * milliseconds.
- */
-export const LAGGING_REVISIONS_MAX = 1_000;
+/** Encoded events that watches at the same position hold. Beyond it, a revision is measured, and sent in parts. */
+export const HELD_EVENT_BYTES_MAX = 8 << 20;
+/** The size of such a part. */
+export const WATCH_PART_BYTES = 128 << 10;
+/** Recent parts, which watches of the same keys share. */
+export const SHARED_PART_BYTES_MAX = 32 << 20;
+/** Applied events that wait for the current watches. Beyond it, these read from the history. */
+export const WATCH_BACKLOG_BYTES_MAX = 64 << 20;
+/** How often lagging watches check whether a snapshot has finished replacing the state. */
+export const CLOSED_STATE_POLL_MS = 10;
+/** A member admits this many watches for each call that it admits. A watch takes much less memory. */
+export const WATCHES_PER_CALL = 8;
 /** Interval of progress reports for watches without events, as in etcd. */
 export const WATCH_PROGRESS_MS = 10 * 60_000;
 /** Streams that require a leader end after this many election timeouts without one, as in etcd. */
 export const NO_LEADER_TIMEOUTS = 3;
+
+/** Connections to the addresses for metrics, all together. They do not count as those of clients. */
+export const MONITORING_CONNECTIONS_MAX = 64;
+/** A limit that is met again is logged again after this time. */
+export const LIMIT_LOG_MS = 60_000;
 
 /** After this many election timeouts without a leader, a member logs what to do. */
 export const LEADERLESS_TIMEOUTS = 5;
@@ -83,13 +95,18 @@ export const LEARNERS_MAX = 1;
  */
 export const HEALTHY_MS = 5_000;
 
-/** Size of a snapshot message to clients, as in etcd. */
-export const SNAPSHOT_PIECE_BYTES = 32 << 10;
+/** Size of a snapshot message to clients. Each message costs both sides, but from 128 KiB on it would need a memory map. */
+export const SNAPSHOT_PIECE_BYTES = 96 << 10;
 /** Bytes of a received state that are written before other work gets a turn. */
 export const STATE_STAGED_BYTES_MAX = 8 << 20;
 /** Changes that one request checks when it removes compacted history: a few milliseconds. */
 export const SWEPT_CHANGES_MAX = 2_000;
-/** How long a damaged member waits for the others to replace it. */
+/** The interval at which members compare their states, and at which each verifies its file. */
+export const STATE_CHECK_MS = 60 * 60_000;
+/** A member that is damaged more often than this within `DAMAGES_MS` gives up. */
+export const DAMAGES_MAX = 5;
+export const DAMAGES_MS = 60_000;
+/** How long a damaged member waits for the others to repair or replace it. */
 export const REPLACE_TIMEOUT_MS = 60_000;
 /** How long to wait for members that may not have started yet. */
 export const ASK_MS = 2_000;

@@ -8,6 +8,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { Table } from "@lattice/storage";
 import { HistoryWriter, type TailMemory } from "./history.ts";
+import type { KeyCounts } from "./key-counts.ts";
 import { KeyEvent, type FindBefore } from "./key-event.ts";
 import { keyRange, rangeAfter, type KeyRange } from "./key-range.ts";
 import { encodeKeyRow, nextLinks, type KeyRow } from "./key-row.ts";
@@ -37,6 +38,7 @@ export interface WriterOptions {
   readonly findBefore: FindBefore;
   readonly longRanges: LongRanges;
   readonly tailMemory: TailMemory;
+  readonly counts: KeyCounts;
 }
 
 interface LeaseCheckpoint {
@@ -62,6 +64,7 @@ export class KeySpaceWriter {
   /** Only for `KeySpace`, which also calls `end`. */
   constructor(tables: WritableTables, options: WriterOptions) {
     this.#options = options;
+    options.counts.beforeWrite();
     this.#tables = tables;
     this.#stateTable = tables(STATE_TABLE);
     this.#keys = tables(KEYS_TABLE);
@@ -92,6 +95,7 @@ export class KeySpaceWriter {
 
   /** Writes what is buffered. */
   end(): void {
+    this.#options.counts.afterWrite();
     this.#history.settle();
     const { main: tailMain, sub: tailSub } = this.#history.tailId;
     writeState(this.#stateTable, { ...this.#state, revision: this.#revision, tailMain, tailSub });
@@ -219,6 +223,7 @@ export class KeySpaceWriter {
    */
   erase(rowsMax: number): boolean {
     this.#history.settle();
+    this.#options.counts.forget();
     this.#state = FIRST_STATE;
     this.#revision = this.#reading.revision = FIRST_STATE.revision;
     this.#reading.compactRevision = FIRST_STATE.compactRevision;
@@ -355,10 +360,14 @@ export class KeySpaceWriter {
       encodeKeyRow({ last, isDeleted: isDelete, createRevision, version, lease, ordinal, spine }),
     );
     this.#changeCount += 1;
+    const difference = Number(!isDelete) - Number(row?.isDeleted === false);
+    if (difference !== 0) this.#options.counts.add(keyValue.key, difference, main);
     if (version === 1) this.createdKeyCount += 1;
     this.#reading.revision = main;
     const { onEvent, findBefore } = this.#options;
-    onEvent?.(new KeyEvent({ revision: main, isDelete, keyValue: stored.keyValue, previous }, findBefore));
+    onEvent?.(
+      new KeyEvent({ revision: main, sub, isDelete, keyValue: stored.keyValue, previous }, findBefore),
+    );
   }
 
   #endRequest(): void {

@@ -6,7 +6,7 @@ import { stillImporting } from "../import/target/import-errors.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import { TEXT_HEADERS, textReply, type Reply } from "./reply.ts";
 
-type Parts = Pick<MemberParts, "machine" | "members" | "leadership" | "port">;
+type Parts = Pick<MemberParts, "machine" | "members" | "leadership" | "port" | "clientLimits">;
 
 /** Returns why the check failed, or undefined. */
 type Check = (parts: Parts) => string | undefined | Promise<string | undefined>;
@@ -23,8 +23,12 @@ const PROBES: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
     serializable_read: checkLocalRead,
     linearizable_read: checkQuorumRead,
     non_learner: ({ members }) => (members.isLearner ? "not supported for learner" : undefined),
+    free_connections: checkConnections,
   },
 };
+
+/** etcd lacks these. They are listed only if they fail, so that a healthy member answers like etcd. */
+const OWN_CHECKS: ReadonlySet<string> = new Set(["free_connections"]);
 
 interface CheckRecord {
   readonly labels: { readonly name: string; readonly type: string };
@@ -87,6 +91,7 @@ export class HealthChecks {
     for (const name of names.filter((each) => !query.has("exclude", each))) {
       const why = await PROBES[type]![name]!(this.#parts);
       this.#record({ name, type }, why === undefined);
+      if (why === undefined && OWN_CHECKS.has(name)) continue;
       lines += why === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${why}\n`;
       isPassing &&= why === undefined;
     }
@@ -109,8 +114,17 @@ async function whyUnhealthy(parts: Parts, query: URLSearchParams): Promise<strin
   if (alarm !== undefined) return `ALARM ${alarm}`;
   const isLocal = query.get("serializable") === "true";
   if (!isLocal && !parts.leadership.hasLeader) return "RAFT NO LEADER";
+  // Supervisors ask with `serializable` whether to restart a member, and a full one is alive.
+  const full = isLocal || query.has("exclude", "CONNECTIONS") ? undefined : checkConnections(parts);
+  if (full !== undefined) return `CONNECTIONS ${full}`;
   const why = isLocal ? checkLocalRead(parts) : await checkQuorumRead(parts);
   return why === undefined ? undefined : `RANGE ERROR:${why}`;
+}
+
+function checkConnections({ clientLimits: { connections } }: Parts): string | undefined {
+  return connections.isRefusing
+    ? `all ${connections.countMax} are in use, so new clients are refused`
+    : undefined;
 }
 
 async function checkQuorumRead(parts: Parts): Promise<string | undefined> {

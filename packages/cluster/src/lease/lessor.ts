@@ -222,7 +222,7 @@ export class Lessor {
     this.#cancelTimer();
     if (atMs === Infinity) return;
     this.#timerAtMs = atMs;
-    const waitMs = Math.min(Math.max(0, atMs - this.#ports.nowMs()), TIMER_MS_MAX);
+    const waitMs = Math.min(Math.max(0, Math.ceil(atMs - this.#ports.nowMs())), TIMER_MS_MAX);
     this.#cancelTimer = this.#ports.after(waitMs, () => {
       this.#timerAtMs = Infinity;
       this.#expire();

@@ -11,7 +11,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { PackReader, PackWriter, readEntryId, writeEntryId, type EntryId } from "@lattice/raft";
 import { makeDirectory, syncInBackground, type CheckpointedStorage } from "@lattice/storage";
 import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
@@ -42,6 +42,16 @@ export function stateFiles(directory: string): string[] {
   if (!existsSync(directory)) return [];
   const names = readdirSync(directory).filter((name) => NUMBER.test(name));
   return names.map((name) => stateFile(directory, name));
+}
+
+/** Whether a database is that of a state that is still being received. */
+export function isStaging(path: string): boolean {
+  return dirname(path).endsWith(".staging");
+}
+
+/** Where a new member has its state. */
+export function firstStateFile(directory: string): string {
+  return stateFile(directory, "1");
 }
 
 function stateFile(directory: string, name: string): string {

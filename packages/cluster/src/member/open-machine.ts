@@ -5,6 +5,7 @@ import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
 import { createLmdbStorage, openLmdbStorage } from "@lattice/storage";
 import { STATE_TABLES, type EtcdMachine } from "../machine/etcd-machine.ts";
+import { isStaging } from "../machine/state-directory.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
 import { assertTableNames } from "../store/store-rows.ts";
 import type { Seat } from "./claim-directory.ts";
@@ -12,11 +13,19 @@ import { idText } from "./identity.ts";
 import type { ClusterMemberOptions } from "./options.ts";
 import { TimedMachine } from "./timed-machine.ts";
 
-export function openMachine(options: ClusterMemberOptions): TimedMachine {
+/** Throws `corrupt`. `onDamage` hears of damage that is found later. */
+export function openMachine(
+  options: ClusterMemberOptions,
+  onDamage: (error: LatticeError) => void = () => {},
+): TimedMachine {
   return new TimedMachine({
     directory: join(options.dataDirectory, "state"),
     openStorage: (path) =>
-      openLmdbStorage({ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true }),
+      openLmdbStorage({
+        ...{ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true },
+        // A damaged copy is received again.
+        ...(!isStaging(path) && { onDamage }),
+      }),
     createStorage: (path) => createLmdbStorage({ path, tables: STATE_TABLES, checksums: true }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),

@@ -1,5 +1,6 @@
 /** Runs a member on an opened state: its Raft node with log and network, its parts, and the gRPC server for clients. */
 import { join } from "node:path";
+import { FrontLimits } from "@lattice/grpc-front";
 import type { MemberId } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type TcpPeers, type TcpPeersOptions } from "@lattice/raft-net";
@@ -16,6 +17,9 @@ import { MemberCounts } from "../http/metrics/member-counts.ts";
 import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../limits.ts";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind } from "../machine/request.ts";
+import { checkState, heedComparison } from "../repair/check-state.ts";
+import { ignoreDamage, type Damages } from "../repair/damages.ts";
+import { repairState } from "../repair/repair-state.ts";
 import { bannedBy, LEFT_BEHIND, rememberLeftBehind } from "../recovery/left-behind.ts";
 import { encodeKnownTypes } from "../store/known-types.ts";
 import { SlowRequests } from "../warnings/slow-requests.ts";
@@ -24,6 +28,7 @@ import { warnOfLostPeers } from "../warnings/warn-of-lost-peers.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
+import { LimitReports } from "./limit-reports.ts";
 import { LocalMember } from "./local-member.ts";
 import type { MemberParts } from "./member-parts.ts";
 import { openFronts } from "./open-fronts.ts";
@@ -42,9 +47,13 @@ export interface RunMemberOptions {
   readonly lock: ClaimedDirectory;
   /** Closed if this rejects, and when the member ends. */
   readonly machine: TimedMachine;
+  readonly damages: Damages;
+  /** Aborted if the member is stopped while it starts again. */
+  readonly signal: AbortSignal;
 }
 
-interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged"> {
+interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged" | "compared"> {
+  readonly limitMet: LimitReports["met"];
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
@@ -61,13 +70,17 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, seat, lock, machine } = run;
   await prepareMachine(machine, seat);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
+  const limitReports = new LimitReports(options.log ?? noLog, () => performance.now());
   const over = Promise.withResolvers<Ended>();
+  void run.damages.next.then((error) => over.resolve({ reason: "failed", message: error.message, error }));
   const counts = new MemberCounts();
   const slowDisk = new SlowDiskReport(options.dataDirectory, options.log ?? noLog);
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
+    compared: (comparison) => heedComparison(comparison, member.parts),
+    limitMet: limitReports.met,
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     roundTrip: (other, durationMs) => counts.roundTripsTo(other).observeMs(durationMs),
@@ -76,8 +89,9 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember({ ...run, counts, slowDisk }, node, peers);
+  const member: LocalMember = createMember({ ...run, counts, limitReports, slowDisk }, node, peers);
   try {
+    await checkState(member.parts, options.stateChecks);
     const front = await openFronts(member.parts, options);
     startTasks(member.parts, options);
     warnOfBlocks({ ...member.parts, heartbeatMs: options.heartbeatMs });
@@ -88,7 +102,6 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
       front,
       published: publishMember({ ...member.parts, clientUrls }),
       peerPort: peers.addresses[0]!.port,
-      lock,
       over: over.promise,
     });
   } catch (error) {
@@ -99,9 +112,10 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
 }
 
 async function startNode(
-  { options, seat, machine }: RunMemberOptions,
+  run: RunMemberOptions,
   hooks: NodeHooks,
 ): Promise<{ readonly node: RaftNode<Outcome>; readonly peers: TcpPeers }> {
+  const { options, seat, machine, damages } = run;
   const { dataDirectory, snapshotCount, tailCount, electionTimeoutMs, heartbeatMs, log = noLog } = options;
   const { memberId: id, known, bootstrap } = seat;
   let peers: TcpPeers | undefined;
@@ -121,12 +135,21 @@ async function startNode(
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) =>
-        (peers = await listenToPeers(options, seat, { events, roundTrip: hooks.roundTrip })),
+        (peers = await listenToPeers(options, seat, {
+          events: { ...events, limitMet: hooks.limitMet },
+          roundTrip: hooks.roundTrip,
+        })),
       hasRoom: () => hasRoomOn(dataDirectory),
+      fetchState: (raftLog) => repairState(raftLog, run),
       prepareReplacement: async ({ note }) => void (await hooks.proposeMember(note)),
       isReplacement: known.rows.some((row) => row.id === id && !row.isLearner),
       events: {
         leaderChanged: hooks.leaderChanged,
+        compared: hooks.compared,
+        snapshotDamaged: ({ message }) => {
+          damages.snapshotCount += 1;
+          log("warn", `${message}; it is sent again`);
+        },
         removed: (why) => {
           // Each of the other members says so.
           if (isRemoved) return;
@@ -151,7 +174,7 @@ async function startNode(
         relieved: hooks.slowDisk.relieved,
         resumed: () => log("info", "is active again"),
         failed: (error) => {
-          log("error", error.message);
+          if (error.code !== "corrupt") log("error", error.message);
           hooks.over({ reason: "failed", message: error.message, error });
         },
       },
@@ -164,7 +187,15 @@ async function startNode(
 }
 
 function createMember(
-  { options, seat, machine, counts, slowDisk }: RunMemberOptions & Pick<MemberParts, "counts" | "slowDisk">,
+  {
+    options,
+    seat,
+    machine,
+    damages,
+    counts,
+    limitReports,
+    slowDisk,
+  }: RunMemberOptions & Pick<MemberParts, "counts" | "limitReports" | "slowDisk">,
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -176,9 +207,15 @@ function createMember(
   machine.onCheckpoint = (durationMs) => counts.checkpoints.observeMs(durationMs);
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log, counts, slowDisk },
+    ...{ dataDirectory, quotaBytes, release, log, counts, damages, slowDisk },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
+    limitReports,
+    clientLimits: new FrontLimits({
+      connectionsMax: options.connectionsMax,
+      streamsMax: options.streamsMax,
+      onMet: limitReports.met,
+    }),
     jwt: options.jwt && new JwtTokens(options.jwt),
     isCommonNameUser: options.isCommonNameUser,
     connected: () => peers.connected,
@@ -189,7 +226,7 @@ function createMember(
 
 /** Starts tasks that succeed once the cluster has a leader. */
 function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: ClusterMemberOptions): void {
-  void createStores({ ...parts, wanted: stores });
+  createStores({ ...parts, wanted: stores }).catch(ignoreDamage);
   if (autoCompaction !== undefined) void compactAutomatically(autoCompaction, parts);
 }
 

@@ -1,6 +1,7 @@
 /** A call and its HTTP/2 stream in one object. Its output is buffered here until the outbox sends it. */
 import { Fifo } from "../fifo.ts";
 import type { ByteBudget } from "../byte-budget.ts";
+import type { FrontLimits } from "../front-limits.ts";
 import { GrpcCall, NOT_TAKEN, TOO_MUCH_UNTAKEN, type GrpcCallOptions } from "../grpc-call.ts";
 import {
   ANSWER_BYTES_AHEAD,
@@ -20,6 +21,7 @@ import { ReceiveWindow } from "./receive-window.ts";
 /** The part of a connection that its calls use. */
 export interface CallHost {
   readonly peer: Peer;
+  readonly limits: FrontLimits;
   readonly longAnswerPlaces: LongAnswerPlaces;
   /** Counts request bytes until they are read. */
   readonly requestBudget: ByteBudget;
@@ -66,17 +68,15 @@ export class Http2Call extends GrpcCall {
   #message: Uint8Array | undefined;
   /** Sent bytes of the current message, including its prefix. */
   #sentBytes = 0;
-  /**
-   * Where messages start: 0, or after the prefix for parts of a long answer, whose prefix is a part of its
-   * own.
-   */
-  #startBytes = 0;
+  /** Whether the current message is a part of a long one, whose prefix is a part of its own. */
+  #isPart = false;
   /** Messages after the current one. Most calls have none. */
-  #others: Fifo<Uint8Array> | undefined;
+  #others: Fifo<{ readonly message: Uint8Array; readonly isPart: boolean }> | undefined;
   #unsentBytes = 0;
   #drained: PromiseWithResolvers<void> | undefined;
   /** When the client stopped receiving the answer. */
   #untakenMs: number | undefined;
+  #lookCount = 0;
 
   constructor(options: Http2CallOptions) {
     super(options);
@@ -97,6 +97,7 @@ export class Http2Call extends GrpcCall {
   send(message: Uint8Array): boolean {
     if (this.isOver) return false;
     if (this.#host.answerBudget.isExceeded) {
+      this.#host.limits.met("answer-bytes");
       this.cut(TOO_MUCH_UNTAKEN);
       return false;
     }
@@ -138,6 +139,11 @@ export class Http2Call extends GrpcCall {
     return true;
   }
 
+  /** Whether the call has been open for a whole interval of `look`. */
+  get hasLasted(): boolean {
+    return this.#lookCount > 1;
+  }
+
   /** Whether the client sent as many bytes as its content-length says (§8.1.1). */
   get hasPromisedContent(): boolean {
     return this.#contentBytes === undefined || this.#contentBytes === this.#receivedBytes;
@@ -159,7 +165,8 @@ export class Http2Call extends GrpcCall {
    * the connection has sent any data since the last time.
    */
   look({ nowMs, isMoving }: { readonly nowMs: number; readonly isMoving: boolean }): void {
-    const isAnswer = this.status !== undefined || this.#startBytes > 0;
+    this.#lookCount += 1;
+    const isAnswer = this.status !== undefined || this.#isPart;
     const isHeldBack = this.sendWindowBytes <= 0 || !isMoving;
     if (this.#message === undefined || !isAnswer || !isHeldBack) this.#untakenMs = undefined;
     else if (this.#untakenMs === undefined) this.#untakenMs = nowMs;
@@ -185,8 +192,8 @@ export class Http2Call extends GrpcCall {
     this.#untakenMs = undefined;
     if (this.#sentBytes < PREFIX_BYTES + this.#message!.length) return;
     this.#unsentBytes -= MESSAGE_OVERHEAD_BYTES + this.#message!.length;
-    this.#sentBytes = this.#startBytes;
-    this.#message = this.#others?.shift();
+    const next = this.#others?.shift();
+    this.#begin(next?.message, next?.isPart === true);
     this.#countAnswer();
     if (this.#hasRoom) this.#wake();
   }
@@ -198,9 +205,7 @@ export class Http2Call extends GrpcCall {
   }
 
   protected sendPart(part: Uint8Array): boolean {
-    this.#startBytes = PREFIX_BYTES;
-    if (this.#message === undefined) this.#sentBytes = PREFIX_BYTES;
-    this.#queue(part);
+    this.#queue(part, true);
     this.#host.callWrites(this);
     return this.#hasRoom;
   }
@@ -208,6 +213,7 @@ export class Http2Call extends GrpcCall {
   protected finish(status: Status, response?: Uint8Array): void {
     const isTooMuch =
       response !== undefined && response.length > SMALL_ANSWER_BYTES && this.#host.answerBudget.isExceeded;
+    if (isTooMuch) this.#host.limits.met("answer-bytes");
     this.status = isTooMuch ? TOO_MUCH_UNTAKEN : status;
     if (response !== undefined && !isTooMuch) this.#queue(response);
     this.#host.callWrites(this);
@@ -230,6 +236,7 @@ export class Http2Call extends GrpcCall {
   }
 
   #giveUp(why: Status): void {
+    this.#host.limits.met("unread-answers");
     if (this.isOver) this.cutOff(why);
     else this.cut(why);
   }
@@ -247,11 +254,17 @@ export class Http2Call extends GrpcCall {
     this.#keptAnswerBytes = this.#unsentBytes;
   }
 
-  #queue(message: Uint8Array): void {
+  #queue(message: Uint8Array, isPart = false): void {
     this.#unsentBytes += MESSAGE_OVERHEAD_BYTES + message.length;
-    if (this.#message === undefined) this.#message = message;
-    else (this.#others ??= new Fifo()).push(message);
+    if (this.#message === undefined) this.#begin(message, isPart);
+    else (this.#others ??= new Fifo()).push({ message, isPart });
     this.#countAnswer();
+  }
+
+  #begin(message: Uint8Array | undefined, isPart: boolean): void {
+    this.#message = message;
+    this.#isPart = isPart;
+    this.#sentBytes = isPart ? PREFIX_BYTES : 0;
   }
 
   #wake(): void {

@@ -65,6 +65,10 @@ export class RaftWorld {
       clients,
       invariants: this.#invariants,
       onEvent,
+      onDamagedSnapshot: (member: SimMember) => {
+        trace.count("snapshots damaged");
+        queue.after(plan.settings.tickMs, () => this.#start(member));
+      },
     };
     this.members = Array.from({ length: plan.memberCount }, (_, place) => {
       const id = memberId(place + 1);
@@ -126,6 +130,12 @@ export class RaftWorld {
       case "rot":
         for (const member of this.#named(action.member)) this.#rot(member, action.forMs);
         return;
+      case "rot-snapshots":
+        for (const member of this.#named(action.member)) {
+          member.rotsSnapshots = true;
+          this.queue.after(action.forMs, () => (member.rotsSnapshots = false));
+        }
+        return;
       case "isolate":
         for (const member of this.#named(action.member)) this.#isolate(member, action);
         return;
@@ -157,6 +167,9 @@ export class RaftWorld {
         return;
       case "campaign":
         for (const member of this.#named(action.member)) member.input((raft) => raft.campaign());
+        break;
+      default:
+      // The other actions need whole servers.
     }
   }
 
@@ -166,6 +179,7 @@ export class RaftWorld {
     this.network.weather = FINE_WEATHER;
     for (const member of this.members) {
       member.disk.fault = "none";
+      member.rotsSnapshots = false;
       member.setClockRate(1);
       member.resume();
       this.#start(member);
