@@ -18,7 +18,7 @@ describe("a simulated cluster of whole servers", () => {
 
   it("breaks no rule with several seeds, and every history is checked", async () => {
     const total = new Map<string, number>();
-    for (const seed of seedsFrom(seedOf(1n), SEEDS)) {
+    for (const seed of seedsFrom(seedOf(21n), SEEDS)) {
       const { violation, counts } = await simulateCluster(makeRaftPlan(seed));
       expect(violation).toBeUndefined();
       for (const [what, count] of counts) total.set(what, (total.get(what) ?? 0) + count);
