@@ -212,12 +212,12 @@ describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
     const { run, expectSame } = await underLoad(cluster);
 
     await run([first, LATTICE], [second, LATTICE]);
-    expect(await cluster.answer("status")).toMatch(/\ncluster version 1; version 2 waits for n3$/);
+    expect(await cluster.answer("status")).toMatch(/\ncluster version 1; version 3 waits for n3$/);
     await expectSame();
 
     await run([first, released]);
     expect(await cluster.answer("status")).toMatch(
-      /\ncluster version 1; version 2 waits for n(1, n3|3, n1)$/,
+      /\ncluster version 1; version 3 waits for n(1, n3|3, n1)$/,
     );
     await expectSame();
 
@@ -282,7 +282,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
   it("handles every request like current members, and can be updated and downgraded under load", async () => {
     const released = secondReleasedCommand();
     const cluster = await MixedCluster.start(released);
-    const [first, second] = cluster.members as [MemberProcess, MemberProcess];
+    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     const { run, expectSame } = await underLoad(cluster);
     await run([first, LATTICE]);
     await expectSame();
@@ -291,6 +291,11 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
     const [theirs, ours] = await playAuth(cluster.addresses);
     expect(ours).toBe(theirs);
     expect(await sendRandomKeyRequests(cluster.addresses, 3)).toBeGreaterThan(100);
+    expect(new Set(await cluster.stateHashes()).size).toBe(1);
+
+    await run([first, LATTICE], [third, LATTICE]);
+    while (!(await cluster.answer("status")).endsWith("\ncluster version 3"));
+    await sendRandomKeyRequests(cluster.addresses, 4);
     expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });
 
