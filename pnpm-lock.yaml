@@ -1082,6 +1082,9 @@ importers:
       '@lattice/check':
         specifier: workspace:*
         version: link:../check
+      '@lattice/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@lattice/etcd-proto':
         specifier: workspace:*
         version: link:../etcd-proto

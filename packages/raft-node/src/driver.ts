@@ -3,16 +3,18 @@
  *
  * Rules
  *  1. It takes requests at most once per turn of the event loop, so that all input of a turn shares messages, a write and an entry.
- *  2. It hands messages to the operating system before it writes to disk, because a write may block everything else.
+ *  2. It hands messages to the operating system before it writes to disk, so that all members write at the same time.
  *  3. A follower starts a write before it applies earlier entries, because the leader waits only for the write.
  *  4. After a failure it accepts and sends nothing: only a new driver, started from disk, knows the true state.
  */
 import { LatticeError } from "@lattice/model";
-import type { Entry, LogIndex, MemberId, Message, Raft, RaftStorage, ReadResult } from "@lattice/raft";
+import type { Entry, LogIndex, MemberId, Message, Raft, ReadResult } from "@lattice/raft";
 import type { PeerNetwork } from "@lattice/raft-net";
 import { CommitNews } from "./commit-news.ts";
+import { HELD_REPLIES_MAX } from "./limits.ts";
 import type { MonotonicClock } from "./monotonic-clock.ts";
-import { WriteQueue, type WriteSteps } from "./write-queue.ts";
+import { isSpare, SpareAppends } from "./spare-appends.ts";
+import { WriteQueue, type WriteSteps, type WrittenLog } from "./write-queue.ts";
 
 export interface DriverPorts {
   readonly clock: MonotonicClock;
@@ -41,9 +43,10 @@ export class Driver {
   readonly raft: Raft;
   readonly #ports: DriverPorts;
   readonly #writes: WriteQueue;
-  readonly #log: RaftStorage;
+  readonly #log: WrittenLog;
   readonly #tickMs: number;
   readonly #news: CommitNews;
+  readonly #appends: SpareAppends;
   /** Messages that wait for a write to disk. */
   #held: HeldMessages[] = [];
   /** Committed entries that let a write go first. The next turn applies them. */
@@ -53,16 +56,21 @@ export class Driver {
   #tickAtMs = Infinity;
   #isOver = false;
 
-  constructor(options: { raft: Raft; log: RaftStorage; tickMs: number; ports: DriverPorts }) {
+  constructor(options: { raft: Raft; log: WrittenLog; tickMs: number; ports: DriverPorts }) {
     this.raft = options.raft;
     this.#log = options.log;
     this.#ports = options.ports;
     this.#tickMs = options.tickMs;
     const { clock, network } = options.ports;
+    this.#appends = new SpareAppends({
+      clock,
+      isSpare: (member) => isSpare(this.raft, member),
+      send: (message) => network.send(message),
+    });
     this.#news = new CommitNews({
       clock,
       send: (messages) => {
-        for (const message of messages) network.send(message);
+        for (const message of messages) this.#appends.send(message);
         network.flush();
       },
     });
@@ -100,13 +108,14 @@ export class Driver {
     this.wake();
   }
 
-  /** Sends a member the commit index now, because a client waits there. */
+  /** Sends a member its entries and the commit index now, because a client waits there. */
   hurry(member: MemberId): void {
+    this.#appends.hurry(member);
     this.#news.hurry(member);
   }
 
   /** See `WriteQueue.addTask`. */
-  addTask(run: (log: RaftStorage) => Promise<void>): void {
+  addTask(run: (log: WrittenLog) => Promise<void>): void {
     this.#writes.addTask(() => run(this.#log));
   }
 
@@ -155,6 +164,7 @@ export class Driver {
     for (const message of messages) this.#send(message);
     this.#ports.network.flush();
     if (afterPersist.length > 0) this.#held.push({ writeId, messages: afterPersist });
+    if (this.#held.length > HELD_REPLIES_MAX) this.#held.shift();
     if (write !== undefined) this.#writes.add(writeId, write);
     if (reads.length > 0) this.#ports.readsAnswered(reads);
     const deferred = this.#deferred;
@@ -191,9 +201,10 @@ export class Driver {
 
   #send(message: Message): void {
     if (message.type === "snapshot") this.#ports.sendChunk(message);
-    else if (!this.#news.keeps(message)) this.#ports.network.send(message);
+    else if (message.type !== "append") this.#ports.network.send(message);
+    else if (!this.#news.keeps(message)) this.#appends.send(message);
     // The reader must apply the entries up to the read index.
-    if (message.type === "read-reply") this.#news.hurry(message.to);
+    if (message.type === "read-reply") this.hurry(message.to);
   }
 
   #fail(error: unknown): void {
@@ -207,6 +218,7 @@ export class Driver {
     this.#cancelTick();
     this.#cancelTurn?.();
     this.#news.end();
+    this.#appends.end();
     this.#held = [];
   }
 }

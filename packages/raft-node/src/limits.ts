@@ -29,6 +29,10 @@ export const TAIL_BYTES = 8 << 20;
 
 /** How much later a follower without waiting clients learns the commit index. */
 export const COMMIT_NEWS_MS = 2;
+/** A follower that is not needed for a majority gets new entries at most this often. */
+export const SPARE_BATCH_MS = 5;
+/** It gets them at once for this long after a client has waited there. */
+export const WANTED_MS = 100;
 
 /** A piece of the state in a snapshot. */
 export const PIECE_BYTES_MAX = 64 << 20;
@@ -41,6 +45,15 @@ export const SNAPSHOT_RETRY_MS = 1000;
  * After this many election timeouts, a silent follower gets no snapshot, so that the log can be compacted.
  */
 export const SILENT_TIMEOUTS_MAX = 10;
+/** The log grows by this much for a follower that receives a snapshot, or by the size of that snapshot if it is larger. */
+export const PINNED_BYTES_MAX = 128 << 20;
+
+/** In election timeouts: a checkpoint of the state that takes this long is slow. For a write to the log, it is one. */
+export const SLOW_CHECKPOINT_TIMEOUTS = 3;
+/** A disk has recovered when no write was slow for this many times that limit. */
+export const DISK_RECOVERY_TIMES = 5;
+/** Replies that wait for a write. Older ones are dropped, so that a stalled disk does not fill the memory. */
+export const HELD_REPLIES_MAX = 1024;
 
 /** How often a paused member checks for disk space. */
 export const RESUME_POLL_MS = 1000;

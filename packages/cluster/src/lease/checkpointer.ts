@@ -1,7 +1,7 @@
 /**
  * Saves the remaining time of leases in the log, for one term of a leader.
  *
- * Invariant: a renewal is confirmed only when the log has no checkpoint that is older than it.
+ * Invariant: a renewal is confirmed for the full TTL only when the log has no checkpoint that is older than it.
  */
 import { LEASE_CHECKPOINT_MS, LEASE_CHECKPOINT_SLOT_MS, LEASE_CHECKPOINTS_MAX } from "../limits.ts";
 import { ExpiryQueue } from "./expiry-queue.ts";
@@ -28,6 +28,8 @@ interface Plan {
   queuedAtMs: number;
   /** Identifies the latest checkpoint that may be in the log; 0 if there is none. */
   serial: number;
+  /** Renewals share it, so that they do not flood a slow log. */
+  withdrawal?: { readonly serial: number; readonly done: Promise<unknown> } | undefined;
 }
 
 export class Checkpointer {
@@ -64,12 +66,24 @@ export class Checkpointer {
     this.#arm();
   }
 
+  /** Whether the log may have a checkpoint of the lease that counts. */
+  isSaved(id: bigint): boolean {
+    return (this.#plans.get(id)?.serial ?? 0) !== 0;
+  }
+
   /** Resolves when no earlier checkpoint of the lease counts. */
   async withdraw(id: bigint): Promise<void> {
     const plan = this.#plans.get(id);
     if (plan === undefined || plan.serial === 0) return;
     const { serial } = plan;
-    await this.#ports.propose([{ id, remainingSeconds: 0 }]);
+    if (plan.withdrawal?.serial !== serial)
+      plan.withdrawal = { serial, done: this.#ports.propose([{ id, remainingSeconds: 0 }]) };
+    const { withdrawal } = plan;
+    try {
+      await withdrawal.done;
+    } finally {
+      if (plan.withdrawal === withdrawal) plan.withdrawal = undefined;
+    }
     if (plan.serial === serial) plan.serial = 0;
   }
 

@@ -31,6 +31,7 @@ import { MemberList } from "./member-list.ts";
 import { openStoreHost } from "./open-store-host.ts";
 import type { Log } from "./options.ts";
 import { RaftMemberPort } from "./raft-member-port.ts";
+import type { SlowDiskReport } from "./slow-disk-report.ts";
 import { SpaceMonitor } from "./space-monitor.ts";
 
 export interface MemberPartsOptions {
@@ -59,6 +60,7 @@ export interface MemberPartsOptions {
   readonly release: string;
   readonly log: Log;
   readonly counts: MemberCounts;
+  readonly slowDisk: SlowDiskReport;
   readonly damages: Damages;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
@@ -101,7 +103,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
     counts: options.counts,
     onFull: () => met("queued-requests"),
   });
-  const leaderCalls = new LeaderCalls({ self, node, timeoutMs: requestTimeoutMs });
+  const leaderCalls = new LeaderCalls({ self, node, clock, timeoutMs: requestTimeoutMs });
   const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log });
   const appliedWaiters = new AppliedWaiters();
   const gate = new AuthGate({
@@ -124,7 +126,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       timeoutMs: requestTimeoutMs,
       learnersMax: options.learnersMax,
     }),
-    leases: new MemberLeases({ ...shared, electionTimeoutMs, requestTimeoutMs }),
+    leases: new MemberLeases({ ...shared, clock: node.awakeClock, electionTimeoutMs, requestTimeoutMs }),
     stores: openStoreHost({ ...shared, clusterId, members, space, gate, onFull: () => met("store-writes") }),
     sweeper: new CompactionSweeper({ ...shared, signal }),
     hub: new WatchHub(new KeyHistory(machine), machine.revision, {

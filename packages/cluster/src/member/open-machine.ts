@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { isMember, membersOf } from "@lattice/raft";
 import { systemMonotonicClock } from "@lattice/raft-node";
-import { openLmdbStorage } from "@lattice/storage";
+import { createLmdbStorage, openLmdbStorage } from "@lattice/storage";
 import { STATE_TABLES, type EtcdMachine } from "../machine/etcd-machine.ts";
 import { isStaging } from "../machine/state-directory.ts";
 import type { StoreTypes } from "../store/apply-store-request.ts";
@@ -26,6 +26,7 @@ export function openMachine(
         // A damaged copy is received again.
         ...(!isStaging(path) && { onDamage }),
       }),
+    createStorage: (path) => createLmdbStorage({ path, tables: STATE_TABLES, checksums: true }),
     nowMs: () => systemMonotonicClock.nowMs(),
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,

@@ -37,6 +37,7 @@ import type { ClientEndpoint, ClusterMemberOptions, Log } from "./options.ts";
 import { peerAddressesOf } from "./peer-url.ts";
 import { publishMember } from "./publish-member.ts";
 import { RunningMember, type ClusterMember, type Ended } from "./running-member.ts";
+import { SlowDiskReport } from "./slow-disk-report.ts";
 import type { TimedMachine } from "./timed-machine.ts";
 import type { Timing } from "./timing.ts";
 
@@ -56,6 +57,7 @@ interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged" | "compared"> {
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
   readonly onSync: (durationMs: number) => void;
+  readonly slowDisk: SlowDiskReport;
   readonly roundTrip: (member: MemberId, durationMs: number) => void;
   /** Called if the member must end by itself. */
   readonly over: (ended: Ended) => void;
@@ -72,6 +74,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const over = Promise.withResolvers<Ended>();
   void run.damages.next.then((error) => over.resolve({ reason: "failed", message: error.message, error }));
   const counts = new MemberCounts();
+  const slowDisk = new SlowDiskReport(options.dataDirectory, options.log ?? noLog);
   // The member needs the node first. The node calls these hooks only in later turns of the event loop, when
   // `member` exists.
   const { node, peers } = await startNode(run, {
@@ -82,10 +85,11 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
     roundTrip: (other, durationMs) => counts.roundTripsTo(other).observeMs(durationMs),
     over: over.resolve,
+    slowDisk,
   });
   // The member may have voted by now, so a failed start must not delete its directory.
   lock.keep();
-  const member: LocalMember = createMember({ ...run, counts, limitReports }, node, peers);
+  const member: LocalMember = createMember({ ...run, counts, limitReports, slowDisk }, node, peers);
   try {
     await checkState(member.parts, options.stateChecks);
     const front = await openFronts(member.parts, options);
@@ -166,6 +170,8 @@ async function startNode(
             "warn",
             `--lease-reads waits for member ${by.toString(16)}: give it that flag and the same --election-timeout`,
           ),
+        diskChanged: hooks.slowDisk.diskChanged,
+        relieved: hooks.slowDisk.relieved,
         resumed: () => log("info", "is active again"),
         failed: (error) => {
           if (error.code !== "corrupt") log("error", error.message);
@@ -188,7 +194,8 @@ function createMember(
     damages,
     counts,
     limitReports,
-  }: RunMemberOptions & Pick<MemberParts, "counts" | "limitReports">,
+    slowDisk,
+  }: RunMemberOptions & Pick<MemberParts, "counts" | "limitReports" | "slowDisk">,
   node: RaftNode<Outcome>,
   peers: TcpPeers,
 ): LocalMember {
@@ -200,7 +207,7 @@ function createMember(
   machine.onCheckpoint = (durationMs) => counts.checkpoints.observeMs(durationMs);
   return new LocalMember({
     ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
-    ...{ dataDirectory, quotaBytes, release, log, counts, damages },
+    ...{ dataDirectory, quotaBytes, release, log, counts, damages, slowDisk },
     requestTimeoutMs: requestTimeoutMsOf(options),
     learnersMax: options.learnersMax,
     limitReports,

@@ -2,7 +2,8 @@
  * The state machine of simulated clusters: the key space that ships, on memory storage that keeps only its
  * last checkpoint in a crash.
  */
-import { etcdserverpb, type EtcdError } from "@lattice/etcd-proto";
+import type { LeaseChange } from "@lattice/cluster/leases";
+import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import {
   dumpTables,
   finish,
@@ -24,6 +25,7 @@ import {
   type StateView,
 } from "@lattice/raft-node";
 import { MemoryStorage, type Table, type TableReader } from "@lattice/storage";
+import { applyLeaseRequest, isLeaseRequest } from "./lease-requests.ts";
 
 const META_TABLE = "meta";
 const TABLES = [...MVCC_TABLES, META_TABLE];
@@ -37,6 +39,7 @@ export interface KeyAnswer {
   readonly revision: number;
   readonly version: number;
   readonly response: etcdserverpb.TxnResponse | EtcdError;
+  readonly leases?: readonly LeaseChange[];
 }
 
 /** Called after an entry was applied, with the result of each of its requests. */
@@ -187,7 +190,17 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     for (const entry of committed) {
       answers.push([]);
       for (const bytes of entry.kind === "requests" ? entry.requests : [])
-        answers.at(-1)!.push(yield* this.#answer(writing, bytes));
+        answers
+          .at(-1)!
+          .push(
+            isLeaseRequest(bytes)
+              ? leaseAnswer(
+                  writing.writer,
+                  writing.meta,
+                  applyLeaseRequest(writing.writer, bytes, entry.id.term),
+                )
+              : yield* this.#answer(writing, bytes),
+          );
     }
   }
 
@@ -195,7 +208,7 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     if (forecast === undefined) return undefined;
     const { inForce: version } = this.versions;
     return (bytes) => {
-      if (versionRaisedBy(bytes) !== undefined) return "unknown";
+      if (versionRaisedBy(bytes) !== undefined || isLeaseRequest(bytes)) return "unknown";
       const { writer } = forecast;
       const response = forecast.run(writer.txnInSteps(etcdserverpb.TxnRequest.fromBinary(bytes), Infinity));
       return response === undefined
@@ -228,6 +241,12 @@ interface Writing {
 }
 
 const NO_REQUEST = etcdserverpb.TxnRequest.create();
+
+function leaseAnswer({ revision }: KeySpaceWriter, meta: Table, done: LeaseChange[] | EtcdError): KeyAnswer {
+  const answer = { revision, version: readVersion(meta) };
+  if (done instanceof EtcdError) return { ...answer, response: done };
+  return { ...answer, response: etcdserverpb.TxnResponse.create(), leases: done };
+}
 
 export function versionRaisedBy([kind, version]: Uint8Array): number | undefined {
   return kind === RAISE ? version : undefined;

@@ -15,6 +15,12 @@ export interface MergeOptions {
   readonly changes: ReadonlyMap<string, ArrayBuffer>;
 }
 
+export interface CreateOptions {
+  readonly path: string;
+  readonly tables: readonly string[];
+  readonly checksums?: boolean;
+}
+
 export interface CopyOptions {
   readonly path: string;
   readonly tables: readonly string[];
@@ -22,7 +28,7 @@ export interface CopyOptions {
   readonly to: string;
 }
 
-export type WorkerRequest = (MergeOptions | CopyOptions) & { readonly number: number };
+export type WorkerRequest = (MergeOptions | CopyOptions | CreateOptions) & { readonly number: number };
 
 export interface WorkerAnswer {
   readonly number: number;
@@ -57,7 +63,15 @@ export function copyInBackground(options: CopyOptions): Promise<void> {
   return ask(options, []);
 }
 
-function ask(options: MergeOptions | CopyOptions, transferred: readonly ArrayBuffer[]): Promise<void> {
+/** Creates an empty storage, so that opening it does not have to wait for the disk. */
+export function createLmdbStorage(options: CreateOptions): Promise<void> {
+  return ask(options, []);
+}
+
+function ask(
+  options: MergeOptions | CopyOptions | CreateOptions,
+  transferred: readonly ArrayBuffer[],
+): Promise<void> {
   worker ??= start();
   const number = ++last;
   const request: WorkerRequest = { ...options, number };

@@ -15,11 +15,11 @@
  * 2. An idle file is closed only while another file is opened, and never during a range.
  * 3. Once a file with checksums has shown damage, nothing more is written to it.
  */
-import { rmSync, statfsSync, statSync, truncateSync } from "node:fs";
+import { renameSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
 import { assert, LatticeError } from "@lattice/model";
 import type { Transaction } from "lmdb";
-import { renameDurably, syncDirectory, syncFile } from "../durable-files.ts";
+import { syncDirectory, syncFile } from "../durable-files.ts";
 import { SPARE_MAP_BYTES } from "../limits.ts";
 import type { StorageSize } from "../storage.ts";
 import { canMap } from "../system-calls.ts";
@@ -181,13 +181,16 @@ export class LmdbFile implements TableSource, IdleFile {
     }
   }
 
-  /** Replaces the file with a copy that has all its rows. Returns false during a read. No view may be open. */
+  /**
+   * Replaces the file with a copy that has all its rows. Returns false during a read. No view may be open. The directory
+   * must be synced before the next write.
+   */
   replaceBy(copy: string): boolean {
     const { size } = statSync(copy);
     if (!hasRoomToOpen(this.path)) throw noRoom(this.path);
     return this.#reopen(
       () => {
-        renameDurably(copy, this.path);
+        renameSync(copy, this.path);
         this.#inode = statSync(this.path).ino;
       },
       () => assert(endOf(this.#root) === size, "a file that was replaced is opened again"),

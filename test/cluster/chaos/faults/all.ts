@@ -5,12 +5,16 @@ import type { Fault } from "./fault.ts";
 import { flipLog, flipRunningState, flipSnapshot, flipState } from "./flipped-bits.ts";
 import { huge, hugeAlone } from "./huge-requests.ts";
 import { kill, killAll, pause, stop } from "./processes.ts";
+import { slowDisk, slowProcessor, stalledDisk } from "./sickness.ts";
 
 export const allFaults: readonly Fault[] = [
   kill,
   killAll,
   stop,
   pause,
+  slowDisk,
+  stalledDisk,
+  slowProcessor,
   isolate,
   oneWay,
   bridge,

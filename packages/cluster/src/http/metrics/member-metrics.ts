@@ -48,6 +48,7 @@ export class MemberMetrics {
       ...parts.damages.metrics(),
       ...limitMetrics(parts),
       ...health.metrics(),
+      ...parts.slowDisk.metrics(),
       ...callMetrics(methods),
       ...this.#process.metrics(),
       ...ifPossible(fileMetrics),
