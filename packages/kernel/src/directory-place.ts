@@ -38,14 +38,16 @@ export function storePaths(directory: string): StorePaths {
 
 export interface DirectoryPlaceOptions {
   /** Called after each write of the log to disk, with its duration in milliseconds. */
-  readonly onFlush?: (durationMs: number) => void;
+  readonly onFlush?: ((durationMs: number) => void) | undefined;
+  /** Called if a state is replaced at opening because it is damaged. */
+  readonly onRepair?: (text: string) => void;
 }
 
 /** Returns the place of a store in a directory. Opening the log creates the directory. */
 export function directoryPlace(
   directory: string,
   random: Random = systemRandom,
-  options: DirectoryPlaceOptions = {},
+  { onFlush, onRepair }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
   const fresh = `${paths.log}.new.db`;
@@ -60,14 +62,14 @@ export function directoryPlace(
       durability: "journal",
       isMovedAfterClose,
       ...WHEN_IDLE,
-      ...options,
+      ...(onFlush && { onFlush }),
     });
   };
   return {
     name: paths.log,
     exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
     openLog: () => openLog(paths.log),
-    openState: (tables, given) => openState(paths.state, tables, given),
+    openState: (tables, given) => openState(paths.state, tables, { ...given, onRepair }),
     removeState: () => remove(paths.state),
     bootId: () => bootId(random),
     openNewLog: () => {
@@ -138,18 +140,22 @@ function freeInBackground(path: string, unlink: () => void): void {
   }
 }
 
-function openState(path: string, tables: readonly string[], options?: StateOptions): Storage {
+function openState(
+  path: string,
+  tables: readonly string[],
+  options: Partial<StateOptions> & { readonly onRepair: DirectoryPlaceOptions["onRepair"] },
+): Storage {
   const open = () =>
     openLmdbStorage({
       path,
       tables: [...tables],
       durability: "lazy",
       checksums: true,
-      verifiedBytesMax: options?.hasCrashed === true ? Infinity : VERIFIED_BYTES_MAX,
+      verifiedBytesMax: options.hasCrashed === true ? Infinity : VERIFIED_BYTES_MAX,
       remedy: "it is rebuilt from the log when the store opens again",
       onDamage: (error) => {
         rmSync(path, { force: true });
-        options?.onDamage(error);
+        options.onDamage?.(error);
       },
       overlayBytesMax: STATE_OVERLAY_BYTES,
       ...WHEN_IDLE,
@@ -157,7 +163,9 @@ function openState(path: string, tables: readonly string[], options?: StateOptio
   try {
     return open();
   } catch (error) {
-    if (LatticeError.from(error).code !== "corrupt") throw error;
+    const { code, message } = LatticeError.from(error);
+    if (code !== "corrupt") throw error;
+    options.onRepair?.(`${message}; it is rebuilt from the log`);
     removeLmdbStorage(path);
     return open();
   }

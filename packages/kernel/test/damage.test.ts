@@ -413,6 +413,16 @@ describe("state.db", () => {
       }
     });
 
+    it("is reported when it is replaced", async () => {
+      const told: string[] = [];
+      const onRepair = (text: string) => void told.push(text);
+      const place = directoryPlace(await changed({ isLarge: false }), systemRandom, { onRepair });
+      await place.openState(stateTables(kvstore)).close();
+      expect(told).toEqual([
+        expect.stringMatching(/state\.db .* is damaged: .*; it is rebuilt from the log$/),
+      ]);
+    });
+
     it("otherwise stops the store at the first read of it, and is rebuilt at the next opening", async () => {
       const directory = await changed({ isLarge: true });
       const store = await open(directory);

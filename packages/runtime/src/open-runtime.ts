@@ -226,9 +226,10 @@ function startNode(
     onFlush: ((durationMs: number) => void) | undefined;
   },
 ): Promise<Node> {
-  const { onFlush } = options;
+  const { onFlush, log } = options;
+  const onRepair = (text: string): void => log?.("warn", text);
   return Node.start({
-    placeOf: placesIn(options.dataDirectory, systemRandom, onFlush === undefined ? {} : { onFlush }),
+    placeOf: placesIn(options.dataDirectory, systemRandom, { onFlush, onRepair }),
     inventory: options.inventory,
     signer: signerFromSeed(options.seed),
     transport: options.transport,

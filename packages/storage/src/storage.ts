@@ -90,6 +90,8 @@ export interface StorageSize {
   readonly file: number;
   /** The part of the file that rows take. */
   readonly used: number;
+  /** Whether a checkpoint is being written, whose rows are neither in these sizes nor pending. */
+  readonly isChanging?: boolean;
   /** The size of the keys and values by table, if the storage knows it. Other names stand for rows of several tables. */
   readonly tables?: ReadonlyMap<string, number>;
 }

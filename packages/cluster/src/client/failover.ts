@@ -1,4 +1,5 @@
 /** Tries one member after another until one answers, unless a retry could apply a write twice. */
+import { EtcdError } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { setTimeout as delay } from "node:timers/promises";
 import { CallFailure } from "./call-failure.ts";
@@ -29,6 +30,8 @@ export async function withFailover<T>(
   const endsAt = performance.now() + timeoutMs;
   const isShared = isRepeatable && endpoints.count > 1;
   const unreached = new Set<string>();
+  /** What a member that does answer has said, such as that it has no leader. */
+  let refusal: CallFailure | undefined;
   let isFirst = true;
   for (let tries = 1; ; tries++) {
     const connection = endpoints.current;
@@ -42,10 +45,12 @@ export async function withFailover<T>(
       if (!(error instanceof CallFailure) || error.kind === "answered") throw told(error);
       if (error.kind === "unknown" && !isRepeatable) throw told(error);
       isFirst &&= error.kind === "not-done";
+      if (error.kind === "not-done" && error.error instanceof EtcdError) refusal = error;
       unreached.add(connection.where);
       endpoints.leave(connection);
       const pauseMs = pauseAfter(tries, endpoints.count);
-      if (performance.now() + pauseMs >= endsAt) throw outOfTime(error, unreached, endpoints.count);
+      if (performance.now() + pauseMs >= endsAt)
+        throw outOfTime(error.kind === "not-done" ? (refusal ?? error) : error, unreached, endpoints.count);
       if (pauseMs > 0) await pause(pauseMs, signal);
     }
   }

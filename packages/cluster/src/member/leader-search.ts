@@ -1,5 +1,5 @@
 /** Tells the administrator what to do if a cluster has had no leader for long. */
-import type { MemberId } from "@lattice/raft";
+import type { EntryId, MemberId } from "@lattice/raft";
 import type { MonotonicClock } from "@lattice/raft-node";
 import { LEADERLESS_TIMEOUTS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
@@ -15,6 +15,8 @@ export interface LeaderSearchOptions {
   readonly known: KnownMembers;
   /** The members that this one is connected to. */
   readonly connected: () => readonly MemberId[];
+  /** The end of this member's log. */
+  readonly last: () => EntryId;
   readonly clock: MonotonicClock;
   readonly log: Log;
 }
@@ -72,9 +74,11 @@ export class LeaderSearch {
     if (present >= needed) {
       return `, although ${present} of ${all.length} members are connected: check their logs`;
     }
+    const { term, index } = this.#options.last();
     return (
       `: ${present} of ${all.length} members are reachable, and ${needed} are needed. Start ${named(missing)}; ` +
-      `if a majority is lost permanently, restart one member with --force-new-cluster (see "Recover from a lost majority" in the docs)`
+      `if a majority is lost permanently, restart one member with --force-new-cluster (see "Recover from a lost majority" in the docs). ` +
+      `This one has term ${term}, entry ${index}`
     );
   }
 }

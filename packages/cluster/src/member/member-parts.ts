@@ -137,7 +137,10 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       patienceMs: NO_LEADER_TIMEOUTS * electionTimeoutMs,
       after: (ms, callback) => clock.after(ms, callback),
     }),
-    leaderSearch: new LeaderSearch({ self, electionTimeoutMs, machine, known, connected, clock, log }),
+    leaderSearch: new LeaderSearch({
+      ...{ self, electionTimeoutMs, machine, known, connected, clock, log },
+      last: () => node.status().last,
+    }),
     membershipRefresh: new MembershipRefresh({
       ...{ members, network: node.network, connected, clock },
       everyMs: 2 * electionTimeoutMs,

@@ -60,6 +60,9 @@ export class SpaceMonitor {
   check(bytes: number): void {
     if (this.#options.machine.alarms.some(({ alarm }) => alarm === NOSPACE)) throw EtcdError.of("noSpace");
     if (this.size.hasRoomFor(bytes)) return;
+    // A checkpoint may have ended since the last measurement.
+    this.size.measure();
+    if (this.size.hasRoomFor(bytes)) return;
     const { countedBytes } = this.size;
     this.#cause = countedBytes;
     const state = `the state has ${countedBytes} of the ${this.#options.quotaBytes} bytes of its quota`;

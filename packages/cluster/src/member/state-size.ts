@@ -17,6 +17,8 @@ export class StateSize {
   #pendingBytes = 0;
   /** The part of these that only rewrites rows without compacted changes. */
   #sweptBytes = 0;
+  /** What a checkpoint was adding to the file at the last measurement. */
+  #writtenBytes = 0;
 
   constructor(options: StateSizeOptions) {
     this.#options = options;
@@ -60,7 +62,11 @@ export class StateSize {
     }
     this.#countedBytes = countedBytesOf(this.#size);
     const pendingBytes = storage.bytesPending();
-    if (pendingBytes < this.#pendingBytes) this.#sweptBytes = 0;
+    if (pendingBytes < this.#pendingBytes) {
+      this.#writtenBytes = this.#pendingBytes - this.#sweptBytes;
+      this.#sweptBytes = 0;
+    }
+    if (this.#size.isChanging !== true) this.#writtenBytes = 0;
     this.#pendingBytes = pendingBytes;
   }
 
@@ -69,6 +75,6 @@ export class StateSize {
   }
 
   get #addedBytes(): number {
-    return this.#pendingBytes - this.#sweptBytes;
+    return this.#writtenBytes + this.#pendingBytes - this.#sweptBytes;
   }
 }

@@ -32,7 +32,11 @@ export class Damages {
   *metrics(): Iterable<Metric> {
     yield gauge("lattice_state_repairing", "1 while this member fetches a state.", Number(this.isRepairing));
     yield counter("lattice_state_damages_total", "Times that the state was found damaged.", this.stateCount);
-    yield counter("lattice_state_repairs_total", "States fetched from other members.", this.repairCount);
+    yield counter(
+      "lattice_state_repairs_total",
+      "States fetched from other members, or rebuilt from the log.",
+      this.repairCount,
+    );
     yield counter(
       "lattice_snapshot_damages_total",
       "Damaged snapshots, sent or received.",

@@ -34,7 +34,7 @@ export async function repairState(raftLog: RaftStorage, run: RunMemberOptions): 
     const { code, message } = LatticeError.from(cause);
     if (code === "unimplemented") throw new LatticeError("corrupt", `${what}, and ${message}`, { cause });
     if (code !== "unavailable") throw cause;
-    const advice = `start a healthy member and then this one, or use "lattice cluster snapshot restore"`;
+    const advice = `${others.length > 0 ? "start a healthy member and then this one, or " : ""}use "lattice cluster snapshot restore" with a new directory`;
     throw new LatticeError("corrupt", `${what}, and no member could repair it (${message}): ${advice}`, {
       details: { repair: "failed" },
       cause,

@@ -132,7 +132,13 @@ export class RepairingMember implements ClusterMember {
       try {
         machine = openMachine(options, damages.report);
         const { signal } = this.#stopping;
-        return await runMember({ options, seat, lock: this.#lock, machine, damages, signal });
+        const fetchedCount = damages.repairCount;
+        const member = await runMember({ options, seat, lock: this.#lock, machine, damages, signal });
+        if (damage !== undefined && damages.repairCount === fetchedCount) {
+          damages.repairCount += 1;
+          options.log?.("info", "is repaired: it rebuilds its state from its own log");
+        }
+        return member;
       } catch (cause) {
         const error = LatticeError.from(cause);
         if (error.code !== "corrupt") throw error;
@@ -161,7 +167,7 @@ export class RepairingMember implements ClusterMember {
     const kept = setStateAside(this.#options.dataDirectory);
     this.#options.log?.(
       "error",
-      `${damage.message}; this member repairs itself, and keeps that state in ${kept}`,
+      `${damage.message}; this member moves that state to ${kept}, and tries to repair itself`,
     );
   }
 
@@ -177,7 +183,7 @@ export class RepairingMember implements ClusterMember {
   #giveUp(error: LatticeError, damage: LatticeError | undefined): LatticeError {
     if (damage === undefined || damage.details["verdict"] !== undefined) return error;
     putStateBack(this.#options.dataDirectory);
-    const text = `${error.message}; nothing was changed`;
+    const text = `${error.message}; the state was moved back, so nothing was changed`;
     return new LatticeError("corrupt", text, { details: damage.details, cause: damage });
   }
 

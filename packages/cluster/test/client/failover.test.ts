@@ -67,6 +67,14 @@ describe("a read", () => {
     });
   });
 
+  test("reports the refusal of a member that answers, even if others do not", async () => {
+    const all = await members(3);
+    all[0]!.script.set("Range", Array(1000).fill("noLeader"));
+    for (const member of all.slice(1)) await member.stop();
+    const { kv } = await client(all, { timeoutMs: 2000 });
+    await expect(kv.range(KEY)).rejects.toEqual(EtcdError.of("noLeader"));
+  });
+
   test("succeeds when the cluster has a leader again", async () => {
     const [only] = await members(1);
     only!.script.set("Range", ["noLeader", "noLeader", "noLeader", "answer"]);

@@ -147,7 +147,9 @@ test("a single member whose log is complete rebuilds its state", async () => {
   await put(members.get("m1"), "secret", SECRET);
   await members.stop("m1");
   flipSecret(stateFile(members, "m1"));
-  await expectWell(await members.start("m1"));
+  const back = await members.start("m1");
+  await expectWell(back);
+  await untilMetric(back, /^lattice_state_repairs_total 1$/m);
 });
 
 test("a state that is wrong despite its checksums is outvoted and repaired", async () => {

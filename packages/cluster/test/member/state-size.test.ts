@@ -27,3 +27,27 @@ it("the size stays the same while a snapshot replaces the state", async () => {
   expect(size.fileBytes).toBeGreaterThan(fileBytes);
   await machine.storage.close();
 });
+
+it("rows count while a checkpoint writes them, and rewriting rows in a sweep adds nothing", async () => {
+  const path = join(directory, "state.db");
+  await using storage = openLmdbStorage({
+    path,
+    tables: ["rows"],
+    durability: "checkpoint",
+    checksums: true,
+  });
+  const size = new StateSize({ machine: { storage }, quotaBytes: 1 << 30 });
+  const put = (bytes: number) =>
+    storage.transaction((tx) => tx("rows").put(new Uint8Array([1]), new Uint8Array(bytes)));
+  put(99_999);
+  size.applied({ hasSwept: false });
+  const written = storage.checkpoint();
+  while (storage.bytesPending() > 0) await new Promise((resolve) => process.nextTick(resolve));
+  size.measure();
+  expect(size.countedBytes).toBeGreaterThanOrEqual(100_000);
+  await written;
+  size.measure();
+  put(50_000);
+  size.applied({ hasSwept: true });
+  expect(size.countedBytes).toBe(100_000);
+});

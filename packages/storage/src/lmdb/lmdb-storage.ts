@@ -209,7 +209,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   size(): StorageSize {
     this.#transactor.assertReadable();
-    return this.#file.size;
+    return { ...this.#file.size, isChanging: this.#merger.background !== undefined };
   }
 
   verify(): Promise<void> {

@@ -36,8 +36,8 @@ export const calls = {
   alarm: rpc("Maintenance/Alarm", pb.AlarmRequest, pb.AlarmResponse),
   status: rpc("Maintenance/Status", pb.StatusRequest, pb.StatusResponse),
   defragment: rpc("Maintenance/Defragment", pb.DefragmentRequest, pb.DefragmentResponse),
-  hash: rpc("Maintenance/Hash", pb.HashRequest, pb.HashResponse),
   hashKv: rpc("Maintenance/HashKV", pb.HashKVRequest, pb.HashKVResponse),
+  hash: rpc("Maintenance/Hash", pb.HashRequest, pb.HashResponse),
   moveLeader: rpc("Maintenance/MoveLeader", pb.MoveLeaderRequest, pb.MoveLeaderResponse),
 } as const;
 

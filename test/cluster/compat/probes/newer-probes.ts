@@ -86,7 +86,8 @@ async function learner(prober: Prober): Promise<void> {
       .client("n4")
       .call(calls.status, {})
       .catch(() => undefined);
-  while ((await status())?.isLearner !== true);
+  const { header } = await prober.client().call(calls.status, {});
+  for (let own; own?.isLearner !== true || own.header!.revision < header!.revision;) own = await status();
   const at = { at: "n4", about: "at a learner" };
   const key = bytes("none");
   await prober.ask(rpcs.range, { key }, at);

@@ -17,7 +17,6 @@ function rpc<Request extends object, Response extends object>(
 
 export const rpcs = {
   ...calls,
-  hash: rpc("/etcdserverpb.Maintenance/Hash", pb.HashRequest, pb.HashResponse),
   downgrade: rpc("/etcdserverpb.Maintenance/Downgrade", pb.DowngradeRequest, pb.DowngradeResponse),
   // The probe that calls all methods by name skips it, because etcd 3.4 does not have it.
   isAuthEnabled: rpc("/etcdserverpb.Auth/AuthStatus", pb.AuthStatusRequest, pb.AuthStatusResponse),
