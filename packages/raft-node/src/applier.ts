@@ -93,6 +93,8 @@ export class Applier<Result> {
       else this.#paused(run, step.value);
     } catch (error) {
       this.#fault = LatticeError.from(error);
+      // A forecast fails while the machine is paused. Checkpoints would wait for the rest forever.
+      this.#run?.steps.return?.();
       for (const { reject } of this.#waiting.splice(0)) reject(this.#fault);
       throw error;
     }

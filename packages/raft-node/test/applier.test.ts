@@ -1,4 +1,5 @@
 /** A member whose state machine takes long for one request. */
+import { LatticeError } from "@lattice/model";
 import { expect, it } from "vitest";
 import type { ApplyPause, Committed, ResultForecast, StateMachine } from "../src/index.ts";
 import { bytes, Cluster, until } from "./harness/cluster.ts";
@@ -60,4 +61,23 @@ it("a member that stops during a long request finishes it first", async () => {
   gate.isDone = true;
   await stopped;
   expect([await refused, machine.disk.kept.texts.get("long")]).toEqual(["refused", "1"]);
+});
+
+it("a forecast that meets damage ends the paused request, for which checkpoints wait", async () => {
+  await using cluster = await Cluster.start(1);
+  const { node, machine } = await cluster.leader();
+  await node.propose(bytes("a=1"));
+  let isEnded = false;
+  const forecast = (): never => {
+    throw new LatticeError("corrupt", "a row is damaged");
+  };
+  (machine as StateMachine<string>).applyInSteps = function* () {
+    try {
+      for (;;) yield { results: [[]], forecast };
+    } finally {
+      isEnded = true;
+    }
+  };
+  await expect(node.propose(bytes("long=1"))).rejects.toThrow("a row is damaged");
+  expect(isEnded).toBe(true);
 });
