@@ -29,14 +29,14 @@ import { commandOf, type Command } from "./command.ts";
 import { keepMembers, MEMBERS_TABLE, mergeMember } from "./member-rows.ts";
 import { META_TABLE, readMembership, writeMembership } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
-import { decodeRequest, RequestKind, type ClusterRequest } from "./request.ts";
+import { decodeRequest, RequestKind, type ClusterRequest, type RequestSession } from "./request.ts";
 import { PACKING_VERSION, raiseVersion, versionIn } from "./version-row.ts";
 
 export interface BatchParts {
   readonly table: (name: string) => Table;
   readonly keys: KeySpaceWriter;
   readonly auth: AuthState;
-  readonly sessions: Sessions;
+  readonly sessions: Pick<Sessions, "lookup" | "record">;
   /** The cluster version before this batch. */
   readonly version: number;
   /** Whether an import was under way before `changes`. */
@@ -118,6 +118,8 @@ export class Batch {
   #isSound = true;
   /** The cluster version in force. Newer behavior applies only from its version on. */
   #version = 0;
+  /** The session of the request that is being applied. */
+  session: RequestSession | undefined;
 
   constructor(parts: BatchParts) {
     this.#parts = parts;
@@ -172,6 +174,7 @@ export class Batch {
     if (before !== undefined) return before;
     const alarm = this.#refuseByAlarm(command);
     if (alarm !== undefined) return alarm;
+    this.session = request.session;
     const response = yield* this.#perform(command, { request, id, isAwaited });
     const outcome = response instanceof EtcdError ? response : { revision: keys.revision, response };
     if (request.session === undefined) return outcome;

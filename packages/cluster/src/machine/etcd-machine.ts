@@ -189,17 +189,19 @@ export class EtcdMachine implements StateMachine<Outcome> {
     const changes = new BatchChanges();
     const results: Outcome[][] = [];
     const last = committed.at(-1)!.id;
-    const newBatch = (keys: KeySpaceWriter, table: WriteTable) => this.#newBatch({ keys, table, changes });
+    let batch: Batch | undefined;
+    const newBatch = (keys: KeySpaceWriter, table: WriteTable) =>
+      this.#newBatch({ keys, table, changes, sessions: this.sessions });
     function* applyAll(keys: KeySpaceWriter, table: WriteTable): Steps<void> {
       writeApplied(table(META_TABLE), last);
-      const batch = newBatch(keys, table);
+      batch = newBatch(keys, table);
       for (const entry of committed) yield* batch.apply(entry, (results[results.length] = []), isAwaited);
     }
     const onEvent = (event: KeyEvent): void => void changes.events.push(event);
     const options = { onEvent, keysPerStep: this.#keysPerStep };
     for (const pause of this.#keys.writeInSteps(this.#storage, applyAll, options)) {
       this.#announce(changes.takeComplete());
-      yield { results, forecast: () => this.#forecast(pause) };
+      yield { results, forecast: () => this.#forecast(pause, batch!) };
     }
     this.#applied = last;
     this.#announce(changes);
@@ -311,10 +313,10 @@ export class EtcdMachine implements StateMachine<Outcome> {
     await makeIndexes(storage, this.storeTypes);
   }
 
-  #newBatch(parts: Pick<BatchParts, "keys" | "table" | "changes">): Batch {
-    const { auth, sessions, alarms, storeTypes } = this;
+  #newBatch(parts: Pick<BatchParts, "keys" | "table" | "changes" | "sessions">): Batch {
+    const { auth, alarms, storeTypes } = this;
     const { inForce: version, supported: supportedVersion } = this.versions;
-    const { keys, table, changes } = parts;
+    const { keys, table, changes, sessions } = parts;
     const isImporting = (): boolean => this.#isImporting;
     return new Batch({
       table,
@@ -330,16 +332,15 @@ export class EtcdMachine implements StateMachine<Outcome> {
     });
   }
 
-  #forecast(pause: WritePause): ResultForecast<Outcome> | undefined {
+  #forecast(pause: WritePause, paused: Batch): ResultForecast<Outcome> | undefined {
     const forecast = pause.forecast();
     if (forecast === undefined) return undefined;
     const table = (): never => {
       throw new LatticeError("internal", "a forecast may change only keys and leases");
     };
-    return resultForecast(
-      forecast,
-      this.#newBatch({ keys: forecast.writer, table, changes: new BatchChanges() }),
-    );
+    const sessions = this.sessions.forecast(paused.session);
+    const batch = this.#newBatch({ keys: forecast.writer, table, changes: new BatchChanges(), sessions });
+    return resultForecast(forecast, sessions, batch);
   }
 
   #announce(changes: BatchChanges): void {

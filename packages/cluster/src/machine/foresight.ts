@@ -3,6 +3,7 @@ import { EtcdError } from "@lattice/etcd-proto";
 import type { Forecast } from "@lattice/mvcc";
 import type { EntryId } from "@lattice/raft";
 import type { ResultForecast } from "@lattice/raft-node";
+import type { SessionForecast } from "../sessions/session-forecast.ts";
 import type { Batch } from "./batch.ts";
 import { commandOf } from "./command.ts";
 import type { Outcome } from "./outcome.ts";
@@ -24,15 +25,19 @@ const SKIPPED: ReadonlySet<number | undefined> = new Set([
 ]);
 
 /**
- * `batch` must write to the forecast. All other requests end it, so users, alarms and imports stay as they are
- * now. So does a request with a session, whose result depends on the rows of earlier ones.
+ * `batch` must write to both forecasts. All other requests end it, so users, alarms and imports stay as they are
+ * now. So does a request that its session may refuse or have an answer for.
  */
-export function resultForecast(forecast: Forecast, batch: Batch): ResultForecast<Outcome> {
+export function resultForecast(
+  forecast: Forecast,
+  sessions: SessionForecast,
+  batch: Batch,
+): ResultForecast<Outcome> {
   return (bytes, entry) => {
     if (SKIPPED.has(bytes[0]) && versionRaisedBy(bytes) === undefined) return "skipped";
     if (!FORESEEN.has(bytes[0])) return "unknown";
     const request = decodeRequest(bytes);
-    if (request.session !== undefined) return "unknown";
+    if (request.session !== undefined && !sessions.isNew(request.session)) return "unknown";
     const result = forecast.run(batch.applyRequest(request, entry, () => true));
     return result === undefined ? "unknown" : { result };
   };

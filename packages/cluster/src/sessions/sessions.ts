@@ -23,6 +23,7 @@ import type { Storage, Table } from "@lattice/storage";
 import type { Outcome } from "../machine/outcome.ts";
 import { RequestKind, type ClusterRequest, type RequestSession } from "../machine/request.ts";
 import { ANSWER_BYTES_MAX, SESSION_BYTES_MAX, SESSIONS_MAX } from "./limits.ts";
+import { SessionForecast } from "./session-forecast.ts";
 import { decodeSessionRow, encodeSessionRow, type RecordedOutcome, type SessionRow } from "./session-row.ts";
 
 const SESSION_TABLE = "sessions";
@@ -44,6 +45,8 @@ const FINGERPRINT_BYTES = 16;
 
 /** Estimated size of the rows in both tables, without the content of the session row. */
 const ROW_OVERHEAD_BYTES = 128;
+/** The fields beside the answer take less than the overhead. */
+const ROW_BYTES_MAX = ANSWER_BYTES_MAX + 2 * ROW_OVERHEAD_BYTES;
 
 /** The requests that sessions cover, with their responses. Others are applied each time they arrive. */
 const RESPONSES: ReadonlyMap<RequestKind, IMessageType<object>> = new Map<RequestKind, IMessageType<object>>([
@@ -126,6 +129,18 @@ export class Sessions {
     table(ORDER_TABLE).put(u64be(order), session.id);
     this.#grow(row);
     this.#evict(table);
+  }
+
+  /** Starts a forecast during a pause within a request, which has the session `running`. */
+  forecast(running: RequestSession | undefined): SessionForecast {
+    const { sessionsMax, bytesMax } = this.#bounds;
+    return new SessionForecast({
+      row: (session) => this.#row(session),
+      running,
+      lastOrder: this.#lastOrder,
+      freeRows: Math.min(sessionsMax - this.#count, (bytesMax - this.#bytes) / ROW_BYTES_MAX),
+      keptRows: Math.min(sessionsMax, Math.floor(bytesMax / ROW_BYTES_MAX)),
+    });
   }
 
   #evict(table: WriteTable): void {

@@ -7,7 +7,8 @@ import type { Committed } from "@lattice/raft-node";
 import { expect, test } from "vitest";
 import type { EtcdMachine } from "../../src/machine/etcd-machine.ts";
 import { encodeLeaseCheckpoints } from "../../src/machine/lease-decision.ts";
-import { encodeRequest, RequestKind, type RequestSession } from "../../src/machine/request.ts";
+import { decodeRequest, encodeRequest, RequestKind, type RequestSession } from "../../src/machine/request.ts";
+import { Sessions } from "../../src/sessions/sessions.ts";
 import { openMachine } from "./open-machine.ts";
 
 const ALL = { key: utf8("k"), rangeEnd: utf8("l") };
@@ -56,20 +57,48 @@ test("listeners learn of whole requests, and a checkpoint has whole entries", as
   expect(machine.pendingBytes).toBe(0);
 });
 
-test("the results of requests behind a long one are known early, unless they have a session", () => {
+test("the results of requests behind a long one are known early", () => {
   const machine = filled();
   const later = [put("k49", { prevKv: true }), put("k49", { prevKv: true }), put("b", { lease: 9n })];
   const steps = machine.applyInSteps(entry(deleteAll(), ...later), () => true);
   const pause = steps.next();
   const foresee = pause.done === true ? undefined : pause.value.forecast();
   const foreseen = later.map((each) => foresee!(each, ID));
-  expect(foresee!(put("c", {}, SESSION), ID)).toBe("unknown");
   expect(foreseen).toEqual(
     finish(steps)[0]!
       .slice(1)
       .map((result) => ({ result })),
   );
   expect(foreseen).toMatchObject([{ result: { revision: 53 } }, { result: { revision: 54 } }, {}]);
+});
+
+const other = (seq: number): RequestSession => ({ id: new Uint8Array(16).fill(1), seq });
+
+test.each([
+  { name: "the next writes of another session", later: [other(1), other(2), other(4)], known: 3 },
+  { name: "not a repetition", later: [other(1), other(1)], known: 1 },
+  { name: "not a write of an unknown session", later: [other(2)], known: 0 },
+  { name: "not a write in the session of the long request", later: [SESSION], known: 0 },
+])("writes in sessions are known early: $name", ({ later, known }) => {
+  const requests = later.map((session) => put("a", { prevKv: true }, session));
+  const steps = filled().applyInSteps(entry(deleteAll(SESSION), ...requests), () => true);
+  const pause = steps.next();
+  const foresee = pause.done === true ? undefined : pause.value.forecast();
+  const foreseen = requests.map((each) => foresee!(each, ID));
+  const results = finish(steps)[0]!.slice(1);
+  expect(foreseen).toEqual(results.map((result, at) => (at < known ? { result } : "unknown")));
+});
+
+test("a write is not known early if its session may be forgotten before it", () => {
+  const { storage } = openMachine();
+  const sessions = new Sessions(storage, { sessionsMax: 2, bytesMax: 1 << 20 });
+  const third = (seq: number): RequestSession => ({ id: new Uint8Array(16).fill(2), seq });
+  for (const session of [other(1), third(1)]) {
+    const done = { revision: 1, response: {} };
+    storage.transaction((table) => sessions.record(table, decodeRequest(put("a", {}, session)), done));
+  }
+  expect(sessions.forecast(undefined).isNew(other(2))).toBe(true);
+  expect([other(2), third(2)].map((each) => sessions.forecast(SESSION).isNew(each))).toEqual([false, true]);
 });
 
 test("a checkpoint of leases need not wait, and counts only in its term", () => {
