@@ -8,8 +8,10 @@
  */
 import { LatticeError } from "@lattice/model";
 import {
+  EntryKind,
   isJoint,
   isMember,
+  logIndex,
   NOBODY,
   PackReader,
   PackWriter,
@@ -30,6 +32,7 @@ import type { CallHandler, CallOptions, HandleOptions, PeerNetwork, RefusedBecau
 import { Applier, type QueuedEntry } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import { ClusterVersion, type MemberVersion } from "./cluster-version.ts";
+import { committedOf } from "./committed.ts";
 import { Compaction } from "./compaction.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { failure } from "./errors.ts";
@@ -50,6 +53,7 @@ import { Replacements, SelfPromotion } from "./replacement.ts";
 import { decodeGroups } from "./request-group.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
+import type { Committed } from "./state-machine.ts";
 import { LeaseGuard } from "./lease-guard.ts";
 import { Transfers } from "./transfers.ts";
 
@@ -269,6 +273,19 @@ export class RaftNode<Result> implements AsyncDisposable {
    */
   confirmLeader(): Promise<void> {
     return this.#reads.add(undefined, this.#raftOptions.heartbeatMs);
+  }
+
+  /** The committed entries after `index` that are not applied yet. They wait for a long request or for the disk. */
+  *unapplied(index: number): Generator<Committed> {
+    const { log, commit } = this.#driver.raft;
+    for (
+      let at = Math.max(index, this.#options.machine.applied.index, log.base.index) + 1;
+      at <= commit;
+      at++
+    ) {
+      const entry = log.at(logIndex(at))!;
+      yield committedOf(entry, entry.kind === EntryKind.DATA ? decodeGroups(entry.data) : []);
+    }
   }
 
   /**

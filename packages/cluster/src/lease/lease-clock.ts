@@ -10,8 +10,11 @@ export interface LeaderLeaseClockPorts {
   readonly lessor: Lessor;
   readonly leaderCalls: LeaderCalls;
   readonly nowMs: () => number;
-  /** Resolves if this member was the leader when this was called. Rejects with an `EtcdError`. */
-  readonly confirmLead: () => Promise<void>;
+  /**
+   * Resolves if this member was the leader when this was called, and has applied the committed revokes of the lease.
+   * Rejects with an `EtcdError`.
+   */
+  readonly confirmLead: (id: bigint) => Promise<void>;
   /** The same, but it also waits until all that was committed is applied here, which needs this member's disk. */
   readonly catchUp: () => Promise<void>;
   /** The TTL with which a lease was granted. Undefined if the lease does not exist. */
@@ -95,10 +98,10 @@ export class LeaderLeaseClock implements LeaseClock {
   }
 
   /** Resolves with undefined if the lessor has no such lease. */
-  async #renewAfter(confirm: () => Promise<void>, id: bigint): Promise<number | undefined> {
+  async #renewAfter(confirm: (id: bigint) => Promise<void>, id: bigint): Promise<number | undefined> {
     const { lessor, nowMs } = this.#ports;
     const fromMs = nowMs();
-    await confirm();
+    await confirm(id);
     const renewed = await lessor.renew(id, fromMs);
     if (renewed === "moved") throw EtcdError.of("notLeader");
     return renewed === "gone" ? undefined : renewed;

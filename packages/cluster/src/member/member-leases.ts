@@ -21,6 +21,8 @@ const COUNTDOWN_VERSION = 2;
 export interface MemberLeasesOptions {
   readonly machine: Pick<EtcdMachine, "keys" | "versions">;
   readonly port: { proposeOwn(kind: RequestKind, body: Uint8Array): Promise<unknown> };
+  /** The leases that a committed request is about to revoke. Default: none. */
+  readonly revokes?: { has(id: bigint): boolean };
   readonly leadership: Leadership;
   readonly leaderCalls: LeaderCalls;
   /** Must stand still while the process is paused, because it reads no renewals then. */
@@ -57,7 +59,10 @@ export class MemberLeases {
       lessor: this.#lessor,
       leaderCalls,
       nowMs: () => clock.nowMs(),
-      confirmLead: () => leadership.confirmWithoutDisk(),
+      confirmLead: async (id) => {
+        await leadership.confirmWithoutDisk();
+        if (options.revokes?.has(id) === true) await leadership.confirm();
+      },
       catchUp: () => leadership.confirm(),
       grantedSeconds: (lease) => machine.keys.lease(lease)?.ttlSeconds,
       leaderChange: () => leadership.nextChange(),

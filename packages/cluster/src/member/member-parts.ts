@@ -30,6 +30,7 @@ import { MemberLeases } from "./member-leases.ts";
 import { MemberList } from "./member-list.ts";
 import { openStoreHost } from "./open-store-host.ts";
 import type { Log } from "./options.ts";
+import { QueuedRevokes } from "./queued-revokes.ts";
 import { RaftMemberPort } from "./raft-member-port.ts";
 import type { SlowDiskReport } from "./slow-disk-report.ts";
 import { SpaceMonitor } from "./space-monitor.ts";
@@ -126,7 +127,13 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       timeoutMs: requestTimeoutMs,
       learnersMax: options.learnersMax,
     }),
-    leases: new MemberLeases({ ...shared, clock: node.awakeClock, electionTimeoutMs, requestTimeoutMs }),
+    leases: new MemberLeases({
+      ...shared,
+      clock: node.awakeClock,
+      revokes: new QueuedRevokes(shared),
+      electionTimeoutMs,
+      requestTimeoutMs,
+    }),
     stores: openStoreHost({ ...shared, clusterId, members, space, gate, onFull: () => met("store-writes") }),
     sweeper: new CompactionSweeper({ ...shared, signal }),
     hub: new WatchHub(new KeyHistory(machine), machine.revision, {
