@@ -6,7 +6,14 @@ import type { Socket } from "node:net";
 import { LatticeError } from "@lattice/model";
 import { PackWriter, type MemberId } from "@lattice/raft";
 import { FrameReader, HEADER_BYTES, sealFrame } from "./frame.ts";
-import { ARRIVING_MS, FRAME_BYTES_MAX, PING_AFTER_MS, QUEUED_BYTES_MAX, SILENT_MS_MAX } from "./limits.ts";
+import {
+  ARRIVING_MS,
+  ARRIVING_MS_MAX,
+  FRAME_BYTES_MAX,
+  PING_AFTER_MS,
+  QUEUED_BYTES_MAX,
+  SILENT_MS_MAX,
+} from "./limits.ts";
 import { readPacket, writePacket, type Packet } from "./packet.ts";
 import type { PeerTraffic } from "./peer-traffic.ts";
 
@@ -39,6 +46,8 @@ export class Connection {
   #heardAtMs = performance.now();
   /** The last call of `received` or `arriving`. */
   #reportedAtMs = this.#heardAtMs;
+  /** The last complete packet. Pings come in between, so the next one began soon after it. */
+  #receivedAtMs = this.#heardAtMs;
   /** When the ping was sent that measures a round trip, until its pong arrives. */
   #pingedAtMs: number | undefined;
   #isClosed = false;
@@ -128,11 +137,12 @@ export class Connection {
     this.#heardAtMs = performance.now();
     try {
       for (const payload of this.#in.read(piece)) {
-        this.#reportedAtMs = this.#heardAtMs;
+        this.#receivedAtMs = this.#reportedAtMs = this.#heardAtMs;
         this.#received(readPacket(payload, this.#options.between()));
         if (this.#isClosed) return;
       }
       if (this.#heardAtMs - this.#reportedAtMs < ARRIVING_MS) return;
+      if (this.#heardAtMs - this.#receivedAtMs > ARRIVING_MS_MAX) return;
       this.#reportedAtMs = this.#heardAtMs;
       this.#options.arriving?.();
     } catch (error) {

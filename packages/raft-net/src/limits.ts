@@ -13,6 +13,8 @@ export const STRANGERS_MAX = 256;
 
 /** While a long frame arrives, that is reported at most this often. It is well below a heartbeat interval. */
 export const ARRIVING_MS = 20;
+/** After this, the clients of a frame have given up. It is no longer reported, so a leader with such a link is replaced. */
+export const ARRIVING_MS_MAX = 10_000;
 
 /** Timeout for a connection and its handshake. */
 export const HELLO_MS_MAX = 5000;

@@ -308,7 +308,6 @@ it("an address that is in use is refused", async () => {
   expect(await rejection(second)).toMatchObject({ code: "in-use" });
 });
 
-/** A generous timeout, because machines can be slow. */
 it("a message that arrives slowly is reported before it is complete", async () => {
   await using network = new TcpNetwork();
   const arriving: MemberId[] = [];
@@ -325,6 +324,7 @@ it("a message that arrives slowly is reported before it is complete", async () =
   expect(arriving[0]).toBe(ANN);
 });
 
+/** A generous timeout, because machines can be slow. */
 function until(isSo: () => boolean): Promise<unknown> {
   return vi.waitUntil(isSo, { timeout: 60_000, interval: 5 });
 }
