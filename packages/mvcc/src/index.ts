@@ -1,7 +1,7 @@
 export { KeySpace, type WriteOptions, type WritePause } from "./key-space.ts";
 export type { KeySpaceWriter } from "./writer.ts";
 export { isInRange, keyRange, type KeyRange } from "./key-range.ts";
-export type { KeyEvent } from "./key-event.ts";
+export { KeyEvent } from "./key-event.ts";
 export type { RevisionEvents } from "./events.ts";
 export type { KeySpaceHash } from "./hash.ts";
 export type { LeaseRow } from "./leases.ts";

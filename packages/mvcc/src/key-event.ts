@@ -21,6 +21,19 @@ export interface KeyEventParts {
 /** Returns the encoded `mvccpb.KeyValue` that a change replaced, unless there was none or it is compacted. */
 export type FindBefore = (revision: number, previous: Place | undefined) => Uint8Array | undefined;
 
+interface PackedParts {
+  readonly revision: number;
+  readonly firstSub: number;
+  /** The key-values, one after another. */
+  readonly bytes: Uint8Array;
+  /** For each event: the size of its key-value, whether it is a delete, and the previous place. */
+  readonly numbers: Float64Array;
+  readonly findBefore: FindBefore;
+}
+
+const PACKED_NUMBERS = 6;
+const NO_PLACE: Place = { main: 0, sub: 0, blockMain: 0, blockSub: 0 };
+
 export class KeyEvent {
   readonly revision: number;
   readonly sub: number;
@@ -40,6 +53,23 @@ export class KeyEvent {
     this.#keyValue = keyValue;
     this.#previous = previous;
     this.#findBefore = findBefore;
+  }
+
+  /** Returns consecutive events of one revision in a form that takes a sixth of the memory, outside the heap. */
+  static pack(events: readonly KeyEvent[]): Iterable<KeyEvent> {
+    const first = events[0]!;
+    const { revision, sub: firstSub } = first;
+    const findBefore = first.#findBefore;
+    const bytes = Buffer.concat(events.map((each) => each.#keyValue));
+    const numbers = new Float64Array(PACKED_NUMBERS * events.length);
+    for (const [at, each] of events.entries()) {
+      const { main, sub, blockMain, blockSub } = each.#previous ?? NO_PLACE;
+      numbers.set(
+        [each.sizeBytes, Number(each.isDelete), main, sub, blockMain, blockSub],
+        PACKED_NUMBERS * at,
+      );
+    }
+    return new PackedEvents({ revision, firstSub, bytes, numbers, findBefore });
   }
 
   /** The size of its key and value, as they are stored. */
@@ -68,5 +98,26 @@ export class KeyEvent {
   #deletedKey(): Uint8Array {
     const { key, revision: modRevision } = this;
     return encodeKeyValue({ key, createRevision: 0, modRevision, version: 0, value: EMPTY, lease: NO_LEASE });
+  }
+}
+
+class PackedEvents implements Iterable<KeyEvent> {
+  readonly #parts: PackedParts;
+
+  constructor(parts: PackedParts) {
+    this.#parts = parts;
+  }
+
+  *[Symbol.iterator](): Generator<KeyEvent> {
+    const { revision, firstSub, bytes, numbers, findBefore } = this.#parts;
+    for (let at = 0, from = 0, sub = firstSub; at < numbers.length; at += PACKED_NUMBERS, sub++) {
+      const keyValue = bytes.subarray(from, (from += numbers[at]!));
+      const main = numbers[at + 2]!;
+      const previous =
+        main === NO_PLACE.main
+          ? undefined
+          : { main, sub: numbers[at + 3]!, blockMain: numbers[at + 4]!, blockSub: numbers[at + 5]! };
+      yield new KeyEvent({ revision, sub, isDelete: numbers[at + 1] === 1, keyValue, previous }, findBefore);
+    }
   }
 }

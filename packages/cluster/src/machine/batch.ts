@@ -1,6 +1,6 @@
 /** Applies committed log entries in steps. */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
-import type { Held, KeyEvent, KeySpaceWriter, LeaseRow, Steps } from "@lattice/mvcc";
+import type { Held, KeySpaceWriter, LeaseRow, Steps } from "@lattice/mvcc";
 import { isMember, memberId, type EntryId, type Membership } from "@lattice/raft";
 import { tooOld, type Committed } from "@lattice/raft-node";
 import type { Table } from "@lattice/storage";
@@ -26,6 +26,7 @@ import type { StoreRequest } from "../store/store-request.ts";
 import { STORES_TABLE } from "../store/store-rows.ts";
 import { ALARMS_TABLE, applyAlarm, keepAlarms, readAlarms } from "./alarm-rows.ts";
 import { commandOf, type Command } from "./command.ts";
+import { EventList } from "./event-list.ts";
 import { keepMembers, MEMBERS_TABLE, mergeMember } from "./member-rows.ts";
 import { META_TABLE, readMembership, writeMembership } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
@@ -58,7 +59,7 @@ export type LeaseChange =
 
 /** The changes of a batch, for those who must be notified. */
 export class BatchChanges {
-  events: KeyEvent[] = [];
+  events = new EventList();
   /** In the order of the log. */
   leases: LeaseChange[] = [];
   stores: StoreChange[] = [];
@@ -79,12 +80,7 @@ export class BatchChanges {
     const { events, revision, areMembersNew } = this;
     const complete = Object.assign(new BatchChanges(), this);
     Object.assign(this, new BatchChanges(), { revision, areMembersNew });
-    // A request that goes on for many steps has all of the events.
-    const count =
-      (events[0]?.revision ?? 0) > revision
-        ? 0
-        : events.findLastIndex((each) => each.revision <= revision) + 1;
-    if (count < events.length) [complete.events, this.events] = [events.splice(0, count), events];
+    [complete.events, this.events] = events.split(revision);
     return complete;
   }
 }

@@ -197,7 +197,7 @@ export class EtcdMachine implements StateMachine<Outcome> {
       batch = newBatch(keys, table);
       for (const entry of committed) yield* batch.apply(entry, (results[results.length] = []), isAwaited);
     }
-    const onEvent = (event: KeyEvent): void => void changes.events.push(event);
+    const onEvent = (event: KeyEvent): void => changes.events.push(event);
     const options = { onEvent, keysPerStep: this.#keysPerStep };
     for (const pause of this.#keys.writeInSteps(this.#storage, applyAll, options)) {
       this.#announce(changes.takeComplete());

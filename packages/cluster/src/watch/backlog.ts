@@ -9,14 +9,13 @@ import type { KeyEvent } from "./key-event.ts";
 const EVENT_OVERHEAD_BYTES = 512;
 
 interface Batch {
-  readonly events: readonly KeyEvent[];
+  readonly events: Iterator<KeyEvent>;
+  next: IteratorResult<KeyEvent>;
   readonly bytes: number;
 }
 
 export class Backlog {
   readonly #batches: Batch[] = [];
-  /** The next event of the first batch. */
-  #at = 0;
   #bytes = 0;
 
   get isOverflowing(): boolean {
@@ -24,26 +23,28 @@ export class Backlog {
   }
 
   /** A batch that has nothing before it does not count, so it can have any size. */
-  push(events: readonly KeyEvent[]): void {
+  push(events: Iterable<KeyEvent>): void {
     let bytes = 0;
-    if (this.#batches.length > 0)
-      for (const { sizeBytes } of events) bytes += EVENT_OVERHEAD_BYTES + sizeBytes;
-    this.#batches.push({ events, bytes });
+    if (this.#batches.length > 0) {
+      for (const { sizeBytes } of events)
+        if ((bytes += EVENT_OVERHEAD_BYTES + sizeBytes) > WATCH_BACKLOG_BYTES_MAX) break;
+    }
+    const each = events[Symbol.iterator]();
+    this.#batches.push({ events: each, next: each.next(), bytes });
     this.#bytes += bytes;
   }
 
   /** An event is removed when the reader asks for the next one. */
   *events(): Generator<KeyEvent> {
     while (this.#batches.length > 0) {
-      const { events, bytes } = this.#batches[0]!;
-      for (; this.#at < events.length; this.#at++) yield events[this.#at]!;
+      const batch = this.#batches[0]!;
+      for (; batch.next.done !== true; batch.next = batch.events.next()) yield batch.next.value;
       this.#batches.shift();
-      this.#at = 0;
-      this.#bytes -= bytes;
+      this.#bytes -= batch.bytes;
     }
   }
 
   clear(): void {
-    this.#batches.length = this.#at = this.#bytes = 0;
+    this.#batches.length = this.#bytes = 0;
   }
 }

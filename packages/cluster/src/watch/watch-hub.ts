@@ -86,12 +86,14 @@ export class WatchHub {
    * Publishes events in the order in which they were applied, without gaps. `revision` is that of the keys
    * afterwards.
    */
-  publish(events: readonly KeyEvent[], revision: number): void {
+  publish(events: Iterable<KeyEvent> & { readonly length: number }, revision: number): void {
     const wasBehind = this.#isLiveBehind;
     this.#revision = revision;
     if (events.length > 0) this.#backlog.push(events);
-    for (let at = 0; this.#isServing && at < events.length && this.#extraWork < EXTRA_WORK_MAX; at++)
-      this.#extraWork += workOfReading(events[at]!);
+    for (const event of events) {
+      if (!this.#isServing || this.#extraWork >= EXTRA_WORK_MAX) break;
+      this.#extraWork += workOfReading(event);
+    }
     if (this.#backlog.isOverflowing) this.#fallBehind();
     else if (!wasBehind) this.#stepLive(STEP_WORK);
     this.#serve();

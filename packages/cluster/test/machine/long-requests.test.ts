@@ -1,7 +1,7 @@
 /** The state machine while a long request is partly applied. */
 import { etcdserverpb as pb, EtcdError } from "@lattice/etcd-proto";
-import { utf8 } from "@lattice/model";
-import { finish } from "@lattice/mvcc";
+import { toHex, utf8 } from "@lattice/model";
+import { finish, type KeyEvent } from "@lattice/mvcc";
 import { logIndex, term } from "@lattice/raft";
 import type { Committed } from "@lattice/raft-node";
 import { expect, test } from "vitest";
@@ -55,6 +55,25 @@ test("listeners learn of whole requests, and a checkpoint has whole entries", as
   ]);
   await checkpoint;
   expect(machine.pendingBytes).toBe(0);
+});
+
+test("the events of long requests are those of the history", () => {
+  const machine = filled();
+  const told: KeyEvent[] = [];
+  let deleteCount = 0;
+  machine.listener = {
+    ...machine.listener,
+    applied: ({ events }) => {
+      told.push(...events);
+      deleteCount += events.deleteCount;
+    },
+  };
+  const success = Array.from({ length: 35 }, (_, at) => ({ request_put: { key: btoa(`k${2 * at}`) } }));
+  const puts = request(RequestKind.TXN, pb.TxnRequest.toBinary(pb.TxnRequest.fromJson({ success })));
+  machine.apply(entry(put("a"), puts, deleteAll(), put("k1")));
+  const shown = (event: KeyEvent) => [event.revision, event.sub, toHex(event.encoded(true))];
+  expect(told.map(shown)).toEqual(Array.from(machine.keys.eachEventFrom({ main: 52, sub: 0 }), shown));
+  expect([told.length, deleteCount]).toEqual([97, 60]);
 });
 
 test("the results of requests behind a long one are known early", () => {

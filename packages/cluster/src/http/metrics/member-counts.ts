@@ -33,10 +33,8 @@ export class MemberCounts {
 
   applied({ events, createdKeyCount, leases, isImportNew }: BatchChanges): void {
     if (isImportNew) this.replacedStates += 1;
-    for (const { isDelete } of events) {
-      if (isDelete) this.deletedKeys += 1;
-      else this.puts += 1;
-    }
+    this.deletedKeys += events.deleteCount;
+    this.puts += events.length - events.deleteCount;
     this.createdKeys += createdKeyCount;
     for (const { kind } of leases) {
       if (kind === "granted") this.grantedLeases += 1;
