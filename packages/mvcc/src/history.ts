@@ -169,8 +169,10 @@ export class HistoryWriter extends History {
     this.forgetMemo();
   }
 
+  /** The last block may grow after it was peeked at. */
   override peek(place: Place): Change | undefined {
-    return this.change(place);
+    const isInTail = place.blockMain === this.#tailId.main && place.blockSub === this.#tailId.sub;
+    return isInTail ? this.change(place) : super.peek(place);
   }
 
   protected override block(main: number, sub: number): Uint8Array | undefined {

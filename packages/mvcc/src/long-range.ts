@@ -65,12 +65,12 @@ export class LongRange {
   }
 
   /**
-   * Yields the key-values as fields of a `RangeResponse`, in parts of about `bytes`, with writes possible in
+   * Yields the key-values as fields with this tag, in parts of about `bytes`, with writes possible in
    * between. Throws `compacted` if a compaction removed more than can be kept. Call it only once.
    */
-  *fields(bytes: number): Generator<Uint8Array> {
+  *fields(bytes: number, tag = KVS): Generator<Uint8Array> {
     try {
-      yield* this.#fields(bytes);
+      yield* this.#fields(bytes, tag);
     } finally {
       this.#isRead = true;
       this.#keptByPlace.clear();
@@ -97,7 +97,7 @@ export class LongRange {
     else this.#keptByPlace.set(nameOf(place), Uint8Array.from(keyValue));
   }
 
-  *#fields(bytes: number): Generator<Uint8Array> {
+  *#fields(bytes: number, tag: number): Generator<Uint8Array> {
     let part: Uint8Array = EMPTY;
     let at = 0;
     let reading: Reading | undefined;
@@ -107,7 +107,7 @@ export class LongRange {
       const size = 1 + varintBytes(keyValue.length) + keyValue.length;
       const full = at + size > part.length ? part.subarray(0, at) : undefined;
       if (full !== undefined) [part, at] = [newPart(Math.max(bytes, size)), 0];
-      part[at] = KVS;
+      part[at] = tag;
       part.set(keyValue, writeVarint(part, at + 1, keyValue.length));
       at += size;
       if (full === undefined || full.length === 0) continue;

@@ -34,21 +34,6 @@ export function encodeLongResponse(
   );
 }
 
-/** Encodes a field with this tag for each of the values. */
-function encodeFields(tag: number, values: readonly Uint8Array[]): Uint8Array {
-  const out = Buffer.allocUnsafe(
-    values.reduce((sum, { length }) => sum + 1 + varintBytes(length) + length, 0),
-  );
-  let at = 0;
-  for (const value of values) {
-    out[at] = tag;
-    at = writeVarint(out, at + 1, value.length);
-    out.set(value, at);
-    at += value.length;
-  }
-  return out;
-}
-
 function piecesOf(type: IMessageType<object>, response: object): Piece[] {
   if (!isLongResponse(response)) return [type.toBinary(response)];
   if (type === TxnResponse) {
@@ -91,7 +76,7 @@ function* partsOf(pieces: readonly Piece[]): Generator<Uint8Array> {
     }
     yield Buffer.concat(short);
     short = [];
-    for (const portion of piece.keyValues.portions(RANGE_PART_BYTES)) yield encodeFields(piece.tag, portion);
+    yield* piece.keyValues.fields(RANGE_PART_BYTES, piece.tag);
   }
   if (short.some(({ length }) => length > 0)) yield Buffer.concat(short);
 }
