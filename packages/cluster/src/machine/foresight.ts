@@ -22,6 +22,7 @@ const SKIPPED: ReadonlySet<number | undefined> = new Set([
   RequestKind.LEASE_CHECKPOINT,
   RequestKind.SWEEP,
   RequestKind.STORE,
+  RequestKind.AUTHENTICATE,
 ]);
 
 /**

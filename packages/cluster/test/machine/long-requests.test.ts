@@ -82,6 +82,7 @@ test("the results of requests behind a long one are known early", () => {
   const steps = machine.applyInSteps(entry(deleteAll(), ...later), () => true);
   const pause = steps.next();
   const foresee = pause.done === true ? undefined : pause.value.forecast();
+  expect(foresee!(request(RequestKind.AUTHENTICATE, utf8("token")), ID)).toBe("skipped");
   const foreseen = later.map((each) => foresee!(each, ID));
   expect(foreseen).toEqual(
     finish(steps)[0]!
