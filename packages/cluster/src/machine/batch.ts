@@ -1,6 +1,6 @@
 /** Applies committed log entries in steps. */
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
-import type { Held, KeyEvent, KeySpaceWriter, LeaseRow, Steps } from "@lattice/mvcc";
+import type { Held, KeySpaceWriter, LeaseRow, Steps } from "@lattice/mvcc";
 import { isMember, memberId, type EntryId, type Membership } from "@lattice/raft";
 import { tooOld, type Committed } from "@lattice/raft-node";
 import type { Table } from "@lattice/storage";
@@ -26,17 +26,18 @@ import type { StoreRequest } from "../store/store-request.ts";
 import { STORES_TABLE } from "../store/store-rows.ts";
 import { ALARMS_TABLE, applyAlarm, keepAlarms, readAlarms } from "./alarm-rows.ts";
 import { commandOf, type Command } from "./command.ts";
+import { EventList } from "./event-list.ts";
 import { keepMembers, MEMBERS_TABLE, mergeMember } from "./member-rows.ts";
 import { META_TABLE, readMembership, writeMembership } from "./meta-rows.ts";
 import type { Outcome } from "./outcome.ts";
-import { decodeRequest, RequestKind, type ClusterRequest } from "./request.ts";
+import { decodeRequest, RequestKind, type ClusterRequest, type RequestSession } from "./request.ts";
 import { PACKING_VERSION, raiseVersion, versionIn } from "./version-row.ts";
 
 export interface BatchParts {
   readonly table: (name: string) => Table;
   readonly keys: KeySpaceWriter;
   readonly auth: AuthState;
-  readonly sessions: Sessions;
+  readonly sessions: Pick<Sessions, "lookup" | "record">;
   /** The cluster version before this batch. */
   readonly version: number;
   /** Whether an import was under way before `changes`. */
@@ -58,7 +59,7 @@ export type LeaseChange =
 
 /** The changes of a batch, for those who must be notified. */
 export class BatchChanges {
-  events: KeyEvent[] = [];
+  events = new EventList();
   /** In the order of the log. */
   leases: LeaseChange[] = [];
   stores: StoreChange[] = [];
@@ -79,12 +80,7 @@ export class BatchChanges {
     const { events, revision, areMembersNew } = this;
     const complete = Object.assign(new BatchChanges(), this);
     Object.assign(this, new BatchChanges(), { revision, areMembersNew });
-    // A request that goes on for many steps has all of the events.
-    const count =
-      (events[0]?.revision ?? 0) > revision
-        ? 0
-        : events.findLastIndex((each) => each.revision <= revision) + 1;
-    if (count < events.length) [complete.events, this.events] = [events.splice(0, count), events];
+    [complete.events, this.events] = events.split(revision);
     return complete;
   }
 }
@@ -118,6 +114,8 @@ export class Batch {
   #isSound = true;
   /** The cluster version in force. Newer behavior applies only from its version on. */
   #version = 0;
+  /** The session of the request that is being applied. */
+  session: RequestSession | undefined;
 
   constructor(parts: BatchParts) {
     this.#parts = parts;
@@ -172,6 +170,7 @@ export class Batch {
     if (before !== undefined) return before;
     const alarm = this.#refuseByAlarm(command);
     if (alarm !== undefined) return alarm;
+    this.session = request.session;
     const response = yield* this.#perform(command, { request, id, isAwaited });
     const outcome = response instanceof EtcdError ? response : { revision: keys.revision, response };
     if (request.session === undefined) return outcome;
