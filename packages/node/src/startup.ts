@@ -9,7 +9,7 @@
  *  2. A name finds the same store as it will when all are open, because the inventory remembers the names.
  *  3. Whatever concerns a root and all its children waits for `isDone`, since they share one clock and one list of members.
  */
-import { bytesKey, type Clock } from "@lattice/model";
+import { bytesKey, LatticeError, type Clock } from "@lattice/model";
 import type { ClockRepair } from "./clock-repair.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { START_REST_MS } from "./limits.ts";
@@ -139,7 +139,12 @@ export class Startup {
       this.#wake();
     }
     await clockRepair.resume();
-    for (const store of catalog.open()) await stores.adoptChildren(store);
+    for (const store of catalog.open()) {
+      // A damaged store repairs itself, and adopts its children then.
+      await stores.adoptChildren(store).catch((error: unknown) => {
+        if (!LatticeError.from(error).details["remedy"]) throw error;
+      });
+    }
     this.#markDone();
   }
 

@@ -250,10 +250,14 @@ export class Stores {
     this.#catalog.put({ row, store: undefined, problem: error.message });
     this.#options.emit("store-failed", error.message, { storeId: store.id });
     const closed = this.#options.letGo(store).then(() => store.close());
-    if (!error.details["remedy"] || this.#rebuilding.has(key)) return await closed;
+    if (!error.details["remedy"]) return await closed;
     const endSwitch = this.#beginSwitch(row.id);
-    const reopen = () => (this.#isClosed ? undefined : this.#reopen(row));
-    await this.#noteRebuild(key, closed.then(reopen, reopen).finally(endSwitch));
+    // A rebuild that is under way may open the store, or leave it closed.
+    const repair = Promise.allSettled([closed, this.#rebuilding.get(key)]).then(() => {
+      const now = this.#catalog.get(row.id);
+      return this.#isClosed || !now || now.store ? undefined : this.#reopen(now.row);
+    });
+    await this.#noteRebuild(key, repair.finally(endSwitch));
   }
 
   /** Stops creating, opening and rebuilding stores. */
@@ -346,13 +350,18 @@ export class Stores {
       if (roles !== undefined && this.#catalog.rootOf(store)?.store !== undefined)
         await store.reconsider({ rolesChanged: true });
       emit("store-opened", `store ${formatStoreId(row.id)} is open`, { storeId: row.id });
-    } catch (error) {
-      const { message, retry } = LatticeError.from(error);
+    } catch (cause) {
+      const error = LatticeError.from(cause);
+      const { message, retry } = error;
+      // The damage may be in the state of this store or of one above it.
+      const hasRemedy = error.details["remedy"];
+      // A repair may be the caller, so this must not wait for the next one.
+      if (opened && hasRemedy) return void this.fail(opened, error).catch(() => undefined);
       this.#catalog.put({ row, store: undefined, problem: message });
       // Otherwise its files would stay in use, and it could not be opened again.
       if (opened !== undefined) await this.#options.letGo(opened);
       await opened?.close().catch(() => undefined);
-      if (retry) this.#toReopen.set(key, row);
+      if (retry || hasRemedy) this.#toReopen.set(key, row);
       emit("store-failed", message, { storeId: row.id });
     }
     rememberNames(row.id, this.#options);
@@ -394,7 +403,9 @@ export class Stores {
   }
 
   #noteRebuild<T>(key: string, work: Promise<T>): Promise<T> {
-    const rebuilding = work.finally(() => this.#rebuilding.delete(key));
+    const rebuilding = work.finally(() => {
+      if (this.#rebuilding.get(key) === rebuilding) this.#rebuilding.delete(key);
+    });
     this.#rebuilding.set(key, rebuilding);
     return rebuilding;
   }

@@ -71,7 +71,8 @@ function watchedPlace(place: StorePlace, watch: (storage: Storage) => Storage): 
   return new Proxy(place, {
     get: (target, name: keyof StorePlace) => {
       if (name === "openLog") return () => watch(target.openLog());
-      if (name === "openState") return (tables: readonly string[]) => watch(target.openState(tables));
+      if (name === "openState")
+        return (...given: Parameters<StorePlace["openState"]>) => watch(target.openState(...given));
       const value = target[name];
       return typeof value === "function" ? value.bind(target) : value;
     },
