@@ -8,6 +8,7 @@ import { isMember, membersOf, type MemberId, type Persisted } from "@lattice/raf
 import { openRaftLog } from "@lattice/raft-log";
 import { forceSoleVoter } from "@lattice/raft-node";
 import { ASK_MS } from "../limits.ts";
+import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { encodeMember, type MemberRow } from "../machine/member-rows.ts";
 import { encodeRequest, RequestKind } from "../machine/request.ts";
 import { advertisedUrls, takeSeat, type Seat } from "../member/claim-directory.ts";
@@ -18,6 +19,8 @@ import { openMachine } from "../member/open-machine.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
 import { leftBehindError } from "./left-behind.ts";
 import { readRecovery, writeRecovery, type Recovery } from "./recovery-file.ts";
+
+const ELSEWHERE = "use another member, or restore a snapshot";
 
 /** Like `takeSeat`. It also begins or finishes a recovery, if the options or the directory ask for that. */
 export async function takeSeatOrRecover(options: ClusterMemberOptions): Promise<Seat> {
@@ -49,15 +52,17 @@ async function recover(
 ): Promise<void> {
   const { dataDirectory, name, forcesNewCluster } = options;
   const { memberId: id } = seat;
-  const machine = openMachine(options);
+  const machine = openSoundMachine(options);
   try {
     await machine.prepare();
     await using log = await openRaftLog({ directory: join(dataDirectory, "log") });
     const last = log.persisted.base.index + log.persisted.entries.length;
     if (last === 0 || seat.replacedBy !== undefined)
-      throw unfit(
-        `${dataDirectory} has none of the cluster's data: use another member, or restore a snapshot`,
-      );
+      throw unfit(`${dataDirectory} has none of the cluster's data: ${ELSEWHERE}`);
+    // A recovery that has begun cannot be taken back, so nothing may stop it later.
+    const reached = Math.max(machine.applied.index, machine.stagedId?.index ?? 0);
+    if (reached < log.persisted.base.index || machine.applied.index > last)
+      throw unfit(`the state in ${dataDirectory} is missing or does not match the log: ${ELSEWHERE}`);
     const rows = [...machine.members, ...seat.known.rows];
     if (earlier?.stage !== "begun") await refuseIfOthersRun({ options, seat, rows, last });
     const ids = [...(earlier?.former ?? []), ...rows.map((row) => row.id), ...membersIn(log.persisted)];
@@ -76,6 +81,16 @@ async function recover(
     );
   } finally {
     await machine.close();
+  }
+}
+
+function openSoundMachine(options: ClusterMemberOptions): EtcdMachine {
+  try {
+    return openMachine(options);
+  } catch (cause) {
+    const { code, message } = LatticeError.from(cause);
+    if (code !== "corrupt") throw cause;
+    throw unfit(`${message}: start once without the flag so that it tries a repair, or ${ELSEWHERE}`);
   }
 }
 

@@ -1,9 +1,10 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import { EntryKind, logIndex, memberId, membershipOf } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
 import { expect, test } from "vitest";
+import { stateFiles } from "../../src/machine/state-directory.ts";
 import { readRecovery, writeRecovery } from "../../src/recovery/recovery-file.ts";
 import { askCluster, Members, putAtLast, until, valueOf, type RunningSeat } from "./members.ts";
 
@@ -104,6 +105,22 @@ test("the next start finishes an interrupted recovery, even if the log ends with
     expect(readRecovery(directory)).toEqual({ stage: "over", former: expect.arrayContaining([other, 7]) });
     await members.stop("m1");
   }
+});
+
+test("a member whose state is damaged or missing is refused, and can still be repaired by the others", async () => {
+  await using members = await Members.start(3, { snapshotCount: 5, tailCount: 2 });
+  for (let at = 0; at <= 20; at++) await putAtLast(members.get("m1"), "k", String(at));
+  await stopAll(members);
+  const [state] = stateFiles(join(members.directoryOf("m1"), "state"));
+  for (const harm of [() => truncateSync(state!, 9000), () => rmSync(state!)]) {
+    harm();
+    await expect(members.start("m1", FORCE)).rejects.toThrow(/is refused, .*use another member/);
+    expect(readRecovery(members.directoryOf("m1"))).toBeUndefined();
+  }
+  await Promise.all([members.start("m2"), members.start("m3")]);
+  const back = await members.start("m1");
+  expect(await read(back, "k")).toBe("20");
+  expect(await namesAt(back)).toEqual(["m1", "m2", "m3"]);
 });
 
 test("an empty directory is not taken for a survivor", async () => {
