@@ -20,9 +20,8 @@
  * A transaction is never merged before `flush()` or `close()`, so that the caller can first make the source of
  * the state durable.
  */
-import { existsSync, rmSync, statSync } from "node:fs";
-import { rm } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { existsSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { assert, LatticeError } from "@lattice/model";
 import {
@@ -38,20 +37,16 @@ import {
 } from "../limits.ts";
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
-import { copyInBackground } from "./background-merge.ts";
-import { noRoom } from "./fault.ts";
+import { defragmentFile } from "./defragment-file.ts";
 import { Journal, removeJournal } from "./journal.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 import type { LmdbStorage, LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { LmdbView } from "./lmdb-view.ts";
-import { MERGE_BYTES_MIN, Merger } from "./merger.ts";
+import { Merger } from "./merger.ts";
 import { OverlayTable } from "./overlay-table.ts";
 import { StorageLock } from "./storage-lock.ts";
 import { syncInBackground } from "./sync-in-background.ts";
 import { verifyInSteps } from "./verify-file.ts";
-
-/** A file is rewritten only if it has this much unused space. */
-const DEFRAGMENTED_BYTES_MIN = 64 << 10;
 
 /** Files that this process has open. Two overlays over one file would not see each other. */
 const openPaths = new Set<string>();
@@ -367,32 +362,14 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     await this.#writeCheckpoint();
     if (asked.length === 0) return;
     try {
-      await this.#rewrite();
+      await defragmentFile(this.#file, {
+        hasViews: () => this.#views.size > 0,
+        verified: () => this.#verifying,
+      });
       for (const { resolve } of asked) resolve();
     } catch (error) {
       // The checkpoint itself succeeded.
       for (const { reject } of asked) reject(error);
-    }
-  }
-
-  /** There is no merge in the meantime, so the copy stays up to date. */
-  async #rewrite(): Promise<void> {
-    const { path, tables } = this.#options;
-    const to = `${path}.copy`;
-    rmSync(to, { force: true });
-    const used = this.#file.bytesUsed;
-    if (this.#file.bytes - used < DEFRAGMENTED_BYTES_MIN) return;
-    if (this.#file.bytesFree < used + MERGE_BYTES_MIN) throw noRoom(path);
-    try {
-      await copyInBackground({ path, tables, to });
-      // The unused part of the file may be reserved space, or smaller than what the copy needed.
-      if (statSync(to).size >= this.#file.bytes) return;
-      await this.#verifying;
-      while (this.#views.size === 0 && !this.#file.replaceBy(to)) await setImmediate();
-      if (this.#views.size > 0) throw new LatticeError("in-use", `${path} is being read by a view`);
-      await syncInBackground(dirname(path));
-    } finally {
-      await rm(to, { force: true });
     }
   }
 
