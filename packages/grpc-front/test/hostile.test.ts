@@ -243,6 +243,7 @@ describe("buffers are limited", () => {
     const { trailers } = client.answer(ids.at(-1)!);
     expect(trailers.get("grpc-status")).toBe(`${GrpcCode.RESOURCE_EXHAUSTED}`);
     expect(trailers.get("grpc-message")).toContain("too many bytes");
+    expect([...client.met]).toEqual(["request-bytes"]);
     client.connection.drop();
     expect(client.budget.bytes).toBe(0);
   });
@@ -283,6 +284,7 @@ describe("buffers are limited", () => {
     client.send(call(streamId, [], LARGE), call(streamId + 2), windowUpdate(streamId + 2, 100));
     expect(client.answer(streamId).trailers.get("grpc-status")).toBe(`${GrpcCode.RESOURCE_EXHAUSTED}`);
     expect(client.answer(streamId + 2).trailers.get("grpc-status")).toBe("0");
+    expect([...client.met]).toEqual(["answer-bytes"]);
     // After the client has received the answers, large ones are accepted again.
     client.send(windowUpdate(0, 1 << 30), frame(Type.SETTINGS, 0, 0, setting(4, 2 << 20)));
     expect(client.answer(streamId - 2).messages.map(({ length }) => length)).toEqual([1 << 20]);
@@ -311,6 +313,7 @@ describe("buffers are limited", () => {
     expect(client.answer(1).hasEnded).toBe(false);
     expect(client.answer(3).trailers.get("grpc-status")).toBe(`${GrpcCode.RESOURCE_EXHAUSTED}`);
     expect(client.answer(3).trailers.get("grpc-message")).toContain("took nothing");
+    expect([...client.met]).toEqual(["unread-answers"]);
     expect(client.budget.bytes).toBeLessThan(1.1 * (1 << 20));
   });
 

@@ -68,13 +68,15 @@ test.each([
 });
 
 test("pipelined requests are answered in order, and too many end the connection", async () => {
-  const dial = await listening();
+  const onMet = vi.fn<(limit: string) => void>();
+  const dial = await listening({ limits: new FrontLimits({ onMet }) });
   const [client] = await dial();
   client.write(`${get("/a")}${get("/b")}GET /c HTTP/1.0\r\n\r\n`);
   expect((await text(client)).match(/\n\/[abc]/g)).toEqual(["\n/a", "\n/b", "\n/c"]);
   const [greedy, accepted] = await dial();
   greedy.write(get("/wait").repeat(PIPELINED_COUNT_MAX + 1));
   await once(accepted, "close");
+  expect(onMet.mock.calls).toEqual([["pipelined-requests"]]);
 });
 
 test("silent, slow and idle connections time out, but a running request does not", async () => {

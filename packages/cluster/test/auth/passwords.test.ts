@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import { PASSWORDS_AT_ONCE, PASSWORDS_WAITING_MAX } from "../../src/auth/limits.ts";
 import { bcryptHashIn, Passwords } from "../../src/auth/passwords.ts";
 
-const passwords = new Passwords({ cost: 4 });
+let fullCount = 0;
+const passwords = new Passwords({ cost: 4, onFull: () => fullCount++ });
 
 describe("a password hash", () => {
   test("matches only its password", async () => {
@@ -56,6 +57,7 @@ test.each([
 });
 
 test("if too many passwords wait, further ones are refused and the others are hashed", async () => {
+  fullCount = 0;
   const all = Array.from({ length: PASSWORDS_AT_ONCE + PASSWORDS_WAITING_MAX + 3 }, () =>
     passwords.hash("x").then(
       () => "hashed",
@@ -65,6 +67,7 @@ test("if too many passwords wait, further ones are refused and the others are ha
   const results = await Promise.all(all);
   const refused = results.filter((result) => result === "etcdserver: too many requests");
   expect(refused).toHaveLength(3);
+  expect(fullCount).toBe(3);
   expect(results.filter((result) => result === "hashed")).toHaveLength(all.length - 3);
   expect(await passwords.matches("x", await passwords.hash("x"))).toBe(true);
 });

@@ -38,10 +38,13 @@ function begin(reader: RequestReader, start: string) {
 }
 
 test("incomplete requests share a limit, and free their part when they end", async () => {
-  const reader = new RequestReader({ requestBytesMax: 1_000, incompleteBytesMax: 150 });
+  let fullCount = 0;
+  const onFull = () => fullCount++;
+  const reader = new RequestReader({ requestBytesMax: 1_000, incompleteBytesMax: 150, onFull });
   const start = `{"key":"${"A".repeat(100)}`;
   const first = begin(reader, start);
   expect(await begin(reader, start).outcome).toMatch(/too many large requests/);
+  expect(fullCount).toBe(1);
   first.chunks.end('"}');
   expect(await first.outcome).toBe("77 bytes");
   const third = begin(reader, start);
