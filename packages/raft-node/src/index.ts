@@ -4,7 +4,7 @@ export { hasRoomOn } from "./disk-room.ts";
 export { leaderIn, reasonOf, type Reason } from "./errors.ts";
 export { forceSoleVoter } from "./force-sole-voter.ts";
 export { MemorySnapshotFiles } from "./memory-snapshot-files.ts";
-export { systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
+export { pause, systemMonotonicClock, type MonotonicClock } from "./monotonic-clock.ts";
 export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
 export type { DiskChange, RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
 export { fetchState, type FetchStateOptions } from "./repair/fetch-state.ts";

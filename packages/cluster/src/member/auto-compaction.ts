@@ -1,12 +1,11 @@
 /** Compacts the history on a schedule, while this member leads. */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
-import type { MonotonicClock } from "@lattice/raft-node";
+import { pause, type MonotonicClock } from "@lattice/raft-node";
 import { RequestKind } from "../machine/request.ts";
 import type { ProposeOptions } from "../services/member-port.ts";
 import { compactionSchedule, type AutoCompaction } from "./compaction-schedule.ts";
 import type { Log } from "./options.ts";
-import { pause } from "./pause.ts";
 
 export interface AutoCompactionParts {
   readonly machine: {

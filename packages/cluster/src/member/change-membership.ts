@@ -1,8 +1,7 @@
 import type { Membership, MembershipChange } from "@lattice/raft";
-import { reasonOf, type MonotonicClock, type RaftNode } from "@lattice/raft-node";
+import { pause, reasonOf, type MonotonicClock, type RaftNode } from "@lattice/raft-node";
 import type { Outcome } from "../machine/outcome.ts";
 import { etcdErrorOf } from "./node-errors.ts";
-import { pause } from "./pause.ts";
 
 const RETRY_MS = 50;
 

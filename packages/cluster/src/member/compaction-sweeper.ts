@@ -2,12 +2,11 @@
  * Removes compacted history from storage. The leader proposes this in portions, so that all members remove
  * the same history at the same log entry.
  */
-import type { MonotonicClock } from "@lattice/raft-node";
+import { pause, type MonotonicClock } from "@lattice/raft-node";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { RequestKind } from "../machine/request.ts";
 import { ignoreDamage } from "../repair/damages.ts";
 import type { Leadership } from "./leadership.ts";
-import { pause } from "./pause.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
 
 const POLL_MS = 50;

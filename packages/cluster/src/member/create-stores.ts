@@ -1,8 +1,7 @@
 import { LatticeError } from "@lattice/model";
-import type { MonotonicClock } from "@lattice/raft-node";
+import { pause, type MonotonicClock } from "@lattice/raft-node";
 import type { StoreHost } from "../store/store-host.ts";
 import type { Log } from "./options.ts";
-import { pause } from "./pause.ts";
 
 const RETRY_MS = 500;
 

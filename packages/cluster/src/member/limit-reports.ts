@@ -2,6 +2,7 @@
 import type { FrontLimit } from "@lattice/grpc-front";
 import type { PeerLimit } from "@lattice/raft-net";
 import { LIMIT_LOG_MS } from "../limits.ts";
+import { RareWarnings } from "../warnings/rare-warnings.ts";
 import type { Log } from "./options.ts";
 
 type MemberLimit =
@@ -52,14 +53,11 @@ const TEXTS: Readonly<Record<Limit, string>> = {
 };
 
 export class LimitReports {
-  readonly #log: Log;
-  readonly #nowMs: () => number;
+  readonly #warnings: RareWarnings;
   readonly #counts = new Map(Object.keys(TEXTS).map((limit) => [limit as Limit, 0]));
-  readonly #loggedMs = new Map<Limit, number>();
 
   constructor(log: Log, nowMs: () => number) {
-    this.#log = log;
-    this.#nowMs = nowMs;
+    this.#warnings = new RareWarnings({ log, clock: { nowMs }, gapMs: LIMIT_LOG_MS });
   }
 
   /** Includes the limits that were never met. */
@@ -68,14 +66,7 @@ export class LimitReports {
   }
 
   readonly met = (limit: Limit): void => {
-    const count = this.#counts.get(limit)! + 1;
-    this.#counts.set(limit, count);
-    const nowMs = this.#nowMs();
-    if (nowMs - (this.#loggedMs.get(limit) ?? -Infinity) < LIMIT_LOG_MS) return;
-    this.#loggedMs.set(limit, nowMs);
-    this.#log(
-      "warn",
-      `met the limit "${limit}"${count > 1 ? ` (${count} times so far)` : ""}: ${TEXTS[limit]}`,
-    );
+    this.#counts.set(limit, this.#counts.get(limit)! + 1);
+    this.#warnings.warn(limit, () => `met the limit "${limit}": ${TEXTS[limit]}`);
   };
 }

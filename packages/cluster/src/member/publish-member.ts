@@ -1,9 +1,8 @@
 import type { MemberId } from "@lattice/raft";
-import type { MonotonicClock } from "@lattice/raft-node";
+import { pause, type MonotonicClock } from "@lattice/raft-node";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { encodeMember } from "../machine/member-rows.ts";
 import { RequestKind } from "../machine/request.ts";
-import { pause } from "./pause.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
 
 const RETRY_MS = 500;

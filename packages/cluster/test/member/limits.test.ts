@@ -59,7 +59,7 @@ test("a limit is always counted, and logged once a minute", () => {
   const lines: string[] = [];
   let nowMs = 0;
   const { met, counts } = new LimitReports(
-    (_level, text) => lines.push(text.split(":")[0]!),
+    (_level, text) => lines.push(text.replace(/: .*?(?= \(and|$)/, "")),
     () => nowMs,
   );
   for (const limit of ["calls", "calls", "tokens"] as const) met(limit);
@@ -68,7 +68,7 @@ test("a limit is always counted, and logged once a minute", () => {
   expect(lines).toEqual([
     'met the limit "calls"',
     'met the limit "tokens"',
-    'met the limit "calls" (3 times so far)',
+    'met the limit "calls" (and 1 more since the last such line)',
   ]);
   expect([counts.get("calls"), counts.get("logins")]).toEqual([3, 0]);
 });
