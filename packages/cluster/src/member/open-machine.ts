@@ -18,11 +18,13 @@ export function openMachine(
   options: ClusterMemberOptions,
   onDamage: (error: LatticeError) => void = () => {},
 ): TimedMachine {
-  return new TimedMachine({
+  // A state from another member was just checked, and a second check would block a running member for seconds.
+  let verifiedBytesMax = Infinity;
+  const machine = new TimedMachine({
     directory: join(options.dataDirectory, "state"),
     openStorage: (path) =>
       openLmdbStorage({
-        ...{ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true },
+        ...{ path, tables: STATE_TABLES, durability: "checkpoint", checksums: true, verifiedBytesMax },
         // A damaged copy is received again.
         ...(!isStaging(path) && { onDamage }),
       }),
@@ -31,6 +33,8 @@ export function openMachine(
     storeTypes: storeTypesOf(options),
     supportedVersion: options.supportedVersion,
   });
+  verifiedBytesMax = 0;
+  return machine;
 }
 
 /** Closes the machine and rejects with `failed-precondition` if the member was removed or cannot apply this state. */

@@ -2,10 +2,12 @@ import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from "n
 import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { openLmdbStorage } from "@lattice/storage";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { USER_TABLE } from "../../src/auth/auth-rows.ts";
 import { STATE_TABLES } from "../../src/machine/etcd-machine.ts";
 import { stateFiles } from "../../src/machine/state-directory.ts";
+import { openMachine } from "../../src/member/open-machine.ts";
+import type { ClusterMemberOptions } from "../../src/member/options.ts";
 import {
   askCluster,
   askMaintenance,
@@ -78,6 +80,21 @@ test("a member whose state is changed, cut off or missing returns with its id an
     for (let at = 0; at < 10; at++) await putAtLast(back, "k", "more");
   }
   expect(existsSync(join(members.directoryOf(name), "damaged-state"))).toBe(true);
+});
+
+test("a received state is taken over without a pause for a check, and its damage is still never read", async () => {
+  await using members = await filled(1);
+  await members.stop("m1");
+  const dataDirectory = members.directoryOf("m1");
+  const machine = openMachine({ dataDirectory } as ClusterMemberOptions);
+  onTestFinished(() => machine.close());
+  {
+    await using view = machine.view();
+    await machine.stage(view.id, view.pieces());
+  }
+  flipSecret(join(dataDirectory, "state", "2.staged", "state.db"));
+  await machine.adopt();
+  expect(() => [...machine.keys.changes()]).toThrow("does not match its checksum");
 });
 
 test("two damaged members of three recover from the third", async () => {
