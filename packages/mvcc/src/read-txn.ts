@@ -22,11 +22,17 @@ export function* readTxn(
     const refusal = findRefusal(path, (each) => refuseRange({ revision, compactRevision }, each));
     if (refusal !== undefined) return refusal;
     const reads = new RequestReads(options, heldBytesMax);
-    const responses = yield* walk(path, pace, function* (each) {
-      if (each.oneofKind !== "requestRange") return { oneofKind: undefined };
-      const responseRange = yield* reads.range(each.requestRange, revision);
-      return responseRange && { oneofKind: "responseRange", responseRange };
-    });
+    const responses = yield* walk(path, pace, (each) => read(each, reads, revision));
     if (responses !== undefined) return txnResponse(path, responses, revision);
   }
+}
+
+function* read(
+  request: etcdserverpb.RequestOp["request"],
+  reads: RequestReads,
+  revision: number,
+): Steps<etcdserverpb.ResponseOp["response"] | undefined> {
+  if (request.oneofKind !== "requestRange") return { oneofKind: undefined };
+  const responseRange = yield* reads.range(request.requestRange, revision);
+  return responseRange && { oneofKind: "responseRange", responseRange };
 }

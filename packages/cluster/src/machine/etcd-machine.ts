@@ -190,13 +190,11 @@ export class EtcdMachine implements StateMachine<Outcome> {
     const results: Outcome[][] = [];
     const last = committed.at(-1)!.id;
     let batch: Batch | undefined;
-    const newBatch = (keys: KeySpaceWriter, table: WriteTable) =>
-      this.#newBatch({ keys, table, changes, sessions: this.sessions });
-    function* applyAll(keys: KeySpaceWriter, table: WriteTable): Steps<void> {
+    const applyAll = (keys: KeySpaceWriter, table: WriteTable): Steps<void> => {
       writeApplied(table(META_TABLE), last);
-      batch = newBatch(keys, table);
-      for (const entry of committed) yield* batch.apply(entry, (results[results.length] = []), isAwaited);
-    }
+      batch = this.#newBatch({ keys, table, changes, sessions: this.sessions });
+      return applyEach(batch, { committed, results, isAwaited });
+    };
     const onEvent = (event: KeyEvent): void => changes.events.push(event);
     const options = { onEvent, keysPerStep: this.#keysPerStep };
     for (const pause of this.#keys.writeInSteps(this.#storage, applyAll, options)) {
@@ -378,4 +376,17 @@ export class EtcdMachine implements StateMachine<Outcome> {
       raisedBy: versionRaisedBy,
     };
   }
+}
+
+/** A generator that is declared anew for each batch would keep the batch in memory until the next full collection. */
+function* applyEach(
+  batch: Batch,
+  work: {
+    readonly committed: readonly Committed[];
+    readonly results: Outcome[][];
+    readonly isAwaited: (entry: EntryId, at: number) => boolean;
+  },
+): Steps<void> {
+  const { committed, results, isAwaited } = work;
+  for (const entry of committed) yield* batch.apply(entry, (results[results.length] = []), isAwaited);
 }
