@@ -17,7 +17,8 @@ import { withDrift } from "./with-drift.ts";
 
 const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 /** Little more than a member reserves. */
-const DISK_BYTES = 512 << 20;
+/** Room for a state after huge requests, its damaged copy, and a snapshot. */
+const DISK_BYTES = 1536 << 20;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

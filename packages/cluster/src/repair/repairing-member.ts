@@ -125,6 +125,7 @@ export class RepairingMember implements ClusterMember {
   async #start(known: LatticeError | undefined): Promise<ClusterMember> {
     const options = this.#options;
     const damages = this.#damages;
+    using _ = keepProcessAlive();
     for (let damage = known; ;) {
       if (damage !== undefined) this.#setAside(damage);
       const seat = await this.#soundSeat();
@@ -191,4 +192,10 @@ export class RepairingMember implements ClusterMember {
     const log = resolve(join(this.#options.dataDirectory, "log"));
     return `${resolve(details["file"] ?? "")}${sep}`.startsWith(`${log}${sep}`);
   }
+}
+
+/** Between two attempts to reach the others, a member has no socket, and the timers of its clock do not count. */
+function keepProcessAlive(): Disposable {
+  const timer = setInterval(() => {}, DAMAGES_MS);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
 }
