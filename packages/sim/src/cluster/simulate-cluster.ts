@@ -85,6 +85,8 @@ async function run(world: ClusterWorld, isFine: () => boolean): Promise<number> 
   world.repair();
   const settledAfter = await settle(world, isFine);
   if (isFine()) await readEverywhere(world, isFine);
+  // Requests may have begun meanwhile, and an open one is missing from the history.
+  await settle(world, isFine);
   return settledAfter;
 }
 
