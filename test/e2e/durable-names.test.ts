@@ -90,10 +90,16 @@ describe.skipIf(!mayTrace)("new files and their names are flushed to disk", () =
     expect(namesIn(member!, calls)).toEqual({ "cluster.json": [] });
     expect(namesIn(backup!, saved)).toEqual({ "all.snapshot": [] });
     const restoring = callsUntilEnd(["cluster", "snapshot", "restore", file, ...seat(restored!)]);
-    expect(namesIn(restored!, restoring)).toEqual({
-      "state/2.staged": [],
-      "state/2": [],
-      "cluster.json": [],
-    });
+    expect(namesIn(restored!, restoring)).toEqual({ "cluster.json": [] });
+    // The state is written in its final place. It counts once `cluster.json` exists.
+    const before = restoring.slice(
+      0,
+      restoring.findIndex((call) => call.includes("cluster.json")),
+    );
+    for (const path of ["state/1/state.db", "state/1", "state"])
+      expect(
+        before.some((call) => call.includes("sync(") && call.includes(`/${path}>`)),
+        path,
+      ).toBe(true);
   });
 });

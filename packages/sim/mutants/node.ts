@@ -64,7 +64,7 @@ export const nodeMutants: readonly Mutant[] = [
   {
     name: "reopening-forgotten",
     file: STORES,
-    find: "if (retry) this.#toReopen.set(key, row);",
+    find: "if (retry || hasRemedy) this.#toReopen.set(key, row);",
     replace: "",
     about: "a store that could not be opened because the disk was full stays closed",
     seedsMax: 200,
