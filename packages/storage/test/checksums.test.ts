@@ -5,7 +5,7 @@ import { open as openLmdb } from "lmdb";
 import { describe, expect, it } from "vitest";
 import { sha256Parts, toHex, utf8, type LatticeError } from "@lattice/model";
 import { openLmdbStorage, type CheckpointedStorage, type LmdbStorageOptions } from "../src/index.ts";
-import { verifyFile } from "../src/lmdb/verify-file.ts";
+import { verifyFile } from "../src/lmdb/checksums/verify-file.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const PAGE_BYTES = 4096;

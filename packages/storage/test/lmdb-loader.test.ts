@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { crc32, toHex } from "@lattice/model";
 import { LmdbLoader, MemoryStorage, openLmdbStorage, type Storage, type TableReader } from "../src/index.ts";
-import { rowChecksum } from "../src/lmdb/row-checksum.ts";
+import { rowChecksum } from "../src/lmdb/checksums/row-checksum.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const tables = ["a"];

@@ -22,7 +22,7 @@ import { CompactionSweeper } from "./compaction-sweeper.ts";
 import { LeaderCalls } from "./leader-calls.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import { Leadership } from "./leadership.ts";
-import type { LimitReports } from "./limit-reports.ts";
+import type { LimitReports } from "../warnings/limit-reports.ts";
 import { MemberChanger } from "./member-changes.ts";
 import { MembershipRefresh } from "./membership-refresh.ts";
 import type { KnownMembers } from "./member-file.ts";
@@ -32,8 +32,8 @@ import { openStoreHost } from "./open-store-host.ts";
 import type { Log } from "./options.ts";
 import { QueuedRevokes } from "./queued-revokes.ts";
 import { RaftMemberPort } from "./raft-member-port.ts";
-import type { SlowDiskReport } from "./slow-disk-report.ts";
-import { SpaceMonitor } from "./space-monitor.ts";
+import type { SlowDiskReport } from "../warnings/slow-disk-report.ts";
+import { SpaceMonitor } from "../quota/space-monitor.ts";
 
 export interface MemberPartsOptions {
   readonly id: MemberId;

@@ -11,7 +11,7 @@ import type { LeaderCalls } from "./leader-calls.ts";
 import type { Leadership } from "./leadership.ts";
 import type { MemberList } from "./member-list.ts";
 import type { RaftMemberPort } from "./raft-member-port.ts";
-import type { SpaceMonitor } from "./space-monitor.ts";
+import type { SpaceMonitor } from "../quota/space-monitor.ts";
 
 export interface OpenStoreHostOptions {
   readonly clusterId: number;

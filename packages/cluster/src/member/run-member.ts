@@ -28,7 +28,7 @@ import { warnOfLostPeers } from "../warnings/warn-of-lost-peers.ts";
 import { compactAutomatically } from "./auto-compaction.ts";
 import type { Seat } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
-import { LimitReports } from "./limit-reports.ts";
+import { LimitReports } from "../warnings/limit-reports.ts";
 import { LocalMember } from "./local-member.ts";
 import type { MemberParts } from "./member-parts.ts";
 import { openFronts } from "./open-fronts.ts";
@@ -37,7 +37,7 @@ import type { ClientEndpoint, ClusterMemberOptions, Log } from "./options.ts";
 import { peerAddressesOf } from "./peer-url.ts";
 import { publishMember } from "./publish-member.ts";
 import { RunningMember, type ClusterMember, type Ended } from "./running-member.ts";
-import { SlowDiskReport } from "./slow-disk-report.ts";
+import { SlowDiskReport } from "../warnings/slow-disk-report.ts";
 import type { TimedMachine } from "./timed-machine.ts";
 import type { Timing } from "./timing.ts";
 

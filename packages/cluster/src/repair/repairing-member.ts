@@ -2,7 +2,7 @@
  * A member that starts again whenever its data is damaged.
  *
  *  - A damaged state is set aside. The member rebuilds it from its log, or fetches another (`repair-state.ts`).
- *  - With a damaged log, the cluster replaces the member (`../member/replace-damaged.ts`).
+ *  - With a damaged log, the cluster replaces the member (`replace-damaged.ts`).
  */
 import { join, resolve, sep } from "node:path";
 import { LatticeError } from "@lattice/model";
@@ -13,7 +13,7 @@ import { DAMAGES_MAX, DAMAGES_MS } from "../limits.ts";
 import type { Seat } from "../member/claim-directory.ts";
 import { openMachine } from "../member/open-machine.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
-import { replaceDamaged } from "../member/replace-damaged.ts";
+import { replaceDamaged } from "./replace-damaged.ts";
 import { runMember } from "../member/run-member.ts";
 import type { ClusterMember, ClusterMemberStatus, Ended } from "../member/running-member.ts";
 import type { TimedMachine } from "../member/timed-machine.ts";

@@ -4,7 +4,7 @@ import { LatticeError } from "@lattice/model";
 import { keyOf, KeySpace, type KeySpaceWriter, type StoredChange } from "@lattice/mvcc";
 import type { LmdbLoader } from "@lattice/storage";
 import { ROLE_TABLE, USER_TABLE, writeEnabled, writeRevision } from "../auth/auth-rows.ts";
-import { countedBytesOf } from "../machine/counted-bytes.ts";
+import { countedBytesOf } from "../quota/counted-bytes.ts";
 import type { EtcdDatabase, OwnRow } from "./etcd-database.ts";
 import { ITEM_OVERHEAD_BYTES, REPLAYED_BYTES_PER_STEP, RESTORED_BYTES_PER_STEP } from "./limits.ts";
 import { portions } from "./portions.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
 import { LIMIT_LOG_MS } from "../../src/limits.ts";
-import { LimitReports } from "../../src/member/limit-reports.ts";
+import { LimitReports } from "../../src/warnings/limit-reports.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
 import { base64, HttpClient } from "../http/http-client.ts";
 import { startOneMember } from "../server/one-member.ts";

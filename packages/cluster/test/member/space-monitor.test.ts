@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import { memberId } from "@lattice/raft";
 import { expect, test } from "vitest";
-import { SpaceMonitor, type SpaceMonitorOptions } from "../../src/member/space-monitor.ts";
+import { SpaceMonitor, type SpaceMonitorOptions } from "../../src/quota/space-monitor.ts";
 
 const { AlarmRequest, AlarmRequest_AlarmAction: Action, AlarmType } = etcdserverpb;
 const ALARM = { memberID: 1n, alarm: AlarmType.NOSPACE };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openLmdbStorage } from "@lattice/storage";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { StateSize } from "../../src/member/state-size.ts";
+import { StateSize } from "../../src/quota/state-size.ts";
 
 let directory: string;
 

@@ -3,7 +3,7 @@ import { closeSync, openSync, statfsSync } from "node:fs";
 import { open } from "lmdb";
 import { SPARE_MAP_BYTES } from "../limits.ts";
 import { unshareMap } from "../system-calls.ts";
-import { CheckedRows, SUMS_PREFIX } from "./checked-rows.ts";
+import { CheckedRows, SUMS_PREFIX } from "./checksums/checked-rows.ts";
 import { CONTINUED } from "./lmdb-table.ts";
 import { NOTES, Notes } from "./notes.ts";
 import { pagesOf, PlainRows, type Root, type Rows, type TreeStats } from "./rows.ts";

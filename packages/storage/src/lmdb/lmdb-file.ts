@@ -23,7 +23,7 @@ import { syncDirectory, syncFile } from "../durable-files.ts";
 import { SPARE_MAP_BYTES } from "../limits.ts";
 import type { StorageSize } from "../storage.ts";
 import { canMap } from "../system-calls.ts";
-import { addChecksums } from "./add-checksums.ts";
+import { addChecksums } from "./checksums/add-checksums.ts";
 import { copyRows } from "./copy-rows.ts";
 import { Databases, endOf, openOrClose, openRoot, statsOf, type RootOptions } from "./databases.ts";
 import { extendFile } from "./extend-file.ts";
@@ -33,7 +33,7 @@ import { CONTINUED, endRanges, LmdbTable, type TableSource } from "./lmdb-table.
 import { nextUse, noteClosed, noteOpened, openWithinBounds, type IdleFile } from "./open-files.ts";
 import { hasRoomToOpen, prepareFile } from "./prepare-file.ts";
 import { PlainRows, type LmdbRow, type Root, type Rows } from "./rows.ts";
-import { verifyFile } from "./verify-file.ts";
+import { verifyFile } from "./checksums/verify-file.ts";
 
 /** With this much extra space, the disk cannot fill up during a write. */
 const PLENTY_BYTES = 1 << 30;

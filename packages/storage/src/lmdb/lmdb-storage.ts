@@ -46,7 +46,7 @@ import { Merger } from "./merger.ts";
 import { OverlayTable } from "./overlay-table.ts";
 import { StorageLock } from "./storage-lock.ts";
 import { syncInBackground } from "./sync-in-background.ts";
-import { verifyInSteps } from "./verify-file.ts";
+import { verifyInSteps } from "./checksums/verify-file.ts";
 
 /** Files that this process has open. Two overlays over one file would not see each other. */
 const openPaths = new Set<string>();

@@ -1,7 +1,7 @@
 /** Measures the state, and compares it with its quota. */
 import { LatticeError } from "@lattice/model";
 import type { StorageSize } from "@lattice/storage";
-import { countedBytesOf } from "../machine/counted-bytes.ts";
+import { countedBytesOf } from "./counted-bytes.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 
 export interface StateSizeOptions {

@@ -1,10 +1,10 @@
 /** Checks all pages of a file, and all rows against their checksums. It does not use LMDB, so no damage can crash it. */
 import { closeSync, openSync } from "node:fs";
 import { isMatch, SUMS_PREFIX } from "./checked-rows.ts";
-import { damage, mismatch, toLatticeError } from "./fault.ts";
-import { isCheckedMark, NOTES } from "./notes.ts";
-import { decodeTree, readMetas, readU64, TREE_BYTES, type Meta, type Tree } from "./pages/meta-pages.ts";
-import { PageReader, type PageRow } from "./pages/page-reader.ts";
+import { damage, mismatch, toLatticeError } from "../fault.ts";
+import { isCheckedMark, NOTES } from "../notes.ts";
+import { decodeTree, readMetas, readU64, TREE_BYTES, type Meta, type Tree } from "../pages/meta-pages.ts";
+import { PageReader, type PageRow } from "../pages/page-reader.ts";
 
 /** A step takes about a millisecond. */
 const STEP_BYTES = 128 << 10;

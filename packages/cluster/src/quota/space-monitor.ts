@@ -10,8 +10,8 @@ import type { MemberId } from "@lattice/raft";
 import { DISK_RESERVE_BYTES, DISK_WATCH_MS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { RequestKind } from "../machine/request.ts";
-import type { Log } from "./options.ts";
-import type { RaftMemberPort } from "./raft-member-port.ts";
+import type { Log } from "../member/options.ts";
+import type { RaftMemberPort } from "../member/raft-member-port.ts";
 import { StateSize } from "./state-size.ts";
 
 export interface SpaceMonitorOptions {

@@ -1,9 +1,9 @@
 /** Computes the checksums of a file that has none, or that a release without checksums has written to. */
 import { CheckedRows, sumOf, SUMS_PREFIX } from "./checked-rows.ts";
-import { copyRows } from "./copy-rows.ts";
-import { openRoot, type RootOptions } from "./databases.ts";
-import { NOTES, Notes } from "./notes.ts";
-import { PlainRows, type Root } from "./rows.ts";
+import { copyRows } from "../copy-rows.ts";
+import { openRoot, type RootOptions } from "../databases.ts";
+import { NOTES, Notes } from "../notes.ts";
+import { PlainRows, type Root } from "../rows.ts";
 import { databaseNames } from "./verify-file.ts";
 
 /** The file must be closed. The checksums count from the last transaction on, so a crash does no harm. */

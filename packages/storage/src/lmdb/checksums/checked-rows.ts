@@ -7,10 +7,10 @@
  * that seems to be missing.
  */
 import { equalBytes } from "@lattice/model";
-import { mismatch } from "./fault.ts";
+import { mismatch } from "../fault.ts";
 import { rowChecksum } from "./row-checksum.ts";
-import { copyOf, type RowCursor } from "./row-cursor.ts";
-import type { LmdbRow, PlainRows, Reading, Rows, Span } from "./rows.ts";
+import { copyOf, type RowCursor } from "../row-cursor.ts";
+import type { LmdbRow, PlainRows, Reading, Rows, Span } from "../rows.ts";
 
 export const SUMS_PREFIX = "@sums/";
 

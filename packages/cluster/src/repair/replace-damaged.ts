@@ -13,12 +13,12 @@ import { askToReplace, systemMonotonicClock } from "@lattice/raft-node";
 import { syncDirectory } from "@lattice/storage";
 import { ASK_MS, REPLACE_TIMEOUT_MS } from "../limits.ts";
 import { encodeMember, type MemberRow } from "../machine/member-rows.ts";
-import type { Seat } from "./claim-directory.ts";
-import { askForCluster } from "./cluster-description.ts";
-import { addedMemberId, idText } from "./identity.ts";
-import { writeMemberFile } from "./member-file.ts";
-import type { ClusterMemberOptions } from "./options.ts";
-import { parsePeerUrl } from "./peer-url.ts";
+import type { Seat } from "../member/claim-directory.ts";
+import { askForCluster } from "../member/cluster-description.ts";
+import { addedMemberId, idText } from "../member/identity.ts";
+import { writeMemberFile } from "../member/member-file.ts";
+import type { ClusterMemberOptions } from "../member/options.ts";
+import { parsePeerUrl } from "../member/peer-url.ts";
 
 export interface Damage {
   readonly options: ClusterMemberOptions;

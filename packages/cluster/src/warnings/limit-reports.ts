@@ -2,8 +2,8 @@
 import type { FrontLimit } from "@lattice/grpc-front";
 import type { PeerLimit } from "@lattice/raft-net";
 import { LIMIT_LOG_MS } from "../limits.ts";
-import { RareWarnings } from "../warnings/rare-warnings.ts";
-import type { Log } from "./options.ts";
+import { RareWarnings } from "./rare-warnings.ts";
+import type { Log } from "../member/options.ts";
 
 type MemberLimit =
   | "watches"

@@ -2,8 +2,8 @@
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import type { MemberId } from "@lattice/raft";
 import type { DiskChange } from "@lattice/raft-node";
-import { idText } from "./identity.ts";
-import type { Log } from "./options.ts";
+import { idText } from "../member/identity.ts";
+import type { Log } from "../member/options.ts";
 
 const WRITES = { log: "writes to the log", state: "checkpoints of the state" } as const;
 
