@@ -99,8 +99,8 @@ export const LEARNERS_MAX = 1;
  */
 export const HEALTHY_MS = 5_000;
 
-/** Size of a snapshot message to clients. Each message costs both sides, but from 128 KiB on it would need a memory map. */
-export const SNAPSHOT_PIECE_BYTES = 96 << 10;
+/** Size of a snapshot message to clients, as in etcd. */
+export const SNAPSHOT_PIECE_BYTES = 32 << 10;
 /** Bytes of a received state that are written before other work gets a turn. */
 export const STATE_STAGED_BYTES_MAX = 8 << 20;
 /** Changes that one request checks when it removes compacted history: a few milliseconds. */

@@ -60,7 +60,7 @@ test("a snapshot consists of whole sectors and a checksum, as etcd's clients exp
   expect(createHash("sha256").update(content).digest().equals(file.subarray(-32))).toBe(true);
   expect(parts.at(-1)!.remainingBytes).toBe(0n);
   expect(parts.slice(0, -1).every(({ remainingBytes }) => remainingBytes > 0n)).toBe(true);
-  expect(parts.every(({ blob }) => blob.length <= 96 << 10)).toBe(true);
+  expect(parts.every(({ blob }) => blob.length <= 32 << 10)).toBe(true);
 });
 
 test("the hash changes only with the state", async () => {
