@@ -118,7 +118,10 @@ describe("a transport", () => {
 
   it("reaches a peer that has restarted", async () => {
     const [a, seed] = [await open({ host: "127.0.0.1" }), seedOf(made++)];
-    const first = await openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }] });
+    const start = () => openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }] });
+    let first = await start();
+    // Another program may have the TCP port of the same number.
+    for (; new Set(portsOf(first)).size > 1; first = await start()) await first.close();
     const addresses = first.addresses();
     await connect(a, first, addresses);
     const [port] = portsOf(first);
