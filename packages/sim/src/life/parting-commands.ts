@@ -1,6 +1,7 @@
 /** The commands that can take a copy away: from a node, or from the team. */
 import type { LatticeClient } from "@lattice/api";
 import { equalBytes, LatticeError, toHex } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { holds, isNamed, isWithin, labelOf, type Item } from "./ledger.ts";
 import type { Person } from "./person.ts";
@@ -51,8 +52,8 @@ export async function revoke(step: Step): Promise<void> {
   const member = picked(others, pick)!;
   if (owner.client === undefined) return;
   const known = new Set(team.ledger.items().filter(({ store, id }) => owner.hasWrite(store.id, id)));
-  const isElsewhere = (item: Item): boolean =>
-    team.ledger.holders(item).some((holder) => holder !== member && !team.outsiders.has(holder));
+  const staying = team.people.filter((person) => person !== member && isMember(team, person));
+  const isElsewhere = (item: Item): boolean => staying.some((person) => holds(person, item));
   const isAtStake = (item: Item): boolean =>
     (known.has(item) || !keeps(owner, item)) && holds(member, item) && !team.outsiders.has(member);
   // A revocation reads no files, so it cannot know of damage.
@@ -78,6 +79,13 @@ export async function revoke(step: Step): Promise<void> {
   if (!state.mayBeRevoked) return;
   team.outsiders.add(member);
   team.ledger.retire((item) => item.author === member && !known.has(item));
+}
+
+/** A readmitted person is a member as soon as the owner says so, also before she knows it. */
+function isMember(team: Team, person: Person): boolean {
+  if (!team.outsiders.has(person)) return true;
+  const root = team.people[0]!.machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
+  return root !== undefined && root.system.roleNow(person.machine.key) !== Role.UNSPECIFIED;
 }
 
 function keeps({ machine }: Person, { store }: Item): boolean {
