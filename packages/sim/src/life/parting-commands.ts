@@ -28,7 +28,12 @@ export async function deleteCopy(step: Step): Promise<void> {
 }
 
 export async function dropFiles({ team, person, store }: Step): Promise<void> {
+  const damaged = team.damaged.get(person) ?? new Set();
+  const isBegun = (item: Item): boolean => person.blobs.of(item.store.id).has(toHex(item.file!.hash));
+  const begun = [...damaged].filter(isBegun);
   await team.ask(person, `dropFiles ${store.path}`, (client) => client.store.dropFiles(about(store)));
+  // A node does not miss a file that it has given up.
+  for (const item of begun) if (!isBegun(item)) damaged.delete(item);
 }
 
 export async function leave({ team, person }: Step): Promise<void> {
