@@ -196,6 +196,7 @@ describe("requests without a purpose are limited", () => {
       ),
     );
     expect(client.answer(3).head.get(":status")).toBe("431");
+    expect([...client.met]).toEqual(["headers"]);
     client.send(call(5));
     expect(client.answer(5).trailers.get("grpc-status")).toBe("0");
   });

@@ -3,9 +3,16 @@ import { Duplex } from "node:stream";
 import type { Socket } from "node:net";
 import { expect, it, vi } from "vitest";
 import { ByteBudget } from "../src/byte-budget.ts";
-import { FrontLimits } from "../src/front-limits.ts";
+import { FrontLimits, type FrontLimit } from "../src/front-limits.ts";
 import { FrameWriter } from "../src/http2/frame-writer.ts";
-import { BACKLOG_BYTES_MAX, LINGER_MS, STALL_TIMEOUT_MS, WRITE_BYTES_MAX } from "../src/http2/limits.ts";
+import {
+  BACKLOG_BYTES_MAX,
+  LINGER_MS,
+  PING_TIMEOUT_MS,
+  SILENCE_MS,
+  STALL_TIMEOUT_MS,
+  WRITE_BYTES_MAX,
+} from "../src/http2/limits.ts";
 import { SocketConnection } from "../src/http2/socket-connection.ts";
 import type { Method } from "../src/index.ts";
 import { call } from "./core-client.ts";
@@ -59,6 +66,7 @@ class SlowSocket extends Duplex {
 
 class Setup {
   nowMs = 0;
+  readonly met: FrontLimit[] = [];
   readonly socket = new SlowSocket();
   readonly connection: SocketConnection;
   readonly #writer = new FrameWriter();
@@ -75,7 +83,7 @@ class Setup {
       requestBytesMax: 1_000,
       peer: { remote: "", commonName: undefined },
       budget: new ByteBudget({ bytesMax: 1 << 30 }),
-      limits: new FrontLimits(),
+      limits: new FrontLimits({ onMet: (limit) => this.met.push(limit) }),
       now: () => this.nowMs,
       schedule: () => {
         this.isScheduled = true;
@@ -143,7 +151,19 @@ it("a client that receives nothing for long is disconnected", async () => {
   expect(setup.socket.destroyed).toBe(false);
   setup.nowMs += 1;
   setup.connection.look();
-  expect(setup.socket.destroyed).toBe(true);
+  expect([setup.socket.destroyed, setup.met]).toEqual([true, ["unread-answers"]]);
+});
+
+it("a client that answers no PING is disconnected and reported", async () => {
+  const setup = new Setup();
+  await setup.receive(...hello);
+  for (const ms of [0, SILENCE_MS, PING_TIMEOUT_MS + 1]) {
+    expect([setup.socket.destroyed, setup.met]).toEqual([false, []]);
+    setup.nowMs += ms;
+    setup.connection.look();
+    await setup.flush();
+  }
+  expect([setup.socket.destroyed, setup.met]).toEqual([true, ["silent-clients"]]);
 });
 
 it("after GOAWAY the client has some time to disconnect", async () => {

@@ -1,8 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
 import { expect, test } from "vitest";
 import { LIMIT_LOG_MS } from "../../src/limits.ts";
+import { RequestKind } from "../../src/machine/request.ts";
+import { RaftMemberPort, type RaftMemberPortOptions } from "../../src/member/raft-member-port.ts";
 import { LimitReports } from "../../src/warnings/limit-reports.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
 import { base64, HttpClient } from "../http/http-client.ts";
@@ -54,6 +57,22 @@ test.each(["own", "native"] as const)(
     await expect.poll(async () => (await http.ask("/health")).status, PATIENCE).toBe(200);
   },
 );
+
+test.each([
+  ["too-many-requests", 2],
+  ["timeout", 0],
+])("a read and a write that fail with %s make %i reports of a full queue", async (reason, expected) => {
+  let fullCount = 0;
+  const refuse = () => Promise.reject(new LatticeError("unavailable", "no", { details: { reason } }));
+  const port = new RaftMemberPort({
+    node: { propose: refuse, readBarrier: refuse },
+    counts: {},
+    onFull: () => (fullCount += 1),
+  } as unknown as RaftMemberPortOptions);
+  await expect(port.readBarrier()).rejects.toThrow("etcdserver: ");
+  await expect(port.proposeOwn(RequestKind.PUT, new Uint8Array())).rejects.toThrow("etcdserver: ");
+  expect(fullCount).toBe(expected);
+});
 
 test("a limit is always counted, and logged once a minute", () => {
   const lines: string[] = [];

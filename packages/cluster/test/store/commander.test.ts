@@ -1,6 +1,7 @@
 import type { CommandContext } from "@lattice/store";
 import { describe, expect, test } from "vitest";
 import { placeOp } from "../../src/store/compose-op.ts";
+import { PENDING_OPS_MAX } from "../../src/store/limits.ts";
 import { FakeLog } from "./fake-log.ts";
 import { tally } from "./tally.ts";
 
@@ -17,6 +18,17 @@ describe("commands", () => {
     await Promise.all(runs);
     expect(log.number("a")).toBe(3);
     expect(log.state.row.seq).toBe(3);
+  });
+
+  test("are refused and reported while too many writes wait", async () => {
+    const log = new FakeLog();
+    const runs = Promise.allSettled(Array.from({ length: PENDING_OPS_MAX + 1 }, () => log.run("a+1")));
+    await log.settle();
+    expect((await runs).slice(-2)).toMatchObject([
+      { status: "fulfilled" },
+      { reason: { code: "resource-exhausted" } },
+    ]);
+    expect([log.number("a"), log.fullCount]).toEqual([PENDING_OPS_MAX, 1]);
   });
 
   test("find earlier ops that are not committed yet", async () => {

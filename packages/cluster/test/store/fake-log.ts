@@ -25,6 +25,7 @@ export class FakeLog {
   readonly changes: StoreChange[] = [];
   barriers: (() => void)[] = [];
   holdsBarriers = false;
+  fullCount = 0;
   /** Another member that writes to the same store. */
   readonly other: FakeOther;
 
@@ -52,6 +53,7 @@ export class FakeLog {
       readBarrier: () =>
         this.holdsBarriers ? new Promise((resolve) => this.barriers.push(resolve)) : Promise.resolve(),
       requireSchema: () => {},
+      onFull: () => (this.fullCount += 1),
     });
     this.other = new FakeOther(this);
   }
