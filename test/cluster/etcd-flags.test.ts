@@ -27,8 +27,8 @@ import {
 } from "../../packages/testkit/src/clusters/index.ts";
 
 const ENTRY = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
-const PKI = join(import.meta.dirname, "../../packages/raft-net/test/certificates");
-const CLIENT_PKI = join(import.meta.dirname, "../../packages/grpc-front/test/certificates");
+const PKI = join(import.meta.dirname, "../../packages/consensus/raft-net/test/certificates");
+const CLIENT_PKI = join(import.meta.dirname, "../../packages/consensus/grpc-front/test/certificates");
 const has = (program: string): boolean => spawnSync(program, ["--help"]).error === undefined;
 
 type Variables = NodeJS.Dict<string>;

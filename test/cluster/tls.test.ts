@@ -7,7 +7,7 @@ import { lattice, TestCluster, type MemberProcess } from "../../packages/testkit
 import { describe, expect, onTestFinished, test } from "vitest";
 
 const ENTRY = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
-const CERTIFICATES = join(import.meta.dirname, "../../packages/raft-net/test/certificates");
+const CERTIFICATES = join(import.meta.dirname, "../../packages/consensus/raft-net/test/certificates");
 
 function peerFlags(certificate: string): string[] {
   const flag = (name: string, file: string): string[] => [`--peer-${name}`, join(CERTIFICATES, file)];

@@ -163,6 +163,10 @@ function sorted(result: EtcdResult): readonly unknown[] {
   return Object.entries(result).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
+const runs = (long: number) => ({
+  numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? long / 4 : long,
+});
+
 /** Removes the functions that only save time. */
 function plain<State extends NonNullable<unknown> | null, Op, Result>(
   model: Model<State, Op, Result>,
@@ -180,7 +184,7 @@ describe("the search agrees with the definition", () => {
         expect(checkHistory(plain(registerModel), history).verdict).toBe(verdict);
         count(verdicts, verdict);
       }),
-      { numRuns: 4000 },
+      runs(4000),
     );
     expectBothCommon(verdicts);
   });
@@ -200,7 +204,7 @@ describe("the search agrees with the definition", () => {
         expect(verdict).toBe(isFine ? "linearizable" : "violation");
         count(verdicts, verdict);
       }),
-      { numRuns: 3000 },
+      runs(3000),
     );
     expectBothCommon(verdicts);
   });
@@ -214,7 +218,7 @@ describe("the search agrees with the definition", () => {
         expect(verdict).toBe(isLinearizable(plainEtcdModel, history) ? "linearizable" : "violation");
         count(verdicts, verdict);
       }),
-      { numRuns: 4000 },
+      runs(4000),
     );
     expectBothCommon(verdicts);
   });
@@ -230,7 +234,7 @@ describe("the search also returns", () => {
         const answered = [...history.keys()].filter((index) => history[index]!.result !== undefined);
         expect(partition.order).toEqual(expect.arrayContaining(answered));
       }),
-      { numRuns: 2000 },
+      runs(2000),
     );
   });
 
@@ -248,7 +252,7 @@ describe("the search also returns", () => {
           expect(order).not.toContain(stuck);
         }
       }),
-      { numRuns: 3000 },
+      runs(3000),
     );
   });
 });

@@ -10,7 +10,7 @@ import {
   openClusterClient,
   type ClusterClient,
   type ClusterClientOptions,
-} from "../../../packages/cluster/src/client/index.ts";
+} from "../../../packages/consensus/cluster/src/client/index.ts";
 import {
   freePorts,
   lattice,

@@ -5,20 +5,20 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, it, onTestFinished } from "vitest";
 import { LATTICE } from "../../../apps/cli/demo/node-process.ts";
-import { WritingLoad } from "../../../packages/cluster/test/import/writing-load.ts";
-import { until } from "../../../packages/cluster/test/member/members.ts";
+import { WritingLoad } from "../../../packages/consensus/cluster/test/import/writing-load.ts";
+import { until } from "../../../packages/consensus/cluster/test/member/members.ts";
 import {
   fillKeys,
   fillUsers,
   pictureOf,
   READER,
   ROOT,
-} from "../../../packages/cluster/test/restore/sample-data.ts";
+} from "../../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { etcd, versionOf, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import { BackupWorld, CURRENT, runCluster } from "./backup-world.ts";
 
 const [CA, CERT, KEY] = ["cluster.crt", "member.crt", "member.key"].map((name) =>
-  join(import.meta.dirname, "../../../packages/raft-net/test/certificates", name),
+  join(import.meta.dirname, "../../../packages/consensus/raft-net/test/certificates", name),
 ) as [string, string, string];
 
 const etcdWithTls = (program: string): ServerProgram => ({

@@ -6,7 +6,7 @@ import {
   pictureOf,
   READER,
   ROOT,
-} from "../../../packages/cluster/test/restore/sample-data.ts";
+} from "../../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { etcd as etcdProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import { BackupWorld, CURRENT, ETCDUTL, isEtcdMissing, run, runCluster } from "./backup-world.ts";
 

@@ -13,7 +13,7 @@ import {
   type KvResult,
   type Operation,
 } from "../../../../packages/check/src/index.ts";
-import { openLatticeClient } from "../../../../packages/cluster/dist/client/index.js";
+import { openLatticeClient } from "../../../../packages/consensus/cluster/dist/client/index.js";
 import { kvstore } from "../../../../packages/kvstore/dist/index.js";
 import { utf8 } from "../../../../packages/model/src/index.ts";
 

@@ -1,0 +1,89 @@
+/** Tells the administrator what to do if a cluster has had no leader for long. */
+import type { EntryId, MemberId } from "@lattice/raft";
+import type { MonotonicClock } from "@lattice/raft-node";
+import { LEADERLESS_TIMEOUTS } from "../limits.ts";
+import type { EtcdMachine } from "../machine/etcd-machine.ts";
+import type { MemberRow } from "../machine/member-rows.ts";
+import type { KnownMembers } from "./start/member-file.ts";
+import type { Log } from "./options.ts";
+
+export interface LeaderSearchOptions {
+  readonly self: MemberId;
+  readonly electionTimeoutMs: number;
+  readonly machine: Pick<EtcdMachine, "members" | "membership">;
+  /** The members that the data directory names, for as long as the state names none. */
+  readonly known: KnownMembers;
+  /** The members that this one is connected to. */
+  readonly connected: () => readonly MemberId[];
+  /** The end of this member's log. */
+  readonly last: () => EntryId;
+  readonly clock: MonotonicClock;
+  readonly log: Log;
+}
+
+export class LeaderSearch {
+  readonly #options: LeaderSearchOptions;
+  readonly #afterMs: number;
+  #cancel: (() => void) | undefined;
+  #advice: string | undefined;
+
+  constructor(options: LeaderSearchOptions) {
+    this.#options = options;
+    this.#afterMs = LEADERLESS_TIMEOUTS * options.electionTimeoutMs;
+  }
+
+  /** Undefined while there is a leader, or if it was lost only recently. */
+  get advice(): string | undefined {
+    return this.#advice;
+  }
+
+  changed(hasLeader: boolean): void {
+    if (!hasLeader) {
+      this.#cancel ??= this.#options.clock.after(this.#afterMs, () => this.#say());
+      return;
+    }
+    this.#cancel?.();
+    this.#cancel = undefined;
+    this.#advice = undefined;
+  }
+
+  close(): void {
+    this.#cancel?.();
+  }
+
+  #say(): void {
+    const { log, clock } = this.#options;
+    this.#advice = `no leader for ${Math.round(this.#afterMs / 1000)} s${this.#why()}`;
+    log("error", this.#advice);
+    this.#cancel = clock.after(10 * this.#afterMs, () => this.#say());
+  }
+
+  #why(): string {
+    const { machine, known, connected, self } = this.#options;
+    const all = machine.membership.voters;
+    const rows = machine.members.length > 0 ? machine.members : known.rows;
+    const named = (ids: readonly MemberId[]): string => ids.map((id) => nameOf(rows, id)).join(", ");
+    if (all.length === 0) {
+      const others = rows.flatMap(({ id }) => (id === self ? [] : [id]));
+      return `: this member has not heard from its cluster yet. Check that ${named(others)} are running and reachable`;
+    }
+    const reached = connected();
+    const missing = all.filter((id) => id !== self && !reached.includes(id));
+    const needed = Math.floor(all.length / 2) + 1;
+    const present = all.length - missing.length;
+    if (present >= needed) {
+      return `, although ${present} of ${all.length} members are connected: check their logs`;
+    }
+    const { term, index } = this.#options.last();
+    return (
+      `: ${present} of ${all.length} members are reachable, and ${needed} are needed. Start ${named(missing)}; ` +
+      `if a majority is lost permanently, restart one member with --force-new-cluster (see "Recover from a lost majority" in the docs). ` +
+      `This one has term ${term}, entry ${index}`
+    );
+  }
+}
+
+function nameOf(rows: readonly MemberRow[], id: MemberId): string {
+  const row = rows.find((each) => each.id === id);
+  return row === undefined ? id.toString(16) : `"${row.name}" (${row.peerUrls.join(", ")})`;
+}

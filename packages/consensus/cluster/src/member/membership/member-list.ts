@@ -1,0 +1,93 @@
+/** The members of the cluster as this member has applied them, and the peer addresses that follow from them. */
+import type { etcdserverpb } from "@lattice/etcd-proto";
+import { isMember, maxIndex, type MemberId } from "@lattice/raft";
+import type { PeerAddress, PeerNetwork } from "@lattice/raft-net";
+import type { EtcdMachine } from "../../machine/etcd-machine.ts";
+import { isListener, type MemberRow } from "../../machine/member-rows.ts";
+import type { KnownMembers } from "../start/member-file.ts";
+import { parsePeerUrl } from "./peer-url.ts";
+
+export interface MemberListOptions {
+  readonly self: MemberId;
+  readonly machine: Pick<EtcdMachine, "applied" | "members" | "membership">;
+  /** The members that the data directory names. */
+  readonly known: KnownMembers;
+  readonly network: Pick<PeerNetwork, "setPeers">;
+}
+
+export class MemberList {
+  readonly #options: MemberListOptions;
+  /** Members from `cluster.json` or from another member's answer. They count for as long as the applied state is older. */
+  #known: KnownMembers;
+  #isLearner = false;
+
+  constructor(options: MemberListOptions) {
+    this.#options = options;
+    this.#known = options.known;
+    this.changed();
+  }
+
+  /** Without members that are about to be added. */
+  get rows(): MemberRow[] {
+    const { membership, members } = this.#options.machine;
+    return members.filter(({ id }) => isMember(membership, id));
+  }
+
+  get others(): MemberRow[] {
+    return this.rows.filter(({ id }) => id !== this.#options.self);
+  }
+
+  /** Whether this member was added as a learner and has not been promoted. */
+  get isLearner(): boolean {
+    return this.#isLearner;
+  }
+
+  toEtcd(): etcdserverpb.Member[] {
+    const { membership } = this.#options.machine;
+    return this.rows.map((row) => ({
+      id: BigInt(row.id),
+      name: row.name,
+      peerURLs: [...row.peerUrls],
+      clientURLs: [...row.clientUrls],
+      isLearner: isListener(membership, row),
+    }));
+  }
+
+  /** To be called when members were applied. */
+  changed(): void {
+    const { machine, self } = this.#options;
+    const { applied, membership, members } = machine;
+    const known = this.#known;
+    // A learner that catches up has not applied its own addition yet.
+    this.#isLearner =
+      applied.index < known.asOf && !isMember(membership, self)
+        ? known.rows.some((row) => row.id === self && row.isLearner)
+        : members.some((row) => row.id === self && isListener(membership, row));
+    this.#setPeers();
+  }
+
+  /** Connects to members that another member reported, and accepts them. The applied state does not change. */
+  learn(known: KnownMembers): void {
+    if (known.asOf <= maxIndex(this.#options.machine.applied.index, this.#known.asOf)) return;
+    this.#known = known;
+    this.#setPeers();
+  }
+
+  #setPeers(): void {
+    const { machine, self, network } = this.#options;
+    const { applied, members } = machine;
+    const known = this.#known;
+    // The later row of a member is the newer one.
+    const rows = applied.index < known.asOf || members.length === 0 ? [...members, ...known.rows] : members;
+    const peers = new Map<MemberId, PeerAddress[]>();
+    for (const row of rows) {
+      if (row.id !== self) peers.set(row.id, addressesOf(row));
+    }
+    // A new member that has yet to catch up knows from `known` that it was added. Peers may have applied less than that.
+    network.setPeers(peers, maxIndex(applied.index, known.asOf));
+  }
+}
+
+function addressesOf({ peerUrls }: MemberRow): PeerAddress[] {
+  return peerUrls.map(parsePeerUrl).filter((address) => address !== undefined);
+}

@@ -1,0 +1,23 @@
+/** Starts a member of a cluster: claims its directory, then runs it. */
+import { RepairingMember } from "../../repair/repairing-member.ts";
+import { checkEndpoints } from "./check-endpoints.ts";
+import { lockDirectory } from "./claim-directory.ts";
+import type { ClusterMemberOptions } from "../options.ts";
+import type { ClusterMember } from "../running-member.ts";
+import { timingOf } from "../timing.ts";
+
+/**
+ * Resolves when the member answers clients. Rejects with `in-use`, `corrupt`, `disk-full`, `invalid-argument`, or
+ * `failed-precondition` if the directory belongs to another member or cluster.
+ */
+export async function startClusterMember(given: ClusterMemberOptions): Promise<ClusterMember> {
+  const options = { ...given, ...timingOf(given) };
+  const lock = lockDirectory(options.dataDirectory);
+  try {
+    await checkEndpoints(options);
+    return await RepairingMember.start(options, lock);
+  } catch (error) {
+    lock.release();
+    throw error;
+  }
+}

@@ -1,0 +1,95 @@
+/** Looks for damage that no read has met: compares the state with those of the other members, and verifies its file. */
+import { etcdserverpb } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
+import type { Comparison } from "@lattice/raft-node";
+import { STATE_CHECK_MS } from "../limits.ts";
+import { RequestKind } from "../machine/request.ts";
+import { idText } from "../member/start/identity.ts";
+import type { MemberParts } from "../member/member-parts.ts";
+import type { StateChecks } from "../member/options.ts";
+
+const { AlarmRequest, AlarmRequest_AlarmAction: Action, AlarmType } = etcdserverpb;
+
+/** Starts the checks. Resolves when clients may be served, and rejects with `corrupt` if they must not be. */
+export async function checkState(parts: MemberParts, checks: StateChecks = {}): Promise<void> {
+  const { everyMs = STATE_CHECK_MS, afterCompactionMs, isBeforeServing = false } = checks;
+  const { machine, leadership, damages } = parts;
+  let compared = machine.keys.compactRevision;
+  void repeat(parts, everyMs, () => machine.verify());
+  void repeat(parts, everyMs, async () => leadership.isOwn && compare(parts));
+  if (afterCompactionMs !== undefined) {
+    void repeat(parts, afterCompactionMs, async () => {
+      const { compactRevision } = machine.keys;
+      if (leadership.isOwn && compactRevision !== compared) await compare(parts);
+      compared = compactRevision;
+    });
+  }
+  // A new member has nothing of its own, and may have to wait long for the others.
+  const isNew = machine.applied.index === 0;
+  const tried = Promise.withResolvers<undefined>();
+  void compareAtStart(parts, () => tried.resolve(undefined));
+  if (!isBeforeServing || isNew) return;
+  const damage = await Promise.race([damages.next, tried.promise]);
+  if (damage !== undefined) throw damage;
+}
+
+/** Retries with a growing delay until it succeeds. */
+async function compareAtStart(parts: MemberParts, tried: () => void): Promise<void> {
+  for (let ms = parts.electionTimeoutMs; ; ms = Math.min(2 * ms, STATE_CHECK_MS)) {
+    try {
+      await parts.node.readBarrier();
+      return await compare(parts);
+    } catch {
+      // There is no leader yet, or it runs an older release, or a member was too slow.
+    } finally {
+      tried();
+    }
+    await pauseWhileRunning(parts, ms);
+  }
+}
+
+async function compare({ node, members }: MemberParts): Promise<void> {
+  if (members.others.length > 0) await node.compareStates();
+}
+
+async function repeat(parts: MemberParts, ms: number, check: () => Promise<unknown>): Promise<void> {
+  for (;;) {
+    await pauseWhileRunning(parts, ms);
+    // The storage reports damage by itself, and the next check repeats what failed for other reasons.
+    await check().catch(() => undefined);
+  }
+}
+
+/** Never resolves once the member has stopped. No timer then keeps its parts in memory. */
+async function pauseWhileRunning({ clock, signal }: MemberParts, ms: number): Promise<void> {
+  const due = Promise.withResolvers<void>();
+  const cancel = clock.after(ms, due.resolve);
+  if (signal.aborted) cancel();
+  signal.addEventListener("abort", cancel);
+  await due.promise;
+  signal.removeEventListener("abort", cancel);
+}
+
+export function actOnComparison({ verdict, index, hashes }: Comparison, parts: MemberParts): void {
+  const { id, damages, port, log, dataDirectory } = parts;
+  damages.verdictCounts[verdict] += 1;
+  if (verdict === "agreed" || new Set(hashes.values()).size === 1) return;
+  const listed = Array.from(hashes, ([member, hash]) => `${idText(member)} has ${hash.slice(0, 8)}`);
+  const found = `at entry ${index} (${listed.join(", ")})`;
+  if (verdict === "outvoted") {
+    const text = `the state differs from that of the majority ${found}`;
+    damages.report(new LatticeError("corrupt", text, { details: { verdict } }));
+  } else if (verdict === "undecided") {
+    log("warn", `the states of the members differ ${found}; the members that did not answer must decide`);
+  } else {
+    log(
+      "error",
+      `the states of the members differ ${found}, and none has a majority, so writes are refused: choose the member ` +
+        `whose data is right, stop the others, delete "state" in their directories (here ${dataDirectory}), ` +
+        `start them again, then disarm the alarm CORRUPT`,
+    );
+    const alarm = { action: Action.ACTIVATE, memberID: BigInt(id), alarm: AlarmType.CORRUPT };
+    // If this fails, the next comparison raises it.
+    port.proposeOwn(RequestKind.ALARM, AlarmRequest.toBinary(alarm)).catch(() => undefined);
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Replaces a member whose log is damaged. It may have forgotten its votes and entries, so it cannot continue
+ * as the same member. The cluster replaces it with a new, empty member. The damaged files are kept in the
+ * data directory.
+ */
+import { randomBytes } from "node:crypto";
+import { existsSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { LatticeError } from "@lattice/model";
+import type { LogIndex } from "@lattice/raft";
+import { introduce } from "@lattice/raft-net";
+import { askToReplace, systemMonotonicClock } from "@lattice/raft-node";
+import { syncDirectory } from "@lattice/storage";
+import { ASK_MS, REPLACE_TIMEOUT_MS } from "../limits.ts";
+import { encodeMember, type MemberRow } from "../machine/member-rows.ts";
+import type { MemberIdentity } from "../member/start/claim-directory.ts";
+import { askForCluster } from "../member/membership/cluster-description.ts";
+import { addedMemberId, idText } from "../member/start/identity.ts";
+import { writeMemberFile } from "../member/start/member-file.ts";
+import type { ClusterMemberOptions } from "../member/options.ts";
+import { parsePeerUrl } from "../member/membership/peer-url.ts";
+import { abandonRecovery } from "../recovery/recovery-file.ts";
+
+export interface Damage {
+  readonly options: ClusterMemberOptions;
+  readonly identity: MemberIdentity;
+  readonly error: LatticeError;
+  /** The members of the cluster, as far as this one knew. */
+  readonly members: readonly MemberRow[];
+}
+
+/**
+ * Returns the identity of the new member. Rejects with `corrupt` if there are no other members, or if they do
+ * not replace it in time. A later call, even in another process, continues an unfinished replacement.
+ */
+export async function replaceDamaged({ options, identity, error, members }: Damage): Promise<MemberIdentity> {
+  const { dataDirectory, name, log = () => {} } = options;
+  const { clusterId, memberId: replaced, known, isFirst } = identity;
+  const own = members.find(({ id }) => id === replaced);
+  const others = members.filter(({ id }) => id !== replaced);
+  if (own === undefined || others.length === 0) throw error;
+  const salt = randomBytes(8).toString("hex");
+  const replacedBy = identity.replacedBy ?? addedMemberId(clusterId, own.peerUrls, salt);
+  const old = {
+    clusterId,
+    memberId: replaced,
+    name,
+    isFirst,
+    known: { asOf: known.asOf, rows: members },
+    replacedBy,
+  };
+  // Saved first, so that after a crash the cluster is asked for the same replacement, not for another one.
+  writeMemberFile(dataDirectory, old);
+  abandonRecovery(dataDirectory);
+  log("error", `${error.message}; asking the cluster to replace member ${idText(replaced)}`);
+  const row = { ...own, id: replacedBy, name: "", clientUrls: [] };
+  await ask({ options, identity: { ...identity, replacedBy }, error, members: others }, row);
+  setAside(dataDirectory, idText(replaced));
+  const file = {
+    ...{ clusterId, memberId: replacedBy, name, isFirst: false },
+    known: { asOf: await takenInBy(others, options, known.asOf), rows: [...others, row] },
+  };
+  writeMemberFile(dataDirectory, file);
+  const kept = join(dataDirectory, `damaged-${idText(replaced)}-*`);
+  log("warn", `continues as the new member ${idText(replacedBy)}; the damaged data is kept in ${kept}`);
+  return { ...file, bootstrap: undefined };
+}
+
+async function ask({ options, identity, error, members }: Damage, row: MemberRow): Promise<void> {
+  const signal = AbortSignal.timeout(REPLACE_TIMEOUT_MS);
+  const addresses = members.flatMap(({ peerUrls }) => peerUrls).map(parsePeerUrl);
+  const credentials = options.peer.tls;
+  try {
+    await askToReplace({
+      cluster: identity.clusterId,
+      replaced: identity.memberId,
+      by: row.id,
+      note: encodeMember(row),
+      members: addresses
+        .filter((address) => address !== undefined)
+        .map((address) => (method, request) => introduce(address, credentials, { method, request, signal })),
+      clock: systemMonotonicClock,
+      signal,
+    });
+  } catch (reason) {
+    const why = LatticeError.from(reason).message;
+    const text = `${error.message}; the other members did not replace it: ${why}`;
+    throw new LatticeError("corrupt", text, { details: error.details, cause: reason });
+  }
+}
+
+/**
+ * Returns the index of an entry at which the new member belongs to the cluster. Members that are further
+ * behind then cannot tell it that it was removed.
+ */
+async function takenInBy(
+  others: readonly MemberRow[],
+  { peer }: ClusterMemberOptions,
+  before: LogIndex,
+): Promise<LogIndex> {
+  const urls = others.flatMap(({ peerUrls }) => peerUrls);
+  const asked = askForCluster(urls, { credentials: peer.tls, timeoutMs: ASK_MS });
+  // Without an answer, the earlier index is the best one known.
+  const described = await asked.catch(() => undefined);
+  return described?.asOf ?? before;
+}
+
+function setAside(directory: string, name: string): void {
+  for (const part of ["log", "state", "snapshot"]) {
+    const path = join(directory, part);
+    if (existsSync(path)) renameSync(path, join(directory, `damaged-${name}-${part}`));
+  }
+  syncDirectory(directory);
+}

@@ -1,0 +1,240 @@
+/**
+ * Runs the commands of one store on the leader. A command reads the store, checks its request and submits
+ * ops, each for a fixed position in the log of the store.
+ *
+ * Commands already see the effect of pending ops and append theirs after them, so many ops can be pending at
+ * once. If another op takes such a position, for example one from the previous leader, the pending ops after it
+ * are not applied either. Their commands then run again on the new state.
+ *
+ * Rules
+ *  1. An op is applied only in the position that it was made for (`StoreOp.seq`). So everything that its command
+ *     read still holds.
+ *  2. A command without an op may answer or fail only when all ops that it saw are applied, and a later read
+ *     barrier has passed with no other op in between.
+ *  3. A command does not run again once one of its ops was applied.
+ */
+import {
+  equalBytes,
+  LatticeError,
+  type HybridClock,
+  type Hlc,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
+import type { Caches, CommandContext, Op, StateReader, StoreMethod, Submitted } from "@lattice/store";
+import { applyOp } from "./apply-op.ts";
+import type { StoreChange } from "./apply-store-request.ts";
+import { sequenceOp, readOp, type SequencedOp } from "./compose-op.ts";
+import { PAYLOAD_BYTES_MAX, PENDING_OPS_MAX, RUNS_MAX } from "./limits.ts";
+import { NO_PRESENCE } from "./no-presence.ts";
+import { Overlay } from "./overlay.ts";
+import type { StoreOp, StoreOutcome } from "./store-request.ts";
+import type { StoreState } from "./store-state.ts";
+
+export interface CommandRunnerOptions {
+  readonly state: StoreState;
+  /** The author of all ops. */
+  readonly author: PubKey;
+  readonly clock: HybridClock;
+  /** Resolves when this member has applied the op. Rejects if the outcome is unknown. */
+  readonly caches: Caches;
+  readonly propose: (op: StoreOp) => Promise<StoreOutcome>;
+  readonly readBarrier: () => Promise<void>;
+  /** A write was refused because too many are pending. */
+  readonly onFull?: (() => void) | undefined;
+  /**
+   * Throws `failed-precondition` if some member could not apply an op of this schema. Called only if the
+   * store does not need that schema yet.
+   */
+  readonly requireSchema: (schema: number) => void;
+}
+
+interface Position {
+  readonly seq: number;
+  readonly timestamp: Hlc;
+}
+
+/** Another op took the position. Never leaves the runner. */
+class Overtaken extends Error {
+  override readonly name = "Overtaken";
+}
+
+type Command = StoreMethod & { readonly kind: "command" };
+
+export class CommandRunner {
+  readonly #options: CommandRunnerOptions;
+  #overlay: Overlay;
+  /** Submitted but not yet applied, oldest first. */
+  #pending: SequencedOp[] = [];
+  /** Increases when pending ops may have been overtaken. Commands from before must run again. */
+  #generation = 0;
+  /** Calls that wait for pending ops. */
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(options: CommandRunnerOptions) {
+    this.#options = options;
+    this.#overlay = new Overlay(options.state.read);
+  }
+
+  /** Takes a request message of the method and returns its reply, possibly with missing fields. */
+  async run(method: Command, request: object): Promise<object> {
+    for (let runs = 1; ; runs++) {
+      const run = new CommandRun();
+      try {
+        const answer = await answerOf(() => method.run(this.#contextOf(run), request));
+        if (run.submitted === 0 && !(await this.#holds(run))) throw new Overtaken();
+        return answer();
+      } catch (error) {
+        if (!(error instanceof Overtaken)) throw error;
+        if (run.applied > 0 || runs === RUNS_MAX) throw tooManyOthers();
+      }
+    }
+  }
+
+  /** To be called when this member has applied an op of the store. */
+  applied({ seq, id }: Pick<StoreChange, "seq" | "id">): void {
+    const [first] = this.#pending;
+    if (first?.seq !== seq || !equalBytes(first.id, id)) return this.reset();
+    this.#pending.shift();
+    this.#overlay.settle(seq);
+    this.#wake();
+  }
+
+  /** Drops all pending ops, because they may never be applied. */
+  reset(): void {
+    this.#generation += 1;
+    this.#wake();
+    if (this.#pending.length === 0) return;
+    this.#pending = [];
+    this.#overlay = new Overlay(this.#options.state.read);
+  }
+
+  #contextOf(run: CommandRun): CommandContext<unknown> {
+    const { state, author, caches } = this.#options;
+    run.begin(this.#generation, this.#position().seq);
+    const read: StateReader = { table: (name) => this.#overlay.table(name) };
+    return {
+      read,
+      op: (id) => state.op(id) ?? this.#pendingOp(id),
+      cached: (cache) => (this.#pending.length === 0 ? caches.get(cache) : cache.build(read)),
+      presence: NO_PRESENCE,
+      author,
+      role: "owner",
+      submit: (payload) => this.#submit(run, payload as object),
+    };
+  }
+
+  /** The overlay can refer to ops that are not applied yet. */
+  #pendingOp(id: IntentionId): Op<unknown> | undefined {
+    const sequenced = this.#pending.find((each) => equalBytes(each.id, id));
+    return sequenced && readOp(this.#options.state.type, sequenced);
+  }
+
+  /** The position of the last op, pending or applied. */
+  #position(): Position {
+    const last = this.#pending.at(-1);
+    if (last !== undefined) return last;
+    const { seq, timestamp } = this.#options.state.row;
+    return { seq, timestamp };
+  }
+
+  async #submit(run: CommandRun, payload: object): Promise<Submitted> {
+    const op = this.#compose(payload);
+    run.submitted += 1;
+    const generation = this.#generation;
+    const sequenced = sequenceOp(this.#options.state.row.id, op);
+    this.#pending.push(sequenced);
+    const { tx, takeBack } = this.#overlay.write(op.seq);
+    applyOp({ type: this.#options.state.type, op: sequenced, tx, takeBack });
+    let outcome: StoreOutcome;
+    try {
+      outcome = await this.#options.propose(op);
+    } catch (error) {
+      if (generation === this.#generation) this.reset();
+      throw error;
+    }
+    if (outcome.kind !== "applied") {
+      if (generation === this.#generation) this.reset();
+      throw new Overtaken();
+    }
+    run.applied += 1;
+    return { id: sequenced.id, hash: sequenced.hash };
+  }
+
+  #compose(payload: object): StoreOp {
+    const { state, author, clock } = this.#options;
+    const { type, name } = state;
+    const message = type.payload.create(payload) as object;
+    const bytes = type.payload.toBinary(message);
+    if (bytes.length > PAYLOAD_BYTES_MAX) {
+      throw new LatticeError(
+        "too-large",
+        `a write of ${bytes.length} bytes is over the limit of ${PAYLOAD_BYTES_MAX}`,
+      );
+    }
+    if (this.#pending.length >= PENDING_OPS_MAX) {
+      this.#options.onFull?.();
+      throw new LatticeError(
+        "resource-exhausted",
+        `${PENDING_OPS_MAX} writes of this store are in progress; try again`,
+      );
+    }
+    if (type.files?.inOp(message) === true) {
+      throw new LatticeError(
+        "unimplemented",
+        "a cluster keeps no files: store a value, or use a store of a node",
+      );
+    }
+    const schema = type.schemaOf?.(message) ?? type.schema;
+    if (schema > state.row.schema) this.#options.requireSchema(schema);
+    const { seq, timestamp: last } = this.#position();
+    clock.witness(last);
+    return { kind: "op", store: name, seq: seq + 1, author, timestamp: clock.tick(), schema, payload: bytes };
+  }
+
+  /** Checks rule 2. */
+  async #holds(run: CommandRun): Promise<boolean> {
+    await this.#options.readBarrier();
+    while (run.generation === this.#generation && (this.#pending[0]?.seq ?? Infinity) <= run.seenSeq) {
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    }
+    return run.generation === this.#generation;
+  }
+
+  #wake(): void {
+    for (const wake of this.#waiting.splice(0)) wake();
+  }
+}
+
+class CommandRun {
+  generation = 0;
+  /** The last op that the command could see. */
+  seenSeq = 0;
+  submitted = 0;
+  applied = 0;
+
+  begin(generation: number, seenSeq: number): void {
+    this.generation = generation;
+    this.seenSeq = seenSeq;
+  }
+}
+
+/**
+ * Returns a function that returns the reply or throws the error of the command, so that neither is used
+ * before it is known to hold.
+ */
+async function answerOf(run: () => object | Promise<object>): Promise<() => object> {
+  try {
+    const reply = await run();
+    return () => reply;
+  } catch (error) {
+    if (error instanceof Overtaken) throw error;
+    return () => {
+      throw error;
+    };
+  }
+}
+
+function tooManyOthers(): LatticeError {
+  return new LatticeError("conflict", "too many concurrent writes to this store; try again");
+}

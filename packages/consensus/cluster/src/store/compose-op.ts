@@ -1,0 +1,41 @@
+/** Computes the hash and id of an op from its content and position. Each member gets the same result. */
+import { makeId, sha256Parts, u64be, utf8, type Hash, type IntentionId } from "@lattice/model";
+import type { Op, StoreType } from "@lattice/store";
+import type { OpRow } from "./store-rows.ts";
+import type { StoreOp } from "./store-request.ts";
+
+const DOMAIN = utf8("lattice cluster op\0");
+
+export interface SequencedOp extends OpRow {
+  readonly seq: number;
+}
+
+/** `storeId` makes equal ops of different stores distinct. */
+export function sequenceOp(storeId: Uint8Array, op: StoreOp): SequencedOp {
+  const { seq, author, timestamp, schema, payload } = op;
+  const position = [storeId, u64be(seq), author, u64be(timestamp), u64be(schema)];
+  const hash: Hash = sha256Parts(DOMAIN, ...position, payload);
+  const id: IntentionId = makeId(timestamp, hash);
+  return { id, hash, author, timestamp, schema, payload, seq };
+}
+
+/** Decodes the op for `apply` of its type. Returns undefined if the payload is invalid. */
+export function readOp(
+  type: StoreType,
+  { id, hash, author, seq, timestamp, payload }: SequencedOp,
+): Op<unknown> | undefined {
+  try {
+    return {
+      id,
+      hash,
+      author,
+      // All clients of a cluster write as one author.
+      role: "owner",
+      seq,
+      timestamp,
+      payload: type.payload.fromBinary(new Uint8Array(payload)) as object,
+    };
+  } catch {
+    return undefined;
+  }
+}

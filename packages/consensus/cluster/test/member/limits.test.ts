@@ -1,0 +1,102 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { etcdserverpb } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
+import { expect, test } from "vitest";
+import { LIMIT_LOG_MS } from "../../src/limits.ts";
+import { RequestKind } from "../../src/machine/request.ts";
+import { RaftMemberPort, type RaftMemberPortOptions } from "../../src/member/raft-member-port.ts";
+import { LimitReports } from "../../src/warnings/limit-reports.ts";
+import { GrpcClient } from "../etcd/grpc-client.ts";
+import { base64, HttpClient } from "../http/http-client.ts";
+import { startOneMember } from "../server/one-member.ts";
+import { freePort } from "./members.ts";
+
+const PATIENCE = { timeout: 30_000 };
+const FULL = "all 3 are in use, so new clients are refused";
+
+test.each(["own", "native"] as const)(
+  "a member without a free connection says so (%s)",
+  async (frontKind) => {
+    const lines: string[] = [];
+    const port = await freePort();
+    await using one = await startOneMember({
+      options: {
+        ...{ frontKind, connectionsMax: 3, streamsMax: 7, metrics: [{ host: "127.0.0.1", port }] },
+        log: (_level, text) => lines.push(text),
+      },
+    });
+    one.client.close();
+    const [http, monitor] = [new HttpClient(one.member), new HttpClient(one.member, { port })];
+    await expect.poll(() => monitor.metrics(), PATIENCE).toMatchObject({ lattice_client_connections: 0 });
+    const watches = [1, 2, 3].map(() => http.stream("watch"));
+    for (const watch of watches) watch.send({ create_request: { key: base64("k") } });
+    await Promise.all(watches.map((watch) => watch.next()));
+
+    const refused = new GrpcClient(`127.0.0.1:${one.member.ports.client}`);
+    await expect(refused.ask(etcdserverpb.KV, "Range", { key: Uint8Array.of(1) })).rejects.toThrow();
+    refused.close();
+    for (const each of [http, monitor]) {
+      expect(await each.line("/health")).toBe(`503 {"health":"false","reason":"CONNECTIONS ${FULL}"}\n`);
+      expect(await each.line("/readyz")).toContain(`[-]free_connections failed: ${FULL}`);
+      expect(await each.line("/livez")).toBe("200 ok\n");
+      expect((await each.ask("/health?serializable=true")).status).toBe(200);
+    }
+    const metrics = await monitor.metrics();
+    expect(metrics).toMatchObject({
+      'lattice_limit{limit="connections"}': 3,
+      'lattice_limit{limit="streams"}': 7,
+      'lattice_limit_met_total{limit="streams"}': 0,
+    });
+    expect(metrics['lattice_limit_met_total{limit="connections"}']).toBeGreaterThanOrEqual(5);
+    expect(lines.filter((line) => line.includes("met the limit"))).toEqual([
+      expect.stringContaining("ulimit -n"),
+    ]);
+
+    for (const watch of watches) watch[Symbol.dispose]();
+    await expect.poll(async () => (await http.ask("/health")).status, PATIENCE).toBe(200);
+  },
+);
+
+test.each([
+  ["too-many-requests", 2],
+  ["timeout", 0],
+])("a read and a write that fail with %s make %i reports of a full queue", async (reason, expected) => {
+  let fullCount = 0;
+  const refuse = () => Promise.reject(new LatticeError("unavailable", "no", { details: { reason } }));
+  const port = new RaftMemberPort({
+    node: { propose: refuse, readBarrier: refuse },
+    counts: {},
+    onFull: () => (fullCount += 1),
+  } as unknown as RaftMemberPortOptions);
+  await expect(port.readBarrier()).rejects.toThrow("etcdserver: ");
+  await expect(port.proposeOwn(RequestKind.PUT, new Uint8Array())).rejects.toThrow("etcdserver: ");
+  expect(fullCount).toBe(expected);
+});
+
+test("a limit is always counted, and logged once a minute", () => {
+  const lines: string[] = [];
+  let nowMs = 0;
+  const { met, counts } = new LimitReports(
+    (_level, text) => lines.push(text.replace(/: .*?(?= \(and|$)/, "")),
+    () => nowMs,
+  );
+  for (const limit of ["calls", "calls", "tokens"] as const) met(limit);
+  nowMs = LIMIT_LOG_MS;
+  met("calls");
+  expect(lines).toEqual([
+    'met the limit "calls"',
+    'met the limit "tokens"',
+    'met the limit "calls" (and 1 more since the last such line)',
+  ]);
+  expect([counts.get("calls"), counts.get("logins")]).toEqual([3, 0]);
+});
+
+test("the manual lists every limit", () => {
+  const manual = readFileSync(join(import.meta.dirname, "../../../../../docs/cluster/README.md"), "utf8");
+  const { counts } = new LimitReports(
+    () => {},
+    () => 0,
+  );
+  expect([...counts.keys()].filter((limit) => !manual.includes(`| \`${limit}\` |`))).toEqual([]);
+});

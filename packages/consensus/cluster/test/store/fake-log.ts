@@ -1,0 +1,121 @@
+/** The log of one store, in which a test decides when proposals are committed. */
+import { HybridClock, u64be, type PubKey } from "@lattice/model";
+import { MemoryStorage } from "@lattice/storage";
+import { applyStoreRequest, type StoreChange } from "../../src/store/apply-store-request.ts";
+import { Caches } from "@lattice/store";
+import { CommandRunner } from "../../src/store/command-runner.ts";
+import { STORE_TABLES } from "../../src/store/store-rows.ts";
+import type { StoreOp, StoreOutcome, StoreRequest } from "../../src/store/store-request.ts";
+import { StoreState } from "../../src/store/store-state.ts";
+import { tally } from "./tally.ts";
+
+const AUTHOR = new Uint8Array(32) as PubKey;
+
+interface Proposed {
+  readonly op: StoreOp;
+  readonly resolve: (outcome: StoreOutcome) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class FakeLog {
+  readonly storage = new MemoryStorage({ tables: STORE_TABLES });
+  readonly state: StoreState;
+  readonly runner: CommandRunner;
+  readonly proposed: Proposed[] = [];
+  readonly changes: StoreChange[] = [];
+  barriers: (() => void)[] = [];
+  holdsBarriers = false;
+  fullCount = 0;
+  /** Another member that writes to the same store. */
+  readonly other: FakeOther;
+
+  constructor() {
+    this.apply({
+      kind: "create",
+      name: "s",
+      type: tally.type,
+      id: new Uint8Array(16).fill(7),
+      schema: 1,
+      layout: 1,
+    });
+    const tables = (name: string) => this.storage.table(name);
+    this.state = new StoreState({ name: "s", type: tally, tables });
+    this.runner = new CommandRunner({
+      state: this.state,
+      caches: new Caches({
+        read: this.state.read,
+        position: () => u64be(this.state.row.seq),
+        opsSince: () => undefined,
+      }),
+      author: AUTHOR,
+      clock: new HybridClock({ now: () => 1_000, after: () => () => undefined }),
+      propose: (op) => new Promise((resolve, reject) => this.proposed.push({ op, resolve, reject })),
+      readBarrier: () =>
+        this.holdsBarriers ? new Promise((resolve) => this.barriers.push(resolve)) : Promise.resolve(),
+      requireSchema: () => {},
+      onFull: () => (this.fullCount += 1),
+    });
+    this.other = new FakeOther(this);
+  }
+
+  run(name: string): Promise<object> {
+    const method = tally.methods.get("setName")!;
+    if (method.kind !== "command") throw new Error("it is a command");
+    return this.runner.run(method, { name });
+  }
+
+  /** Commits and applies the oldest proposal. */
+  commit(): StoreOutcome {
+    const { op, resolve } = this.proposed.shift()!;
+    const outcome = this.apply(op);
+    resolve(outcome);
+    return outcome;
+  }
+
+  async settle(): Promise<void> {
+    for (let turns = 0; turns < 20; turns++) {
+      await new Promise((resolve) => setImmediate(resolve));
+      while (this.proposed.length > 0) this.commit();
+    }
+  }
+
+  apply(request: StoreRequest): StoreOutcome {
+    const changes: StoreChange[] = [];
+    const types = new Map([[tally.type, tally]]);
+    const outcome = this.storage.transaction((table) =>
+      applyStoreRequest({ table, types, changes, version: 2 }, request),
+    );
+    this.changes.push(...changes);
+    for (const change of changes) this.runner.applied(change);
+    return outcome;
+  }
+
+  number(name: string): number {
+    return Number(
+      Buffer.from(this.state.read.table("numbers").get(Buffer.from(name)) ?? Buffer.from("0")).toString(),
+    );
+  }
+}
+
+/** Writes ops like those that a previous leader proposed. */
+class FakeOther {
+  readonly #log: FakeLog;
+
+  constructor(log: FakeLog) {
+    this.#log = log;
+  }
+
+  add(name: string, amount: number): StoreOutcome {
+    const { seq, timestamp } = this.#log.state.row;
+    const payload = tally.payload.toBinary({ name: `${name}+${amount}` });
+    return this.#log.apply({
+      kind: "op",
+      store: "s",
+      seq: seq + 1,
+      author: AUTHOR,
+      timestamp,
+      schema: 1,
+      payload,
+    });
+  }
+}

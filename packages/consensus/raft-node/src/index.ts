@@ -1,0 +1,14 @@
+export type { Bootstrap } from "./members/bootstrap.ts";
+export { tooOld, type MemberVersion } from "./members/cluster-version.ts";
+export { hasRoomOn } from "./disk/disk-room.ts";
+export { leaderIn, reasonOf, type Reason } from "./errors.ts";
+export { forceSoleVoter } from "./members/force-sole-voter.ts";
+export { pause, systemMonotonicClock, type MonotonicClock } from "./time/monotonic-clock.ts";
+export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
+export type { DiskChange, RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
+export { fetchState, type FetchStateOptions } from "./repair/fetch-state.ts";
+export type { Comparison } from "./repair/judge-hashes.ts";
+export { askToReplace, type AskToReplaceOptions, type Replacement } from "./members/replacement.ts";
+export { snapshotDirectory } from "./snapshots/snapshot-directory.ts";
+export type * from "./snapshots/snapshot-files.ts";
+export type * from "./state-machine.ts";

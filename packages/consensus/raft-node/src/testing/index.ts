@@ -1,0 +1,2 @@
+/** Test doubles. Only tests, benchmarks and the simulator may import them. */
+export { MemorySnapshotFiles } from "./memory-snapshot-files.ts";

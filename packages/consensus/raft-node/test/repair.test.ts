@@ -1,0 +1,169 @@
+import { logIndex, memberId, term, type MemberId } from "@lattice/raft";
+import { expect, it, vi } from "vitest";
+import { fetchState, systemMonotonicClock, type Comparison, type FetchStateOptions } from "../src/index.ts";
+import { CheckedFile } from "../src/repair/checked-file.ts";
+import { judgeHashes } from "../src/repair/judge-hashes.ts";
+import { bytes, Cluster, CLUSTER, Place, QUICK, rejection, until, type Member } from "./harness/cluster.ts";
+import { TextDisk, TextMachine } from "./harness/text-machine.ts";
+
+const FEW = { snapshotCount: 10, tailCount: 3, raft: { ...QUICK, chunkBytesMax: 64 } };
+
+async function write(cluster: Cluster, count: number): Promise<void> {
+  for (let left = count; left > 0;) {
+    const { node } = await cluster.leader();
+    await node.propose(bytes(`name${left % 20}=${left}`)).then(
+      () => (left -= 1),
+      () => undefined,
+    );
+  }
+}
+
+/** Flips a bit in the first file that is created there. */
+function damageOnce({ snapshots }: Place): void {
+  const create = snapshots.create.bind(snapshots);
+  vi.spyOn(snapshots, "create").mockImplementationOnce(async (name) => {
+    const file = await create(name);
+    const keep = file.write.bind(file);
+    vi.spyOn(file, "write").mockImplementationOnce((data, offset) =>
+      keep(
+        Uint8Array.from(data, (byte, at) => (at === 4 ? byte ^ 1 : byte)),
+        offset,
+      ),
+    );
+    return file;
+  });
+}
+
+it.each(["sender", "receiver"])("a snapshot that is damaged at its %s is sent again", async (where) => {
+  const damaged: string[] = [];
+  const events = { snapshotDamaged: ({ message }: Error) => damaged.push(message) };
+  await using cluster = await Cluster.start(3, { ...FEW, events });
+  const { id } = (await cluster.follower()).node;
+  await cluster.kill(id);
+  await write(cluster, 40);
+  const leader = await cluster.leader();
+  for (const [owner, place] of cluster.places)
+    if ((owner === id) === (where === "receiver")) damageOnce(place);
+  const back = await cluster.start(id);
+  await until(() => back.machine.count === leader.machine.count);
+  expect(damaged[0]).toMatch(where === "sender" ? /^the snapshot to send/ : /^the received snapshot/);
+});
+
+it("a checked file returns any part of what was written, and notices a change in that part", async () => {
+  const raw = await new Place().snapshots.create("out");
+  const file = new CheckedFile(raw);
+  const content = Uint8Array.from({ length: 200_000 }, (_, at) => at % 251);
+  for (let at = 0; at < content.length; at += 70_001) await file.write(content.subarray(at, at + 70_001), at);
+  for (const at of [0, 65_530, 199_990])
+    expect(await file.read(at, 100)).toEqual(content.subarray(at, at + 100));
+  await raw.write(Uint8Array.of(255), 199_999);
+  expect(await rejection(file.read(199_990, 100))).toMatchObject({ code: "corrupt" });
+});
+
+it.each([
+  ["aab", "agreed"],
+  ["aa-", "agreed"],
+  ["abb", "outvoted"],
+  ["ab-", "undecided"],
+  ["a--", "undecided"],
+  ["abc", "split"],
+  ["ab", "split"],
+  ["aabb", "split"],
+  ["aabb-", "undecided"],
+  ["abbb-", "outvoted"],
+])("with the hashes %s, the first member's verdict is %s", (text, verdict) => {
+  const voters = Array.from(text, (_, at) => memberId(at + 1));
+  const hashes = new Map(
+    voters.flatMap((id) => (text[id - 1] === "-" ? [] : [[id, text[id - 1]!] as const])),
+  );
+  expect(judgeHashes(memberId(1), voters, hashes)).toBe(verdict);
+});
+
+it("members compare their states at one entry while writes continue, and a wrong leader loses", async () => {
+  await using cluster = new Cluster(3);
+  const verdicts = new Map<MemberId, Comparison["verdict"]>();
+  const ids = [1, 2, 3].map(memberId);
+  for (const id of ids) await cluster.start(id, { compared: ({ verdict }) => verdicts.set(id, verdict) });
+  const leader = await cluster.leader();
+  // The request reaches only this member's state.
+  leader.machine.apply([{ kind: "requests", id: leader.machine.applied, requests: [bytes("wrong=yes")] }]);
+  while (!ids.every((id) => (verdicts.get(id) ?? "undecided") !== "undecided")) {
+    const { node } = await cluster.follower();
+    await Promise.all([node.compareStates().catch(() => undefined), write(cluster, 20)]);
+  }
+  expect(ids.map((id) => verdicts.get(id))).toEqual(
+    ids.map((id) => (id === leader.node.id ? "outvoted" : "agreed")),
+  );
+});
+
+function fetchFor(cluster: Cluster, id: MemberId, own: Partial<FetchStateOptions> = {}): Promise<MemberId> {
+  const place = cluster.places.get(id)!;
+  place.state.kept = new TextDisk().kept;
+  place.log = place.log.crash();
+  return fetchState({
+    ...{ cluster: CLUSTER, id, log: place.log, machine: new TextMachine(place.state) },
+    ...{ clock: systemMonotonicClock, graceMs: Infinity, signal: new AbortController().signal },
+    members: [...cluster.members.keys()].map(
+      (to) => (method, request, signal) =>
+        cluster.peers.introduce({ from: id, to }, { method, request, signal }),
+    ),
+    ...own,
+  });
+}
+
+async function settled(cluster: Cluster): Promise<Member> {
+  await write(cluster, 40);
+  const leader = await cluster.leader();
+  const members = [...cluster.members.values()];
+  await until(() => members.every(({ machine }) => machine.count === leader.machine.count));
+  return leader;
+}
+
+it("a member that fetches a state keeps its vote and the entries that only it may have", async () => {
+  await using cluster = await Cluster.start(3, FEW);
+  const { node, machine } = await settled(cluster);
+  await cluster.kill(node.id);
+  await cluster.kill([...cluster.members.keys()][0]!);
+  const place = cluster.places.get(node.id)!;
+  const { last, term: now } = node.status();
+  const entry = { ...place.log.latest.entries.at(-1)!, index: logIndex(last.index + 1), term: now };
+  const hardState = { term: term(now + 1), vote: node.id, commit: last.index };
+  await place.log.write({ hardState, entries: [entry] });
+  await fetchFor(cluster, node.id);
+  expect(place.log.latest.hardState).toEqual(hardState);
+  expect(place.log.latest.entries.at(-1)).toEqual(entry);
+  expect(place.state.kept.count).toBe(machine.count);
+});
+
+it("a fetched state that is ahead of the log starts the log again, also after a crash in between", async () => {
+  await using cluster = await Cluster.start(3, FEW);
+  const { id } = (await settled(cluster)).node;
+  await cluster.kill(id);
+  const { count } = (await settled(cluster)).machine;
+  const machine = new TextMachine(cluster.places.get(id)!.state);
+  vi.spyOn(machine, "adopt").mockRejectedValue(new Error("crash"));
+  await rejection(fetchFor(cluster, id, { machine }));
+  expect((await cluster.start(id)).machine.count).toBe(count);
+});
+
+it("a state that fell back behind the log's snapshot catches up from the entries before it", async () => {
+  await using cluster = await Cluster.start(1, { snapshotCount: 10, tailCount: 1000 });
+  const { node, machine } = await settled(cluster);
+  await cluster.kill(node.id);
+  const place = cluster.places.get(node.id)!;
+  expect(place.log.latest.snapshot).toBeDefined();
+  place.state.kept = new TextDisk().kept;
+  const back = await cluster.start(node.id);
+  await until(() => back.machine.count === machine.count);
+});
+
+it("a member that gets no state learns why", async () => {
+  await using cluster = await Cluster.start(2);
+  const id = memberId(1);
+  await cluster.kill(id);
+  const refused = await rejection(fetchFor(cluster, id, { cluster: CLUSTER + 1, graceMs: 0 }));
+  expect(refused).toMatchObject({ code: "unavailable", message: expect.stringContaining("not a member") });
+  const older = (_method: string, request: Uint8Array, signal: AbortSignal) =>
+    cluster.peers.introduce({ from: id, to: memberId(2) }, { method: "raft.unknown", request, signal });
+  expect((await rejection(fetchFor(cluster, id, { members: [older, older] }))).code).toBe("unimplemented");
+});

@@ -1,0 +1,7 @@
+/** Test doubles. Only tests, benchmarks and the simulator may import them. */
+export {
+  afterWrite,
+  MemoryRaftStorage,
+  NOTHING_PERSISTED,
+  type MemoryRaftStorageOptions,
+} from "./memory-raft-storage.ts";
