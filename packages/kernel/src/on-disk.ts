@@ -1,4 +1,4 @@
 /** `#on-disk` in Node: the exports that need files. */
-export { loadIdentity, loadIdentitySeed, placeIdentitySeed, readIdentitySeed } from "./identity.ts";
-export { directoryPlace, storePaths } from "./directory-place.ts";
-export { openStore } from "./open-store-in-directory.ts";
+export { loadIdentity, loadIdentitySeed, placeIdentitySeed, readIdentitySeed } from "./embed/identity.ts";
+export { directoryPlace, storePaths } from "./embed/directory-place.ts";
+export { openStore } from "./embed/open-store-in-directory.ts";

@@ -2,7 +2,7 @@ import { kvstoreV1 } from "@lattice/kvstore";
 import { LongType, MessageType, RepeatType, ScalarType } from "@protobuf-ts/runtime";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { encodeMessage } from "../src/encode-message.ts";
+import { encodeMessage } from "../src/base/encode-message.ts";
 
 const SIGNED = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n);
 const VALUES = {

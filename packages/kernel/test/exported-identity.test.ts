@@ -1,8 +1,8 @@
 import { signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { decodeIdentity, encodeIdentity, unsealSeed } from "../src/index.ts";
-import type { SealedIdentity } from "../src/exported-identity.ts";
-import { PASSPHRASE_COST, PASSPHRASE_COST_MAX } from "../src/limits.ts";
+import type { SealedIdentity } from "../src/embed/exported-identity.ts";
+import { PASSPHRASE_COST, PASSPHRASE_COST_MAX } from "../src/base/limits.ts";
 
 const seed = new Uint8Array(32).fill(7);
 const key = toHex(signerFromSeed(seed).publicKey);

@@ -22,7 +22,7 @@ import type { Storage, Table, TableReader } from "@lattice/storage";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { toBatches, type Offered } from "../src/index.ts";
-import { FLOATING_PER_AUTHOR_MAX, GROUP_COUNT_MAX } from "../src/limits.ts";
+import { FLOATING_PER_AUTHOR_MAX, GROUP_COUNT_MAX } from "../src/base/limits.ts";
 import {
   admitOps,
   counts,

@@ -32,6 +32,18 @@ describe("a store on disk", () => {
     await second.close();
   });
 
+  it("lets other work run while it sends a large state", async () => {
+    await using store = await openStore({ directory, type: kvstore });
+    const writes = Array.from({ length: 1001 }, (_, at) => ({ key: utf8(`${at}`), value }));
+    await store.methods.batch({ writes });
+    const order: string[] = [];
+    for await (const { batch } of store.methods.watch({ batched: true })) {
+      if (batch === undefined) break;
+      if (order.push(`${batch.changes.length} keys`) === 1) setImmediate(() => order.push("other work"));
+    }
+    expect(order).toEqual(["1000 keys", "other work", "1 keys"]);
+  });
+
   it("sends watchers the current state, then its changes", async () => {
     const store = await openStore({ directory, type: kvstore });
     await store.methods.put({ key, value });
@@ -80,7 +92,7 @@ describe("a write that was never sent", () => {
   it.each([
     ["closed it", (meta: Table) => meta.delete(utf8("opened-on-boot"))],
     ["was killed", (meta: Table) => meta.put(utf8("opened-on-boot"), utf8("some boot"))],
-  ])("counts as sent if the first release has since opened the store and %s", async (_, leave) => {
+  ])("counts as sent if release 0.1 has since opened the store and %s", async (_, leave) => {
     const store = await openStore({ directory, type: kvstore });
     await store.methods.put({ key, value });
     await store.close();

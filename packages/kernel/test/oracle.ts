@@ -15,7 +15,7 @@ import {
 import { kvstore } from "@lattice/kvstore";
 import { LEVEL_BASE, STORE_LEVEL, Role } from "@lattice/systemstore";
 import type { Offered } from "../src/index.ts";
-import { decodeOps } from "../src/decode-ops.ts";
+import { decodeOps } from "../src/state/decode-ops.ts";
 import {
   admitOps,
   app,

@@ -5,8 +5,8 @@ import { Refusal, type Op, type StateTx, type StoreType } from "@lattice/store";
 import { Role, type RoleSource } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { createGenesis, LOG_TABLES, Replica, stateTables } from "../src/index.ts";
-import { begin } from "../src/open-store.ts";
-import { Projection } from "../src/projection.ts";
+import { begin } from "../src/driver/open-store.ts";
+import { Projection } from "../src/state/projection.ts";
 import { kvstore1, kvstore3 } from "./oracle.ts";
 import {
   admitOps,

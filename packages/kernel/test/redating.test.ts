@@ -4,7 +4,7 @@ import { weaver } from "@lattice/proto";
 import fc from "fast-check";
 import { fuzzRuns } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { latestAccepted } from "../src/ingest.ts";
+import { latestAccepted } from "../src/ingest/ingest.ts";
 import type { Replica } from "../src/index.ts";
 import { ben, Desk, HOUR_MS, MINUTE_MS } from "./desk.ts";
 import { admitOps, FakeClock, picture, put, signerNamed } from "./world.ts";

@@ -12,8 +12,8 @@ import {
   type PipelinedCall,
   type StoreListener,
 } from "../src/index.ts";
-import { OWN_CHAIN_PATIENCE_MS, PIPELINE_STEP_COUNT } from "../src/limits.ts";
-import { begin } from "../src/open-store.ts";
+import { OWN_CHAIN_CLAIM_MS_MAX, PIPELINE_STEP_COUNT } from "../src/base/limits.ts";
+import { begin } from "../src/driver/open-store.ts";
 import { kvstore1, kvstore3 } from "./oracle.ts";
 import {
   FakeClock,
@@ -474,13 +474,13 @@ describe("a restored backup", () => {
     const { store, clock } = await open();
     const unknown = signerNamed("unknown").publicKey;
     store.replica.noteOwnSeqElsewhere(unknown, 1000, { isCertain: true });
-    clock.ms += 10 * OWN_CHAIN_PATIENCE_MS;
+    clock.ms += 10 * OWN_CHAIN_CLAIM_MS_MAX;
     store.replica.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_PATIENCE_MS / 2;
+    clock.ms += OWN_CHAIN_CLAIM_MS_MAX / 2;
     store.replica.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_PATIENCE_MS / 2;
+    clock.ms += OWN_CHAIN_CLAIM_MS_MAX / 2;
     await put1(store, "yes");
   });
 
@@ -489,9 +489,9 @@ describe("a restored backup", () => {
     let steadyMs = 0;
     Object.assign(clock, { steadyMs: () => steadyMs });
     store.replica.noteOwnSeqElsewhere(signerNamed("peer").publicKey, 2);
-    clock.ms += 2 * OWN_CHAIN_PATIENCE_MS;
+    clock.ms += 2 * OWN_CHAIN_CLAIM_MS_MAX;
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    steadyMs += OWN_CHAIN_PATIENCE_MS;
+    steadyMs += OWN_CHAIN_CLAIM_MS_MAX;
     await put1(store, "yes");
   });
 
@@ -499,10 +499,10 @@ describe("a restored backup", () => {
     const { store, clock } = await open();
     const lost = world.forge(owner, first, { ops: put("k", "lost") });
     const left = world.forge(owner, lost.intention, { ops: put("k", "left") });
-    clock.ms += OWN_CHAIN_PATIENCE_MS;
+    clock.ms += OWN_CHAIN_CLAIM_MS_MAX;
     await store.ingest([left]);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_PATIENCE_MS;
+    clock.ms += OWN_CHAIN_CLAIM_MS_MAX;
     await put1(store, "yes");
     await store.ingest([lost]);
     expect(store.replica.floating.count).toBe(0);

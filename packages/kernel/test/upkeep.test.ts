@@ -19,7 +19,7 @@ import {
   type Store,
   type StorePlace,
 } from "../src/index.ts";
-import { PROJECT_COUNT_MAX } from "../src/limits.ts";
+import { PROJECT_COUNT_MAX } from "../src/base/limits.ts";
 import { admitOps, FakeClock, memoryLog, ms, picture, put, signerNamed, START_MS, World } from "./world.ts";
 
 type KvStore = Store<KvStoreClient>;
@@ -97,6 +97,7 @@ describe("a verification", () => {
       stateDigest: digest,
       rebuiltDigest: digest,
       problems: [],
+      reasons: [],
     });
     expect(Object.fromEntries(files)).toEqual({ "check-log": false, "check-state": false, replay: true });
     expect(temporaryFiles(directory)).toEqual([]);

@@ -5,7 +5,7 @@ import type { StoreType } from "@lattice/store";
 import { LEVEL_BASE, Role, STORE_LEVEL } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { LOG_TABLES, Replica, stateTables, Store } from "../src/index.ts";
-import { begin } from "../src/open-store.ts";
+import { begin } from "../src/driver/open-store.ts";
 import {
   app,
   FakeClock,
@@ -177,6 +177,16 @@ describe("an operation", () => {
     expect(await read(store, "k")).toBe("2");
   });
 
+  it("of a node that is leaving is refused for that reason, and raises no schema", async () => {
+    const { store } = await open({ type: newer });
+    await store.catchUp();
+    store.gate.set("leaving", () => ({ kind: "leaving" }));
+    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: "leaving" } });
+    expect(store.system.schemaNow()).toBe(1);
+    await store.ingest([admitAlice]);
+    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: "leaving" } });
+  });
+
   it("raises the schema by itself in a store without other members", async () => {
     const { store } = await open({ type: newer });
     await store.catchUp();
@@ -308,7 +318,7 @@ describe("a state that was written by other code", () => {
   });
 });
 
-it("ignores a file in a write of schema 1, as the first release does", () => {
+it("ignores a file in a write of schema 1, as release 0.1 does", () => {
   const write = { key: utf8("k"), value: utf8("v"), supersedes: [] };
   const file = kvstoreV1.File.create({ hash: new Uint8Array(32) });
   const forged = world.forge(owner, first, {

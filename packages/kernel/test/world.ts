@@ -24,7 +24,7 @@ import { MemoryStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
 import { createGenesis, LOG_TABLES, Replica, stateTables, type Offered } from "../src/index.ts";
-import { begin } from "../src/open-store.ts";
+import { begin } from "../src/driver/open-store.ts";
 
 export const START_MS = Date.UTC(2026, 0, 1);
 

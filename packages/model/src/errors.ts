@@ -1,3 +1,9 @@
+import type { AdviceKind } from "./reasons/advice-kind.ts";
+import { adviceIn, reword, say, type Advice, type Reason, type Wording } from "./reasons/reason.ts";
+
+export type { AdviceKind };
+export * from "./reasons/reason.ts";
+
 /**
  * All codes of a `LatticeError`. Each interface (gRPC, HTTP, command line) maps every code in a complete
  * table, so a missing one does not compile.
@@ -50,7 +56,7 @@ const BRAND = Symbol.for("lattice.error");
 
 /**
  * The error that all asynchronous and public functions throw. `message` says in one line what is wrong and,
- * if possible, what to do.
+ * if possible, what to do. If it was given as a `Reason`, `details.advice` has the advice in it, as JSON.
  *
  * `instanceof LatticeError` also recognizes errors of other copies of this package, for example from a store
  * type's dependencies, unless this copy does not know their code.
@@ -60,10 +66,11 @@ export class LatticeError extends Error {
   readonly code: ErrorCode;
   readonly details: Readonly<Record<string, string>>;
 
-  constructor(code: ErrorCode, message: string, options: LatticeErrorOptions = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+  constructor(code: ErrorCode, message: Reason, options: LatticeErrorOptions = {}) {
+    super(say(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.details = options.details ?? {};
+    const advice = adviceIn(message);
+    this.details = { ...options.details, ...(advice.length > 0 && { advice: JSON.stringify(advice) }) };
   }
 
   static override [Symbol.hasInstance](value: unknown): boolean {
@@ -75,8 +82,10 @@ export class LatticeError extends Error {
     return true;
   }
 
+  /** Whether the same call may succeed later, and is safe to repeat. See `withOutcome`. */
   get retry(): boolean {
-    return RETRYABLE.has(this.code);
+    const { outcome } = this.details;
+    return RETRYABLE.has(this.code) && outcome !== "written" && outcome !== "unknown";
   }
 
   /** Wraps any caught value. Returns a `LatticeError` unchanged. */
@@ -87,6 +96,46 @@ export class LatticeError extends Error {
     }
     const text = error instanceof Error ? error.message : String(error);
     return new LatticeError("internal", text, { cause: error });
+  }
+}
+
+/** Returns the error of a call whose write has happened, or may have. A retry could write twice, so `retry` is false. */
+export function withOutcome(
+  error: unknown,
+  outcome: "written" | "unknown",
+  message: Reason = reasonOf(error),
+): LatticeError {
+  const { code, details, cause } = LatticeError.from(error);
+  return new LatticeError(code, message, { details: { ...details, outcome }, cause });
+}
+
+/** Returns the message of any caught value, with its advice. An error that quotes its cause has that advice. */
+export function reasonOf(error: unknown): Reason {
+  const { message: text, details, cause } = LatticeError.from(error);
+  const isQuoting = cause instanceof LatticeError && text.includes(cause.message);
+  const advice = parseAdvice(details["advice"]) ?? (isQuoting ? adviceIn(reasonOf(cause)) : []);
+  return advice.length === 0 ? text : { text, advice };
+}
+
+/** Whether an error gives a kind of advice, for example that the caller can force what was refused. */
+export function advises(error: unknown, kind: AdviceKind): boolean {
+  return adviceIn(reasonOf(error)).some((each) => each.kind === kind);
+}
+
+/** Returns the error in the words of an edge. An error without advice stays as it is. */
+export function worded(error: unknown, wording: Wording | undefined): unknown {
+  const said = reasonOf(error);
+  if (wording === undefined || typeof said === "string") return error;
+  const { code, details, cause } = LatticeError.from(error);
+  return new LatticeError(code, reword(said, wording), { details, cause });
+}
+
+function parseAdvice(json = ""): Advice[] | undefined {
+  try {
+    return (JSON.parse(json) as Advice[]).filter(({ text }) => typeof text === "string");
+  } catch {
+    // There is none, or it was shortened on its way. The message is complete without it.
+    return undefined;
   }
 }
 

@@ -1,7 +1,12 @@
 /**
- * Hybrid logical clock (weaver.md §1; Kulkarni et al., "Logical Physical Clocks", 2014). A timestamp has 64
- * bits: 48 for the milliseconds since 1970 and 16 for a counter. If the counter overflows, it carries into
- * the milliseconds.
+ * Hybrid logical clock (weaver.md §1; Kulkarni et al., "Logical Physical Clocks", 2014).
+ *
+ * Wall clocks disagree, so a reply could be dated before the write that it answers. This clock follows the wall clock,
+ * but never returns a timestamp at or below one that it has seen. So sorting by timestamp keeps causes before their
+ * effects, and timestamps stay close to real time.
+ *
+ * A timestamp has 64 bits: 48 for the milliseconds since 1970 and 16 for a counter. If the counter overflows, it carries
+ * into the milliseconds.
  */
 import type { Clock } from "./ports.ts";
 

@@ -1,6 +1,13 @@
 /**
  * The intention: one signed write (weaver.md §2). Core.
  *
+ * Each intention names its author's previous one (`store_prev`), and the other latest ones that the author had seen
+ * (`condition`). Ids contain hashes, so an intention fixes its whole causal past, and a store's intentions form a DAG:
+ *
+ *   genesis ── a1 ── a2 ── a3      a3 has store_prev a2 and condition [b2].
+ *               ╲         ╱        a2 and b1 are concurrent: neither author had seen the other's write.
+ *                b1 ── b2
+ *
  * Layout, borsh, little-endian:
  *   version u8 ‖ store_id [16] ‖ author [32] ‖ seq u64 ‖ timestamp u64 ‖ store_prev [40]
  *   ‖ condition u32 + n×[40] ‖ ops u32 + bytes

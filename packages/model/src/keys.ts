@@ -4,7 +4,7 @@
  * Signatures are valid according to ZIP215, which gives the same result everywhere.
  */
 import { isSmallOrder, keyPair, verifyZip215 } from "#ed25519";
-import { BoundedCache } from "./bounded-cache.ts";
+import { BoundedCache } from "./collections/bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
 import { KEY_CACHE_COUNT_MAX } from "./ed25519/limits.ts";
 
@@ -58,6 +58,7 @@ function verdictKey(key: PubKey, message: Uint8Array, signature: Uint8Array): st
   return bytesKey(key) + bytesKey(signature) + bytesKey(message);
 }
 
+/** A malformed key or signature is invalid. */
 function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boolean {
   try {
     return verifyZip215(key, message, signature);

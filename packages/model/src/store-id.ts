@@ -1,5 +1,5 @@
 import type { Hash } from "./hash.ts";
-import { idText, STORE_ID_BYTES } from "./id-text.ts";
+import { idText, STORE_ID_BYTES } from "./text/id-text.ts";
 
 export { STORE_ID_BYTES };
 

@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
-import { TransientMap } from "../src/transient-map.ts";
+import { TransientMap } from "../src/collections/transient-map.ts";
 
 it("keeps values in the order of insertion until they are taken", () => {
   const map = new TransientMap<number, string[]>();

@@ -1,7 +1,7 @@
 /** Claims a directory for one process: creates it if necessary, and locks it. */
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
+import { advice, isOutOfRoom, LatticeError, reason, systemErrorName, type Reason } from "@lattice/model";
 import { makeDirectory, removeEmpty } from "./durable-files.ts";
 import { acquireLock } from "./lock-file.ts";
 import { refuseNetworkDisk } from "./network-disk.ts";
@@ -11,7 +11,7 @@ export interface ClaimOptions {
   /** The name of the lock file. */
   readonly lock: string;
   /** Advice for users who find the directory in use. */
-  readonly whatToDo: string;
+  readonly whatToDo: Reason;
   /** Paths of LMDB files that every owner opens in it. Default: none. */
   readonly databases?: readonly string[];
   /** The names of everything that the owner creates in it. A failed start removes them again. */
@@ -60,7 +60,11 @@ export function claimDirectory(options: ClaimOptions): ClaimedDirectory {
       const code = systemErrorName(error);
       if (attempt === ATTEMPTS || (code !== "ENOENT" && code !== "EEXIST")) {
         const purpose = "data directory";
-        throw directoryError(error, { directory, purpose, whatToDo: "choose another one with --data" });
+        throw directoryError(error, {
+          directory,
+          purpose,
+          whatToDo: advice("usable-directory", "choose another one"),
+        });
       }
     }
   }
@@ -69,15 +73,15 @@ export function claimDirectory(options: ClaimOptions): ClaimedDirectory {
 /** Says why a directory cannot be created or used. Returns a `LatticeError` unchanged. */
 export function directoryError(
   error: unknown,
-  { directory, purpose, whatToDo }: { directory: string; purpose: string; whatToDo: string },
+  { directory, purpose, whatToDo }: { directory: string; purpose: string; whatToDo: Reason },
 ): LatticeError {
   if (error instanceof LatticeError) return error;
   const code = systemErrorName(error) ?? "unknown";
-  const reason = UNUSABLE[code];
-  const why = reason === undefined ? (NO_ROOM[code] ?? `error ${code}`) : `${reason}; ${whatToDo}`;
+  const flaw = UNUSABLE[code];
+  const why = flaw === undefined ? (NO_ROOM[code] ?? `error ${code}`) : reason`${flaw}; ${whatToDo}`;
   return new LatticeError(
     isOutOfRoom(error) ? "disk-full" : "failed-precondition",
-    `cannot use ${directory} as ${purpose}: ${why}`,
+    reason`cannot use ${directory} as ${purpose}: ${why}`,
     { cause: error },
   );
 }

@@ -57,6 +57,7 @@ export function makeDirectory(path: string): string[] {
   return [...made, path];
 }
 
+/** False also if the path cannot be examined. */
 function isDirectory(path: string): boolean {
   try {
     return statSync(path).isDirectory();

@@ -26,6 +26,7 @@ export class GroupCommit {
 
   /** Resolves when no commit is running or requested. */
   async idle(): Promise<void> {
+    // The callers of the commit get its error.
     await (this.#next ?? this.#running)?.catch(() => undefined);
   }
 

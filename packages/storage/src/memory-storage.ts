@@ -3,6 +3,7 @@
  * port means. It can simulate a crash.
  */
 import { LatticeError } from "@lattice/model";
+import { keyBounds } from "./key-bounds.ts";
 import { VIEW_COUNT_MAX } from "./limits.ts";
 import { MemoryTable, type MemoryRows, type RowChange } from "./memory-table.ts";
 import { MemoryView } from "./memory-view.ts";
@@ -91,7 +92,7 @@ export class MemoryStorage implements CheckpointedStorage {
   size(): StorageSize {
     let bytes = 0;
     for (const rows of this.#rows.values()) {
-      for (const [key, value] of rows.unordered()) bytes += key.length + value.length;
+      for (const [key, value] of rows.range(keyBounds({}))) bytes += key.length + value.length;
     }
     return { file: bytes, used: bytes };
   }
@@ -119,6 +120,11 @@ export class MemoryStorage implements CheckpointedStorage {
 
   rollback(): void {
     this.#transactor.rollback();
+  }
+
+  /** Refuses reads and transactions from now on, also the current one. For rows that could not be read. */
+  fail(error: LatticeError): void {
+    this.#transactor.fail(error);
   }
 
   close(): Promise<void> {
@@ -183,6 +189,6 @@ export class MemoryStorage implements CheckpointedStorage {
 
 function copyOf(rows: MemoryRows): MemoryRows {
   const copy: MemoryRows = new SortedMap();
-  for (const [key, value] of rows.entries()) copy.set(key, value);
+  for (const [key, value] of rows.range(keyBounds({}))) copy.set(key, value);
   return copy;
 }

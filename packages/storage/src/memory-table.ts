@@ -6,7 +6,11 @@ import type { SortedMap } from "./sorted-map.ts";
 import type { Range, Row, Table, TableReader } from "./storage.ts";
 import type { Transactor } from "./transactor.ts";
 
-export type MemoryRows = SortedMap<Uint8Array>;
+/** The rows of a table: a `SortedMap`, or something that reads part of them from elsewhere. */
+export type MemoryRows = Pick<
+  SortedMap<Uint8Array>,
+  "size" | "changeCount" | "get" | "has" | "set" | "delete" | "restore" | "range"
+>;
 
 export class MemoryReader implements TableReader {
   protected readonly rows: MemoryRows;

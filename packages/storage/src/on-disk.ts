@@ -5,4 +5,4 @@ export { LmdbLoader } from "./lmdb/lmdb-loader.ts";
 export { openLmdbStorage, removeLmdbStorage } from "./lmdb/lmdb-storage.ts";
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
 export { makeDirectory, renameDurably, replaceFile, syncDirectory } from "./durable-files.ts";
-export { syncInBackground } from "./lmdb/sync-in-background.ts";
+export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";

@@ -109,8 +109,9 @@ export interface CheckpointedStorage extends Storage {
    */
   checkpoint(): Promise<void>;
   /**
-   * Joins the last transaction and the following ones: no checkpoint begins until `whole` resolves, not even one that
-   * was requested earlier. If it rejects, so do all checkpoints. The tables of a transaction also work in later ones.
+   * Makes the last transaction and the following ones reach the disk together: no checkpoint begins until `whole`
+   * resolves, not even one that was requested earlier. If it rejects, so do all checkpoints. The tables of a transaction
+   * also work in later ones.
    */
   holdCheckpoints(whole: Promise<void>): void;
   /** The approximate memory of all writes since the last checkpoint. It tells when the next one is due. */

@@ -17,7 +17,7 @@ export interface TransactorOptions<C extends Change> {
   readonly makeDurable: (changes: readonly C[]) => Promise<void>;
   /** Decides when a flush begins; see `GroupCommit`. */
   readonly schedule: (begin: () => void) => void;
-  /** Keeps changes after a failed flush, so that it can be repeated. Closing then does not flush. */
+  /** Keeps changes after a failed flush, so that it can be repeated. With this option, closing does not flush. */
   readonly keepsRefused?: boolean;
 }
 
@@ -36,7 +36,7 @@ export class Transactor<C extends Change> {
   /** The end of the undo log at the last call to `flush`. */
   #asked = 0;
   /** The error for transactions that were rolled back before their writers called `flush` (invariant 2). */
-  #untold: LatticeError | undefined;
+  #unreported: LatticeError | undefined;
   #damage: LatticeError | undefined;
   /** See `CheckpointedStorage.holdCheckpoints`. */
   hold: Promise<void> | undefined;
@@ -177,7 +177,7 @@ export class Transactor<C extends Change> {
     this.#isCommitting = true;
     this.#hasUnflushed = false;
     try {
-      if (this.#untold) throw this.#untold;
+      if (this.#unreported) throw this.#unreported;
       await this.#options.makeDurable(this.#undo.changes());
     } catch (error) {
       throw this.#failed(LatticeError.from(error), asked);
@@ -191,7 +191,7 @@ export class Transactor<C extends Change> {
   #failed(error: LatticeError, asked: number): LatticeError {
     if (this.hasEnded) return closedError();
     if (this.#options.keepsRefused) return error;
-    this.#untold = this.#undo.end > asked ? error : undefined;
+    this.#unreported = this.#undo.end > asked ? error : undefined;
     this.#rollBackAll();
     return error;
   }

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
 import { openLmdbStorage, type Storage } from "../src/index.ts";
 import { IDLE_THREAD_MS } from "../src/limits.ts";
-import { Journal } from "../src/lmdb/journal.ts";
+import { Journal } from "../src/lmdb/journal/journal.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 function open(directory: string, durability: "journal" | "lazy") {

@@ -1,4 +1,4 @@
-/** Runs a program of this directory in its own process. */
+/** Runs a test program in its own process. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -12,6 +12,7 @@ export interface Child {
 }
 
 export interface ChildOptions {
+  /** Relative to this folder. */
   readonly program: string;
   readonly args: readonly string[];
   /** A shell command in which `"$@"` starts the program. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { decodeSections } from "../src/lmdb/journal-frame.ts";
+import { decodeSections } from "../src/lmdb/journal/journal-frame.ts";
 
 describe("the payload of a frame", () => {
   // A table named "a", then its rows.

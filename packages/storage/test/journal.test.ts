@@ -9,8 +9,8 @@ import {
   encodeFrame,
   isWhole,
   type JournalSection,
-} from "../src/lmdb/journal-frame.ts";
-import { Journal } from "../src/lmdb/journal.ts";
+} from "../src/lmdb/journal/journal-frame.ts";
+import { Journal } from "../src/lmdb/journal/journal.ts";
 import { JOURNAL_STEP_BYTES } from "../src/limits.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

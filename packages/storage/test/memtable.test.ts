@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
-import { NONE } from "../src/lmdb/change-buffer.ts";
-import { Memtable } from "../src/lmdb/memtable.ts";
+import { NONE } from "../src/lmdb/overlay/change-buffer.ts";
+import { Memtable } from "../src/lmdb/overlay/memtable.ts";
 
 it("a memtable has the latest change of each key, in order, whatever was undone", () => {
   const keys = Array.from({ length: 150 }, (_, at) => String(at));

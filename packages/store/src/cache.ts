@@ -1,4 +1,9 @@
-/** Values in memory that follow the state of a store, such as a parsed document. */
+/**
+ * Keeps values in memory that are derived from the state of a store and are costly to build, such as a parsed document.
+ *
+ * Each value remembers the position in the log at which it was current. The next read brings it up to date with the
+ * operations since then, or builds it again. Writes do not touch it, so a value that nobody reads costs nothing.
+ */
 import { equalBytes } from "@lattice/model";
 import type { Op, StateReader } from "./state.ts";
 

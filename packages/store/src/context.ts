@@ -19,6 +19,11 @@ export interface QueryContext<Payload> {
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
   /** A method that only sets presence is a query, so readers may call it too. */
   readonly presence: Presence;
+  /**
+   * Lets other work run, between the steps of a long method. The state may change meanwhile, but it is never half rebuilt
+   * afterwards. Absent if the method cannot be interrupted.
+   */
+  readonly pause?: () => Promise<void>;
 }
 
 /** The intention that carries a submitted operation. */

@@ -1,6 +1,12 @@
 /**
- * `defineStore` checks the form of a store type. `describeStore` in testkit tests its rules, above all that
- * `apply` is deterministic.
+ * Defines a store type: a protobuf service for its callers, and a deterministic `apply` for its operations
+ * (docs/store-types.md).
+ *
+ *   command ──submit──▶ operation ──log and sync──▶ apply, on every node ──▶ tables ──▶ queries and streams
+ *
+ * A command runs only on the node that is called. `apply` runs on every node, in any order that respects causality, and
+ * must leave the same tables everywhere. `defineStore` checks only the form of a definition; `describeStore` in testkit
+ * tests these rules.
  */
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
@@ -83,6 +89,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
    * operation see all earlier ones, so a type with `tracksSeen` cannot be copied without it.
    */
   readonly recreate?: (read: StateReader, warn: (text: string) => void) => Iterable<Payload>;
+  /** Runs before `recreate`, to load code that it needs. */
+  readonly beforeRecreate?: () => Promise<unknown>;
   /**
    * Applies an operation and returns events for streams. Must be synchronous and deterministic: use only `tx`
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
@@ -174,6 +182,7 @@ export interface StoreType<Client = unknown> {
   /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
   readonly tracksSeen?: boolean | undefined;
   readonly recreate?: ((read: StateReader, warn?: (text: string) => void) => Iterable<any>) | undefined;
+  readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
   readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
@@ -190,7 +199,10 @@ export interface StoreType<Client = unknown> {
  */
 const BRAND = Symbol.for("lattice.store-type");
 const CONTRACT = 1;
-/** The first release refuses this one. It would reject each operation that calls `hasSeen`, and so show another state. */
+/**
+ * Marks types with `tracksSeen`, so that release 0.1 refuses to load them. It would reject each operation that calls
+ * `hasSeen`, and so show another state.
+ */
 const CONTRACT_WITH_SEEN = 2;
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
 const SCHEMA_MAX = 2 ** 30 - 1;
@@ -244,6 +256,7 @@ export function defineStore<Client, Payload extends object, Event>(
     files: definition.files,
     tracksSeen,
     recreate: recreate && ((read, warn = () => {}) => recreate.call(definition, read, warn)),
+    beforeRecreate: definition.beforeRecreate,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>
       definition.apply(

@@ -1,11 +1,13 @@
 // Re-exported from model, so that a store type needs no other package of Lattice.
 export {
+  advice,
   compareBytes,
   concatBytes,
   equalBytes,
   ID_BYTES,
   isFileRef,
   LatticeError,
+  reason,
   type ErrorCode,
   type FileRef,
   type Hash,

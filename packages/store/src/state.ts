@@ -41,7 +41,7 @@ export interface Op<Payload> extends Partial<Seeing> {
   readonly author: PubKey;
   readonly seq: number;
   readonly timestamp: Hlc;
-  /** Its author's role at this place in the log, equal on all nodes. Only `apply` gets it. */
+  /** Its author's role when it wrote the operation, equal on all nodes. Only `apply` gets it. */
   readonly role?: AuthorRole | undefined;
   readonly payload: Payload;
 }

@@ -1,11 +1,10 @@
 /**
- * The agreed versions of a store: the schema of its type, and its level, which is the version of
- * Lattice that they need.
+ * Looks up the two versions that the members of a store have agreed on: the *schema* of its type, and the *level* of
+ * Lattice's own ops (weaver.md §9).
  *
- * Both are raised with `SetSchema`, because it is the only op that makes released software wait for an
- * update. Numbers below `LEVEL_BASE` are schemas, all others are levels, and the two rise separately. The
- * first release treats both as one number, so an op above `LEVEL_BASE` pauses it. Newer software skips that
- * op.
+ * An admin raises either with `SetSchema`. Numbers below `LEVEL_BASE` are schemas, all others are levels, and the two
+ * rise separately. They share one op because it is the only one that makes release 0.1 pause instead of computing a wrong
+ * state: that release takes a level for a very high schema, and waits for an update.
  */
 import { compareBytes, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -17,7 +16,7 @@ export const LEVEL_BASE = 2 ** 30;
  * The highest level that this software supports. It rises with each kind of op that older software would
  * misread.
  *
- *   0  the first release
+ *   0  release 0.1
  *   1  ops name the schema they need; schema and level are two numbers; roles can be revoked
  */
 export const STORE_LEVEL = 1;
@@ -40,5 +39,5 @@ export function agreedNow(raises: readonly Raise[], schema: number): number {
 
 /** Returns only the raises of schemas or only those of levels. The genesis comes first and counts for both. */
 function raisesLike(raises: readonly Raise[], schema: number): Raise[] {
-  return raises.filter((raise, place) => place === 0 || isLevel(raise.schema) === isLevel(schema));
+  return raises.filter((raise, position) => position === 0 || isLevel(raise.schema) === isLevel(schema));
 }

@@ -1,15 +1,18 @@
 import type { IntentionId } from "@lattice/model";
 import { CUT_TIPS_MAX } from "./limits.ts";
-import type { Place } from "./standing.ts";
+import type { ChainPosition } from "./standing.ts";
 
 /** What the fold needs to know of the log. The answers depend only on the named intentions and their ancestors. */
 export interface Ancestry {
   /** Whether all of these are parents of the intention. */
   cites(id: IntentionId, parents: readonly Uint8Array[]): boolean;
-  placeOf(id: IntentionId): Place;
+  positionOf(id: IntentionId): ChainPosition;
 }
 
-/** Only parents are certain to be in the log of every node that has the cut. */
+/**
+ * A cut may name only parents of its intention, because only those are certain to be in the log of every node that has
+ * the cut.
+ */
 export function isSoundCut(ancestry: Ancestry, id: IntentionId, tips: readonly Uint8Array[]): boolean {
   return tips.length <= CUT_TIPS_MAX && ancestry.cites(id, tips);
 }

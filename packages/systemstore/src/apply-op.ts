@@ -1,4 +1,9 @@
-/** The effect of one system op on the system table. Core. */
+/**
+ * Applies one system op to the system table, if its author has the role for it. Core.
+ *
+ * An op that is not allowed is not an error, because any member can sign one. It is *void*: it has no effect, and all
+ * nodes record the same reason.
+ */
 import {
   concatBytes,
   decodeIntention,
@@ -35,11 +40,11 @@ export interface SystemOpAt {
   readonly op: weaver.SystemOp;
 }
 
-/** The author of an op, at the place of that op. */
+/** The rights of an op's author when it wrote the op. */
 export interface Authority {
   /** The highest role that it was granted before. */
   readonly granted: Role;
-  /** What revocations have left of that. */
+  /** The role that remains after revocations. */
   readonly role: Role;
   readonly isInRoot: boolean;
 }
@@ -107,7 +112,10 @@ function applyUninvite(table: Rows, at: SystemOpAt, uninvite: weaver.Uninvite, r
   return "";
 }
 
-/** Records the grant even if it is cut, because nodes must still witness what the first release does. */
+/**
+ * Records the grant even if it is cut. Release 0.1 knows no cuts and witnesses the new member's writes, so all nodes
+ * must.
+ */
 function applyAdmit(table: Rows, at: SystemOpAt, admit: weaver.Admit, author: Authority): VoidReason | "" {
   const fault = faultOfAdmit(admit, author.granted);
   if (fault !== "") return fault;

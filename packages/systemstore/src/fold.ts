@@ -1,5 +1,13 @@
 /**
- * Folds the system ops of a store into its system table: members, invites, children, name and schema (weaver.md §7). Core.
+ * Computes the system table of a store from its system ops: members, invites, children, name and schema (weaver.md §7).
+ * Core.
+ *
+ * Whether a system op is allowed depends on the ops before it: Bob can admit Carol only after somebody has made Bob an
+ * admin. Nodes receive ops in different orders, so the order of arrival must not decide. Instead, every node applies them
+ * to an empty table in the order of their ids. This is the *fold*.
+ *
+ * Revocations reach into the past, so one pass is not enough for them. They are *settled* first (settle-members.ts,
+ * settle-cuts.ts), and the fold then looks up the result.
  *
  * Invariants
  *  1. The table is a fold over all system ops in the order of their ids. This order extends the causal one,
@@ -16,7 +24,6 @@ import {
   compareBytes,
   concatBytes,
   equalBytes,
-  utf8,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
@@ -29,7 +36,6 @@ import { CUT, LEVEL_OPS_KEY, MEMBER, parse, prefixRange, SCHEMA_KEY, STANDING, t
 import { settleCuts } from "./settle-cuts.ts";
 import { settleMembers, type Creator } from "./settle-members.ts";
 import { roleOfSystemOp, withCuts, type Standing } from "./standing.ts";
-import { VoidReason } from "./void-reasons.ts";
 
 export interface GenesisAt extends Creator {
   readonly schema: number;
@@ -51,7 +57,6 @@ export interface Folded {
 }
 
 const NOTHING = new Uint8Array(0);
-const UNKNOWN = utf8(VoidReason.unknownOp);
 const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut", "redeem"]);
 const GRANTING_KINDS: ReadonlySet<string | undefined> = new Set(["admit", "invite"]);
 
@@ -100,18 +105,12 @@ export function refold(tx: StateTx, context: FoldContext): void {
   foldLateSystemOps(tx, [], context);
 }
 
-/** Rebuilds all rows after other code wrote them. `system-ops` has every op, even those it did not know. */
+/**
+ * Rebuilds all rows after another version of Lattice wrote them. `system-ops` has every op, even those unknown to that
+ * version.
+ */
 export function foldAgain(tx: StateTx, genesis: GenesisAt, context: FoldContext): void {
   foldAll(tx, { ...context, genesis, mayHaveLevelOps: true });
-}
-
-/** Whether older software has recorded an op as unknown that this one knows. */
-export function hasSkippedOps(read: StateReader): boolean {
-  for (const [key, value] of read.table("system-ops").range()) {
-    // The reason is the last field, so other rows need no decoding.
-    if (equalBytes(value.subarray(-UNKNOWN.length), UNKNOWN) && isLevelOp(toOp(key, value).op)) return true;
-  }
-  return false;
 }
 
 function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHaveLevelOps: boolean }): void {
@@ -134,7 +133,7 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
   draft.writeTo(tx.table("system"));
 }
 
-/** Writes the standings of a root store or the cuts of a child store. Returns the verdicts on the ops behind them. */
+/** Writes the standings of a root store or the cuts of a child store. Returns the verdict on each op that it has judged. */
 function settle(
   ops: StateTable,
   draft: Draft,
@@ -162,7 +161,7 @@ function authorityOf(table: Rows, { id, author }: SystemOpAt, { roles, ancestry 
   const granted = roles?.roleAt(author, id) ?? grantedBefore(table, author, id);
   const standing =
     roles === undefined ? standingInRoot(table, author) : standingInChild(table, author, roles);
-  const role = standing === undefined ? granted : roleOfSystemOp(standing, ancestry.placeOf(id));
+  const role = standing === undefined ? granted : roleOfSystemOp(standing, ancestry.positionOf(id));
   return { granted, role, isInRoot: roles === undefined };
 }
 
@@ -204,13 +203,13 @@ function readGenesis(table: StateTable): GenesisAt {
   };
 }
 
-function toOp(key: Uint8Array, value: Uint8Array): SystemOpAt & { readonly void: string } {
+export function toOp(key: Uint8Array, value: Uint8Array): SystemOpAt & { readonly void: string } {
   const row = parse(weaver.OpRow, value);
   if (row.op === undefined) throw damagedState("an op of the system is missing");
   return { id: key as IntentionId, author: row.author as PubKey, op: row.op, void: row.void };
 }
 
-function isLevelOp({ op }: weaver.SystemOp): boolean {
+export function isLevelOp({ op }: weaver.SystemOp): boolean {
   return op.oneofKind === "setStatus" || SETTLED_KINDS.has(op.oneofKind);
 }
 

@@ -1,5 +1,5 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
-export { agreedAt, agreedNow, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
+export { agreedAt, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
 export type { Ancestry } from "./ancestry.ts";
 export type { SystemOpAt } from "./apply-op.ts";
 export {
@@ -7,13 +7,13 @@ export {
   foldGenesis,
   foldLateSystemOps,
   foldSystemOp,
-  hasSkippedOps,
   needsRefold,
   refold,
   type FoldContext,
   type Folded,
   type GenesisAt,
 } from "./fold.ts";
+export { hasSkippedOps } from "./compat/skipped-ops.ts";
 export { inviteKey, proveInvite, verifyInviteProof } from "./invite-proof.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
@@ -35,7 +35,7 @@ export {
   RevocationKind,
   roleOfWrite,
   withCuts,
-  type Place,
+  type ChainPosition,
   type Standing,
 } from "./standing.ts";
 export { SystemState, type Child, type InviteState, type Member, type RoleChange } from "./system-state.ts";

@@ -1,6 +1,9 @@
 /**
- * Lets a newcomer prove that it has an invite, without showing the secret. A member that is not an admin must not learn it,
- * because it could then admit anybody.
+ * Lets a newcomer prove that it has an invite, without showing the secret.
+ *
+ * If no admin is online, any writer can let the newcomer in. That writer must not learn the secret, because it could then
+ * admit anybody. So the secret is also the seed of a key pair. The invite in the store has the public key, and the
+ * newcomer signs the store's genesis hash and its own identity with the private one. The proof is useless to anyone else.
  */
 import {
   concatBytes,

@@ -16,11 +16,14 @@ export interface RoleSource {
   standingOf?(author: PubKey): weaver.Standing | undefined;
   /** Includes former members. */
   memberCount?(): number;
-  /** Whether there are ops that the first release does not know, such as revocations. */
+  /** Whether there are ops that release 0.1 does not know, such as revocations. */
   hasLevelOps?(): boolean;
 }
 
-/** Revocations do not matter here. Otherwise nodes would hold back what others have built on a removed member's writes. */
+/**
+ * Whether the author's intentions enter the log. Revocations do not matter here: other members may have built on a
+ * removed member's writes, and their own writes would float without them.
+ */
 export function mayBeWitnessed(roles: RoleSource, author: PubKey): boolean {
   return mayWrite(roles.highestRole?.(author) ?? roles.roleNow(author));
 }

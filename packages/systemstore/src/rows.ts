@@ -9,7 +9,7 @@ export const SYSTEM_LAYOUT = 1;
 
 export const NAME_KEY = utf8("name");
 export const SCHEMA_KEY = utf8("schema");
-/** Exists if there is an op that the first release does not know. Without it, the table is exactly what that release writes. */
+/** Exists if there is an op that release 0.1 does not know. Without it, the table is exactly what that release writes. */
 export const LEVEL_OPS_KEY = utf8("level-ops");
 /** Followed by a member's key. */
 export const MEMBER = utf8("member/");

@@ -1,8 +1,12 @@
 /**
  * Decides which cuts of a child store count (weaver.md §7). Core.
  *
- * A cut counts if its author was an admin at that place, which can depend on other cuts. So present admins come first, and
- * then former ones by rank. Several cuts of one revocation add up: an admin whose copy is behind then erases nothing.
+ * A revocation in the root names the member's last valid writes in the root only. Each child store has a log of its own,
+ * so an admin writes a `Cut` into each child to draw the same line there.
+ *
+ * A cut counts if its author was an admin when it wrote the cut, which can depend on other cuts. So the cuts of present
+ * admins are judged first, and then those of former admins by rank. If several admins write a cut for one revocation, a
+ * write counts if any of the cuts includes it. So an admin whose copy is behind erases nothing.
  */
 import { bytesKey, compareBytes, equalBytes } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -37,7 +41,7 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
       if (op.oneofKind !== "cut" || op.cut.revocation.length !== NONCE_BYTES) continue;
       const { revocation, tips } = op.cut;
       if (!isSoundCut(ancestry, id, tips) || isOwn(here, revocation)) continue;
-      if (!mayAdminister(roleOfSystemOp(here, ancestry.placeOf(id)))) continue;
+      if (!mayAdminister(roleOfSystemOp(here, ancestry.positionOf(id)))) continue;
       cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), tips, { id, author }));
       verdicts.set(bytesKey(id), "");
     }
@@ -45,7 +49,7 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
   return { cuts, verdicts };
 }
 
-/** Nobody may draw the line for themselves. */
+/** Whether the revocation is against this member itself, which must not choose its own cut. */
 function isOwn({ revocations }: Standing, name: Uint8Array): boolean {
   return revocations.some((each) => equalBytes(each, name));
 }

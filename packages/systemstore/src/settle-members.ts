@@ -1,7 +1,14 @@
 /**
  * Decides which grants and revocations of a root store count (weaver.md §7). Core.
  *
- * It works from the highest rank down, not in the order of time: times can be invented, and revocations can be mutual.
+ * Two admins can revoke each other at the same time, and a revoked admin can back-date an op. So time cannot decide who
+ * was first. Rank decides instead: the higher role, and then the earlier grant. Starting with the creator, this takes
+ * each grant that counts and judges the ops that were written with it, which yields further grants and revocations.
+ *
+ *   Ann (owner) admits Bob as admin, and later Cy as admin.      Rank: Ann > Bob > Cy
+ *   Apart from each other, Bob revokes Cy, and Cy revokes Bob.
+ *
+ * Bob's ops are judged before Cy's, so his revocation counts. Cy's lies beyond Bob's cut, and has no effect on any node.
  *
  * Invariants
  *  1. A grant ranks below the one that it was made under, because its role is not higher and its id is greater.
@@ -74,7 +81,7 @@ interface Grant extends weaver.Grant {
 interface Ending extends Omit<weaver.Revocation, "top"> {
   readonly member: Uint8Array;
   readonly after: Uint8Array;
-  /** Of the grant that it was made under; undefined for a step down. */
+  /** The rank of the grant that its author used; undefined for a step down. */
   readonly rank: Rank | undefined;
 }
 
@@ -86,7 +93,7 @@ class Settlement implements SettledMembers {
   readonly #grants = new Map<string, Grant>();
   readonly #grantsByMember = new Map<string, Grant[]>();
   readonly #endingsByMember = new Map<string, Ending[]>();
-  /** Those that any writer can redeem, by the hash of their secret. */
+  /** The invites that any writer can redeem, by the hash of their secret. */
   readonly #invites = new Map<string, { id: IntentionId; key: Uint8Array }>();
   readonly verdicts = new Map<string, VoidReason | "">();
 
@@ -149,7 +156,7 @@ class Settlement implements SettledMembers {
         op: { op },
       } = at;
       const isSettled = this.#grants.has(bytesKey(id)) || this.verdicts.has(bytesKey(id));
-      if (isSettled || compareBytes(id, grant.id) < 0 || !holds(term, role, this.#ancestry.placeOf(id)))
+      if (isSettled || compareBytes(id, grant.id) < 0 || !holds(term, role, this.#ancestry.positionOf(id)))
         continue;
       if (op.oneofKind === "admit" && faultOfAdmit(op.admit, role) === "") {
         const { member, after = NOTHING } = op.admit;
@@ -174,13 +181,13 @@ class Settlement implements SettledMembers {
     }
   }
 
-  /** These come last, because a reader can grant and revoke nothing. */
+  /** Redemptions are judged last. They only make readers, who cannot grant or revoke anything. */
   #judgeRedemption({ id, author, op: { op } }: SystemOpAt, creator: Creator): void {
     if (op.oneofKind !== "redeem") return;
     const { member, secretHash, proof } = op.redeem;
     const invite = this.#invites.get(bytesKey(secretHash));
     if (invite === undefined || compareBytes(invite.id, id) > 0 || !isIdentityKey(member)) return;
-    if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.placeOf(id)))) return;
+    if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.positionOf(id)))) return;
     if (!verifyInviteProof(invite.key, proof, { genesisHash: idHash(creator.id), member })) return;
     this.verdicts.set(bytesKey(id), "");
     this.#addGrant({ id, role: Role.READER, by: author, member, after: NOTHING });
@@ -232,7 +239,8 @@ function topOf(
   earlier: readonly weaver.Revocation[],
 ): Role | undefined {
   if (rank === undefined || compareRanks(rank, grant) > 0) return grant.role;
-  // Only those that its author had seen count, or an admin could plant a revocation for the day that an owner steps down.
+  // The grant may have lost rank through earlier revocations. Only those that the revoker had seen count, or an admin
+  // could plant a revocation for the day that an owner steps down.
   const revocations = earlier.filter(({ name }) => isNamedIn(after, name));
   const role = remainingRole({ role: grant.role, revocations });
   return compareRanks(rank, { role, id: grant.id }) > 0 ? role : undefined;

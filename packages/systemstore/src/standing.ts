@@ -1,8 +1,15 @@
 /**
- * What a member's grants and revocations mean for one of its ops, and for the member now (weaver.md §7). Core.
+ * Computes the role with which an op counts, from its author's *standing*: all its grants, each with the revocations that
+ * end it (weaver.md §7). Core.
  *
- * A grant that counts is a *term*. It includes all lower roles, and each of them can end on its own. An op has the highest
- * role that any term still gives it.
+ * A revocation does not take effect at a time, which the revoked member could forge. It names the member's last valid
+ * writes: the *cut*.
+ *
+ *   Bob's chain   b1 ── b2 ── b3 ── b4       Ann revokes Bob when she has seen b2.
+ *                       ▲ cut                b1 and b2 keep his role. b3 and b4 lose it, whatever their timestamps.
+ *
+ * A grant includes all lower roles, and each of them can end on its own: an admin can be lowered to a writer and removed
+ * later. An op has the highest role that any grant still gives it. The stored form of a grant is `weaver.Term`.
  */
 import { compareBytes, type IntentionId } from "@lattice/model";
 import { weaver } from "@lattice/proto";
@@ -11,8 +18,8 @@ import { Role } from "./roles.ts";
 export type Standing = weaver.Standing;
 export const RevocationKind = weaver.Revocation_Kind;
 
-/** The place of an op in the log. */
-export interface Place {
+/** Where an op lies in its author's chain. */
+export interface ChainPosition {
   readonly id: IntentionId;
   /** Whether the op is one of these tips, or precedes one in its author's chain. */
   isWithin(tips: readonly Uint8Array[]): boolean;
@@ -29,15 +36,15 @@ export function compareRanks(a: Rank, b: Rank): number {
   return a.role - b.role || compareBytes(b.id, a.id);
 }
 
-export function roleOfSystemOp({ terms }: Standing, place: Place): Role {
-  return highestOf(terms, (term) => (compareBytes(term.id, place.id) < 0 ? roleUnder(term, place) : 0));
+export function roleOfSystemOp({ terms }: Standing, position: ChainPosition): Role {
+  return highestOf(terms, (term) => (compareBytes(term.id, position.id) < 0 ? roleUnder(term, position) : 0));
 }
 
-/** As in the first release, a write counts even if it is dated before its author's admission. */
-export function roleOfWrite({ terms }: Standing, place: Place): Role {
+/** As in release 0.1, a write counts even if it is dated before its author's admission. */
+export function roleOfWrite({ terms }: Standing, position: ChainPosition): Role {
   return highestOf(terms, (term) => {
-    if (compareBytes(term.id, place.id) < 0) return roleUnder(term, place);
-    return !term.isReturn && holds(term, Role.WRITER, place) ? Role.WRITER : Role.UNSPECIFIED;
+    if (compareBytes(term.id, position.id) < 0) return roleUnder(term, position);
+    return !term.isReturn && holds(term, Role.WRITER, position) ? Role.WRITER : Role.UNSPECIFIED;
   });
 }
 
@@ -58,16 +65,18 @@ export function remainingRole({ role, revocations }: Pick<weaver.Term, "role" | 
 }
 
 /**
- * Whether a term gives an op this role. The op must lie within the cuts of all revocations by others. A member's own
+ * Whether a grant gives an op this role. The op must lie within the cuts of all revocations by others. A member's own
  * steps down count only if there are none, or a removed member could erase its past with a back-dated one.
  */
-export function holds(term: weaver.Term, role: Role, place: Place): boolean {
+export function holds(term: weaver.Term, role: Role, position: ChainPosition): boolean {
   if (role > term.role) return false;
   if (term.revocations.length === 0) return true;
   const ending = term.revocations.filter((each) => ends(each, role));
   const cuts = ending.flatMap(({ cut }) => cut ?? []);
-  if (cuts.length > 0) return cuts.every(({ tips }) => place.isWithin(tips));
-  return ending.every(({ kind, id }) => kind !== RevocationKind.STEP_DOWN || compareBytes(place.id, id) < 0);
+  if (cuts.length > 0) return cuts.every(({ tips }) => position.isWithin(tips));
+  return ending.every(
+    ({ kind, id }) => kind !== RevocationKind.STEP_DOWN || compareBytes(position.id, id) < 0,
+  );
 }
 
 /** Returns the standing in a child store, where each revocation has a cut of its own, or none yet. */
@@ -89,9 +98,9 @@ export function plainStanding(grants: readonly weaver.Grant[]): Standing {
   return { terms: grants.map((grant) => ({ ...grant, isReturn: false, revocations: [] })), revocations: [] };
 }
 
-function roleUnder(term: weaver.Term, place: Place): Role {
+function roleUnder(term: weaver.Term, position: ChainPosition): Role {
   let { role } = term;
-  while (role > Role.UNSPECIFIED && !holds(term, role, place)) role -= 1;
+  while (role > Role.UNSPECIFIED && !holds(term, role, position)) role -= 1;
   return role;
 }
 

@@ -1,9 +1,14 @@
-/** A link leads a member back to its root store (weaver.md §7). Unlike an invite, it grants nothing. */
+/**
+ * The text `latticelink1…`, with which a member that has lost its copy finds its root store again (weaver.md §7). It has
+ * the genesis and the addresses of members. Unlike an invite, it grants nothing.
+ */
 import {
+  advice,
   decodeIntention,
   isGenesis,
   isIdentityKey,
   LatticeError,
+  reason,
   verifyIntention,
   type Hash,
   type PubKey,
@@ -41,7 +46,7 @@ export function decodeStoreLink(text: string): (StoreLink & { genesisHash: Hash 
   if (rest === undefined) return undefined;
   const damaged = new LatticeError(
     "invite-invalid",
-    'the link is incomplete or damaged: copy all of it, or ask any member to run "peer link"',
+    reason`the link is incomplete or damaged: copy all of it, or ask any member to ${advice("make-link", "make a link")}`,
   );
   const link = tokenMessage(sync.StoreLink, rest);
   if (link === undefined || link.members.length > MEMBERS_MAX) throw damaged;

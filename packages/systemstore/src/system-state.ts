@@ -184,7 +184,7 @@ export class SystemState implements RoleSource {
     return this.#row(concatBytes(INVITE, secretHash), weaver.InviteRow);
   }
 
-  /** Searches the ops, because an invite's row must stay as the first release writes it. */
+  /** Searches the ops, because an invite's row must stay as release 0.1 writes it. */
   inviteOp(secretHash: Uint8Array): (weaver.Invite & { readonly id: IntentionId }) | undefined {
     for (const { id, op, void: reason } of this.ops()) {
       const invite = reason === "" && op.op.oneofKind === "invite" ? op.op.invite : undefined;

@@ -2,5 +2,5 @@ import type { FoldContext } from "../src/index.ts";
 
 /** For folds without revocations, which ask nothing about the log. */
 export const NO_LOG: FoldContext = {
-  ancestry: { cites: () => false, placeOf: (id) => ({ id, isWithin: () => false }) },
+  ancestry: { cites: () => false, positionOf: (id) => ({ id, isWithin: () => false }) },
 };

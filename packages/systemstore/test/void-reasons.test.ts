@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { describeVoid, VoidReason } from "../src/index.ts";
 
-it("reasons keep the texts of the first release, since digests of states include them", () => {
+it("reasons keep the texts of release 0.1, since digests of states include them", () => {
   expect(Object.values(VoidReason)).toEqual([
     "unknown system op",
     "only an admin may invite",

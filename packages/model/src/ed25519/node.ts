@@ -6,7 +6,7 @@
  */
 import { createHash, createPrivateKey, createPublicKey, sign, verify, type KeyObject } from "node:crypto";
 import { hashes, Point, verify as nobleVerify } from "@noble/ed25519";
-import { BoundedCache } from "../bounded-cache.ts";
+import { BoundedCache } from "../collections/bounded-cache.ts";
 import { bytesKey } from "../bytes.ts";
 import { KEY_CACHE_COUNT_MAX } from "./limits.ts";
 import type { KeyPair } from "./key-pair.ts";
@@ -39,6 +39,7 @@ export function isSmallOrder(key: Uint8Array): boolean {
 
 const parsedKeys = new BoundedCache<KeyObject | undefined>(KEY_CACHE_COUNT_MAX);
 
+/** Undefined if Node rejects the key. */
 function nativeKey(key: Uint8Array): KeyObject | undefined {
   return parsedKeys.getOrCompute(bytesKey(key), () => {
     try {

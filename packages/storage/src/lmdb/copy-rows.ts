@@ -1,4 +1,5 @@
-import { EVERYTHING, type LmdbRow, type PlainRows, type Root } from "./rows.ts";
+import type { LmdbRow } from "./row-cursor.ts";
+import { EVERYTHING, type PlainRows, type Root } from "./rows.ts";
 
 /** The size of a transaction. Uncommitted rows take memory. */
 const TRANSACTION_BYTES = 4 << 20;

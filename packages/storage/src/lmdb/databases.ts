@@ -50,7 +50,7 @@ export class Databases {
     this.root = root;
     const notes = this.#open(NOTES);
     const begins = options.checksums === true && notes.count() === 0;
-    // A release without checksums leaves them behind when it copies the file.
+    // Releases 0.1 and 0.2 leave the checksums behind when they copy the file.
     this.isChecked = begins || (new Notes(notes).isMarked && this.#open(SUMS_PREFIX + NOTES).count() > 0);
     for (const name of [NOTES, CONTINUED, ...options.tables]) {
       const rows = this.#open(name);

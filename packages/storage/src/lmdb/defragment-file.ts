@@ -8,7 +8,7 @@ import { copyInBackground } from "./background-merge.ts";
 import { noRoom } from "./fault.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
 import { MERGE_BYTES_MIN } from "./merger.ts";
-import { syncInBackground } from "./sync-in-background.ts";
+import { syncInBackground } from "./journal/sync-in-background.ts";
 
 /** A file is rewritten only if it has this much unused space. */
 const DEFRAGMENTED_BYTES_MIN = 64 << 10;

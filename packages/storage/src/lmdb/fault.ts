@@ -31,10 +31,14 @@ export interface Fault {
 export function toWriteError(error: unknown, fault: Fault): LatticeError {
   const system = REFUSED.get(codeOf(error));
   if (system === undefined) return toLatticeError(error, fault);
-  return new LatticeError("disk-full", `the disk has failed to write ${fault.file} (${system})`, {
-    cause: error,
-    details: { file: fault.file, system },
-  });
+  return new LatticeError(
+    "disk-full",
+    `the disk has failed to write ${fault.file} (${system}): check the disk`,
+    {
+      cause: error,
+      details: { file: fault.file, system },
+    },
+  );
 }
 
 /** Damage that this package finds, in the form of LMDB's errors. The caller knows the file, and adds it. */
@@ -47,7 +51,10 @@ export function mismatch(): Error {
 }
 
 export function noRoom(path: string, cause?: unknown): LatticeError {
-  return new LatticeError("disk-full", `no space left to write ${path}`, { cause, details: { file: path } });
+  return new LatticeError("disk-full", `no space left to write ${path}: free some space on its disk`, {
+    cause,
+    details: { file: path },
+  });
 }
 
 export function noAddressSpace(path: string, cause?: unknown): LatticeError {

@@ -21,19 +21,20 @@ import { assert, LatticeError } from "@lattice/model";
 import type { Transaction } from "lmdb";
 import { syncDirectory, syncFile } from "../durable-files.ts";
 import { SPARE_MAP_BYTES } from "../limits.ts";
+import type { LmdbRow } from "./row-cursor.ts";
 import type { StorageSize } from "../storage.ts";
 import { canMap } from "../system-calls.ts";
 import { addChecksums } from "./checksums/add-checksums.ts";
 import { copyRows } from "./copy-rows.ts";
 import { Databases, endOf, openOrClose, openRoot, statsOf, type RootOptions } from "./databases.ts";
-import { extendFile } from "./extend-file.ts";
+import { extendFile } from "./journal/extend-file.ts";
 import { noAddressSpace, noRoom, toLatticeError, toWriteError, wasMoved } from "./fault.ts";
 import type { LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { CONTINUED, endRanges, LmdbTable, type TableSource } from "./lmdb-table.ts";
 import { nextUse, noteClosed, noteOpened, openWithinBounds, type IdleFile } from "./open-files.ts";
 import { hasRoomToOpen, prepareFile } from "./prepare-file.ts";
-import { PlainRows, type LmdbRow, type Root, type Rows } from "./rows.ts";
-import { verifyFile } from "./checksums/verify-file.ts";
+import { PlainRows, type Root, type Rows } from "./rows.ts";
+import { verifyFile, verifyTableList } from "./checksums/verify-file.ts";
 
 /** With this much extra space, the disk cannot fill up during a write. */
 const PLENTY_BYTES = 1 << 30;
@@ -80,6 +81,7 @@ export class LmdbFile implements TableSource, IdleFile {
     try {
       const isNew = !isShared && prepareFile(path);
       if (checksums && !isNew && statSync(path).size <= verifiedBytesMax) verifyFile(path);
+      else if (!isNew && !isShared) verifyTableList(path);
       const file = new LmdbFile(options);
       if (isNew && options.sync) syncDirectory(dirname(path));
       return file;
@@ -88,7 +90,7 @@ export class LmdbFile implements TableSource, IdleFile {
     }
   }
 
-  /** If the disk is too full for them, the file is used without checksums until it is next opened. */
+  /** If the disk is too full for the checksums, the file is used without them until it is next opened. */
   #addChecksums(): void {
     const { bytes } = this;
     if (this.bytesFree < this.bytesUsed + NEARLY_FULL_BYTES) return;

@@ -38,14 +38,14 @@ import {
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { defragmentFile } from "./defragment-file.ts";
-import { Journal, removeJournal } from "./journal.ts";
+import { Journal, removeJournal } from "./journal/journal.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 import type { LmdbStorage, LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { LmdbView } from "./lmdb-view.ts";
 import { Merger } from "./merger.ts";
-import { OverlayTable } from "./overlay-table.ts";
+import { OverlayTable } from "./overlay/overlay-table.ts";
 import { StorageLock } from "./storage-lock.ts";
-import { syncInBackground } from "./sync-in-background.ts";
+import { syncInBackground } from "./journal/sync-in-background.ts";
 import { verifyInSteps } from "./checksums/verify-file.ts";
 
 /** Files that this process has open. Two overlays over one file would not see each other. */
@@ -101,7 +101,10 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   #defragments: PromiseWithResolvers<void>[] = [];
   #verifying: Promise<void> | undefined;
   #bytesSinceRenewal = 0;
-  /** Set if nobody knows whether a merge outside a flush is on disk. Later frames of the journal might not count then. */
+  /**
+   * The error of a merge outside a flush that may or may not have reached the disk. If it has, recovery would ignore
+   * later frames of the journal.
+   */
   #idleFault: LatticeError | undefined;
   #closed: Promise<void> | undefined;
 
@@ -196,6 +199,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   async defragment(): Promise<void> {
     assert(this.#isCheckpointed, "a storage that flushes is not defragmented");
     const done = Promise.withResolvers<void>();
+    // If the flush fails, it throws the same error and nobody awaits this.
     done.promise.catch(() => {});
     this.#defragments.push(done);
     await this.#transactor.flush();

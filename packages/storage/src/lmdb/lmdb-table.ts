@@ -18,8 +18,9 @@
 import { concatBytes, equalBytes, prefixEnd, sha256, utf8 } from "@lattice/model";
 import type { Transaction } from "lmdb";
 import { KEY_PART_BYTES } from "../limits.ts";
+import type { Bound, LmdbRow, Reading, Span } from "./row-cursor.ts";
 import type { Range } from "../storage.ts";
-import type { Bound, LmdbRow, Reading, Rows, Span } from "./rows.ts";
+import type { Rows } from "./rows.ts";
 
 /** One level of a scan: the rows whose keys begin with `id`, which stands for `path`. */
 interface Level {

@@ -10,7 +10,7 @@ import { checkBounds } from "../key-bounds.ts";
 import type { Range, Row, StorageView, TableReader } from "../storage.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
 import { endRanges, type LmdbTable } from "./lmdb-table.ts";
-import type { LmdbRow } from "./rows.ts";
+import type { LmdbRow } from "./row-cursor.ts";
 
 export interface LmdbViewOptions {
   readonly file: LmdbFile;

@@ -6,7 +6,7 @@
 import { parentPort } from "node:worker_threads";
 import { LatticeError } from "@lattice/model";
 import type { CopyOptions, MergeOptions, WorkerAnswer, WorkerRequest } from "./background-merge.ts";
-import { ChangeBuffer } from "./change-buffer.ts";
+import { ChangeBuffer } from "./overlay/change-buffer.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 
 parentPort!.on("message", (request: WorkerRequest) => {

@@ -4,10 +4,10 @@
  */
 import { LatticeError } from "@lattice/model";
 import { mergeInBackground } from "./background-merge.ts";
-import { PAGE_BYTES } from "./journal-frame.ts";
-import type { Journal } from "./journal.ts";
+import { PAGE_BYTES } from "./journal/journal-frame.ts";
+import type { Journal } from "./journal/journal.ts";
 import type { LmdbFile } from "./lmdb-file.ts";
-import type { OverlayTable } from "./overlay-table.ts";
+import type { OverlayTable } from "./overlay/overlay-table.ts";
 
 /** To estimate the size of a merge: a row changes a leaf and a branch or a leaf of checksums, and LMDB writes data of its own. */
 const PAGES_PER_ROW = 2;
@@ -26,7 +26,10 @@ export class Merger {
   readonly #options: MergerOptions;
   /** The size of the overlay at which the next merge is tried. It rises after a failed merge. */
   #dueBytes: number;
-  /** Infinite once the other thread has failed, which may be missing in a bundled program. */
+  /**
+   * How much more may be merged in this thread before another one takes over. Infinite once that thread has failed: a
+   * bundled program may lack its file.
+   */
   #inPlaceBytesLeft: number;
   #fault: LatticeError | undefined;
   #background: Promise<unknown> | undefined;
@@ -115,6 +118,7 @@ export class Merger {
     const changes = new Map(tables.flatMap((table) => table.freeze()));
     try {
       const merged = mergeInBackground({ path: file.path, generation: journal?.generation, changes });
+      // The next line handles the error.
       this.#background = merged.catch(() => {});
       await merged;
     } catch (error) {

@@ -7,12 +7,13 @@
  *   long/‹table›   see `LmdbTable.longCount`
  *   bytes/‹name›   with checksums: the size of all keys and values of that database
  *
- * While the checksums are up to date, the generation ends with a space. Releases without checksums ignore it, and remove it
+ * While the checksums are up to date, the generation ends with a space. Releases 0.1 and 0.2 ignore it, and remove it
  * with every write.
  */
 import { randomBytes } from "node:crypto";
 import { equalBytes, LatticeError, utf8 } from "@lattice/model";
-import type { LmdbRow, Rows } from "./rows.ts";
+import type { LmdbRow } from "./row-cursor.ts";
+import type { Rows } from "./rows.ts";
 
 export const NOTES = "@storage";
 

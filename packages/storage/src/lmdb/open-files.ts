@@ -10,7 +10,10 @@ import { mapLargeBlocks } from "../system-calls.ts";
  * pages are used.
  */
 const BLOCK_BYTES_MIN = 64 << 10;
-/** Mapping is slow for the buffers of the network. But larger ones would leave gaps in the heap, which LMDB's blocks would fill. */
+/**
+ * Blocks up to this size come from the heap, because mapping each network buffer would be slow. Larger ones would leave
+ * gaps in the heap, which LMDB's blocks would fill.
+ */
 const HEAP_BLOCK_BYTES_MAX = 512 << 10;
 
 /** A file that opens again when it is needed. */

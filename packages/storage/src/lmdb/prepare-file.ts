@@ -41,7 +41,8 @@ export function prepareFile(path: string): boolean {
   if (isNew) makeFile(path);
   else checkFile(path);
   prepareLock(`${path}-lock`);
-  if (!hasRoomToOpen(path)) throw notOurs("disk-full", path, "cannot be opened: the disk is full");
+  if (!hasRoomToOpen(path))
+    throw notOurs("disk-full", path, "cannot be opened: the disk is full; free some space");
   return isNew;
 }
 
@@ -49,7 +50,7 @@ export function prepareFile(path: string): boolean {
 function makeFile(path: string): void {
   const { bavail, bsize } = statfsSync(dirname(path));
   if (bavail * bsize < NEW_FILE_BYTES)
-    throw notOurs("disk-full", path, "cannot be created: the disk is full");
+    throw notOurs("disk-full", path, "cannot be created: the disk is full; free some space");
   closeSync(openSync(path, "a", 0o600));
 }
 

@@ -1,7 +1,27 @@
 /** Steps through the rows of a database. It copies keys, and leaves values in the binding's buffer. */
 import { compareBytes, copyBytes, newBytes } from "@lattice/model";
-import type { Database } from "lmdb";
-import type { Bound, LmdbRow, Reading, Span } from "./rows.ts";
+import type { Database, Transaction } from "lmdb";
+
+export interface LmdbRow {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+export interface Bound {
+  readonly key: Uint8Array;
+  readonly included: boolean;
+}
+
+export interface Span {
+  readonly lower: Bound | undefined;
+  readonly upper: Bound | undefined;
+  readonly reverse: boolean;
+}
+
+/** Options for reads in LMDB. */
+export interface Reading {
+  readonly transaction?: Transaction;
+}
 
 const NOTHING = new Uint8Array(0);
 /** Up to this size, a loop is faster than a native copy. */

@@ -1,29 +1,8 @@
 /** One database of an LMDB file: keys of up to 1,978 bytes, in order. */
-import type { Database, RootDatabase, Transaction } from "lmdb";
-import { copyOf, ROW_OPTIONS, RowCursor } from "./row-cursor.ts";
+import type { Database, RootDatabase } from "lmdb";
+import { copyOf, ROW_OPTIONS, RowCursor, type LmdbRow, type Span, type Reading } from "./row-cursor.ts";
 
 export type Root = RootDatabase<Uint8Array, Uint8Array>;
-
-export interface LmdbRow {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-export interface Bound {
-  readonly key: Uint8Array;
-  readonly included: boolean;
-}
-
-export interface Span {
-  readonly lower: Bound | undefined;
-  readonly upper: Bound | undefined;
-  readonly reverse: boolean;
-}
-
-/** Options for reads in LMDB. */
-export interface Reading {
-  readonly transaction?: Transaction;
-}
 
 /** It must only be written in `transactionSync`. See `TableReader.get` for `into`. */
 export interface Rows {

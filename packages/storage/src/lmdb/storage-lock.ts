@@ -3,7 +3,7 @@
  *
  *  1. The journal is locked from before the first read until everything is closed. Without a journal, the
  *     owner of the directory must ensure this.
- *  2. The first release does not check that lock. But LMDB takes a shared lock on the first byte of its
+ *  2. Release 0.1 does not check that lock. But LMDB takes a shared lock on the first byte of its
  *     lock file in each process that has the file open. This class takes an exclusive lock on the same
  *     byte. That fails if another program has the file open, and programs that open it later wait in LMDB
  *     until this storage is closed.

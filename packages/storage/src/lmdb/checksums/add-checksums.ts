@@ -1,4 +1,4 @@
-/** Computes the checksums of a file that has none, or that a release without checksums has written to. */
+/** Computes the checksums of a file that has none, or that release 0.1 or 0.2 has written to. */
 import { CheckedRows, sumOf, SUMS_PREFIX } from "./checked-rows.ts";
 import { copyRows } from "../copy-rows.ts";
 import { openRoot, type RootOptions } from "../databases.ts";

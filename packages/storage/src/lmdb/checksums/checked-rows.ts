@@ -1,5 +1,5 @@
 /**
- * A database with a second one beside it, which has the same keys (decision 8):
+ * A database with a second one beside it, which has the same keys (docs/decisions/0008-checksums-beside-rows.md):
  *
  *   @sums/‹name›   key → CRC-32 of the value u32 | its length u32, both little-endian
  *
@@ -9,8 +9,8 @@
 import { equalBytes } from "@lattice/model";
 import { mismatch } from "../fault.ts";
 import { rowChecksum } from "./row-checksum.ts";
-import { copyOf, type RowCursor } from "../row-cursor.ts";
-import type { LmdbRow, PlainRows, Reading, Rows, Span } from "../rows.ts";
+import { copyOf, type RowCursor, type LmdbRow, type Reading, type Span } from "../row-cursor.ts";
+import type { PlainRows, Rows } from "../rows.ts";
 
 export const SUMS_PREFIX = "@sums/";
 

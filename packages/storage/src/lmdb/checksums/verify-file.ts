@@ -50,6 +50,17 @@ export function* verifyInSteps(path: string): Generator<void, void> {
   }
 }
 
+/** LMDB reads the list of tables when it opens a file, so a wrong page there would crash every start. */
+export function verifyTableList(path: string): void {
+  const fd = openSync(path, "r");
+  try {
+    const [meta] = readMetas(fd)!;
+    treesOf(new PageReader(fd, meta), meta);
+  } finally {
+    closeSync(fd);
+  }
+}
+
 export function databaseNames(path: string): string[] {
   const fd = openSync(path, "r");
   try {

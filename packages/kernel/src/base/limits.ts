@@ -1,0 +1,82 @@
+/** Limits of one store (weaver.md §3, §5). */
+
+/** Limits of the floating buffer. Newcomers beyond them are dropped, and anti-entropy brings them back. */
+export const FLOATING_PER_AUTHOR_MAX = 2048;
+export const FLOATING_COUNT_MAX = 16384;
+export const FLOATING_BYTES_MAX = 64 << 20;
+/**
+ * How long a peer can delay this node's writes in total by claiming to have more of this node's own chain
+ * without sending any of it. After that, its claims are ignored until the store is reopened or part of the
+ * chain arrives.
+ */
+export const OWN_CHAIN_CLAIM_MS_MAX = 5 * 60_000;
+/** Changes that are queued for a slow consumer. */
+export const CHANGES_PENDING_MAX = 1024;
+/** Intentions that are projected in one transaction while the projection catches up. */
+export const PROJECT_COUNT_MAX = 2048;
+/** Rows that are removed in one transaction before a state is rebuilt. */
+export const REMOVE_COUNT_MAX = 4096;
+/** The data that one step of long work handles. Each row and each signature counts as some more bytes. */
+export const STEP_BYTES = 48 << 10;
+export const STEP_ROW_BYTES = 128;
+export const STEP_SIGNATURE_BYTES = 2 << 10;
+/** Long work lets other work run after this time, or after this many steps if the clock is simulated. */
+export const TURN_MS = 8;
+export const TURN_STEP_COUNT = 32;
+/** How long the opening of a store projects its log before it leaves the rest to the background. */
+export const OPENING_MS = 1_000;
+/** On a full disk, a store opens if its state lacks at most this many intentions. Their rows stay in memory. */
+export const UNSAVED_COUNT_MAX = 16_384;
+
+/** How long a call waits for a rebuild of the state before it fails. */
+export const REBUILD_WAIT_MS = 5_000;
+/** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */
+export const INDEX_STEP_COUNT = 1024;
+export const INDEX_STEP_BYTES = 2 << 20;
+/** The delay before a rebuild that found the disk full is retried. */
+export const REBUILD_RETRY_MS = 5_000;
+/** Calls of a pipeline that share one flush, and how long they may run before other work gets a turn. */
+export const PIPELINE_STEP_COUNT = 128;
+export const PIPELINE_STEP_MS = 10;
+/** How far raises of the schema or level are dated ahead. Most writes reach the others within this time. */
+export const RAISE_AHEAD_MS = 5_000;
+/** Records at the end of the log that are checked whenever the store is opened. */
+export const TAIL_CHECK_COUNT = 16;
+/** The largest group that this node covers with one signature. A group is always sent whole (weaver.md §6). */
+export const UNSIGNED_COUNT_MAX = 512;
+export const UNSIGNED_BYTES_MAX = 256 << 10;
+
+/** Batches that this node sends are smaller than the protocol allows, because a receiver applies each without a pause. */
+export const SENT_COUNT_MAX = 512;
+export const SENT_BYTES_MAX = 256 << 10;
+/** Writes that come in the same batch as their author's admission float first, which costs several times as much. */
+export const AFTER_ADMISSION_COUNT_MAX = 64;
+export const AFTER_ADMISSION_BYTES_MAX = 32 << 10;
+/** The largest signed group accepted in a received batch. Release 0.1 makes groups of this size. */
+export const GROUP_COUNT_MAX = 1024;
+export const GROUP_BYTES_MAX = 2 << 20;
+/**
+ * A batch with more wrong signatures than this is rejected as a whole. Each one costs about 3 ms, because the
+ * slower library checks again what the native one rejects.
+ */
+export const BAD_SIGNATURES_MAX = 32;
+/** Ids that are looked up or searched at a time. A search ends with the step in which it has found this many. */
+export const LOOKUP_STEP_COUNT = 1024;
+export const FOUND_COUNT_MAX = 256;
+/** Positions that are looked up at a time in the chains that a peer lacks: per author, and for all authors together. */
+export const CHAIN_STEP_COUNT = 64;
+export const CHAIN_POSITIONS_MAX = 1 << 16;
+/** Records that are read to compare the parallel branches of an author that forked. */
+export const BRANCH_READS_MAX = 2_048;
+/** Bytes of the log that one step searches for the content of an incremental export. */
+export const EXPORT_STEP_BYTES = 32 << 10;
+/** Intentions that are searched to find out whether the author of one head had seen another. */
+export const CAUSAL_WALK_COUNT_MAX = 20_000;
+/**
+ * The cost of trying a passphrase on an exported identity, as the base-2 logarithm of scrypt's N: 128 MiB and
+ * about half a second. Files that demand more than the maximum (512 MiB) are rejected.
+ */
+export const PASSPHRASE_COST = 17;
+export const PASSPHRASE_COST_MAX = 19;
+/** The concurrent runs of writes that one row of `SeenIndex` names. */
+export const SEEN_CHAINS_MAX = 256;

@@ -1,0 +1,74 @@
+/** Turns the ops of this node into durable intentions. Each call resolves when its write is on disk. Driver. */
+import { hlcFromMs, type Clock, type HybridClock, type IntentionId } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import type { StoreType, Submitted } from "@lattice/store";
+import { RAISE_AHEAD_MS } from "../base/limits.ts";
+import type { Replica } from "../core/replica.ts";
+import { agreementOps, assertMayUseSchema, type Agreement } from "../state/agreement.ts";
+import { encodePayload } from "../state/payload.ts";
+import type { GroupCommit } from "./group-commit.ts";
+
+interface WriterOptions {
+  readonly replica: Replica;
+  readonly commits: GroupCommit;
+  readonly type: StoreType;
+  readonly hlc: HybridClock;
+  readonly clock: Clock;
+  readonly guard: <T>(body: () => T) => T;
+}
+
+export interface WriteOptions {
+  /** Called as soon as the log has the write. */
+  readonly onWritten?: ((written: Submitted) => void) | undefined;
+  /** See `Replica.submit`. */
+  readonly cites?: readonly IntentionId[] | undefined;
+}
+
+export class Writer {
+  readonly #options: WriterOptions;
+
+  constructor(options: WriterOptions) {
+    this.#options = options;
+  }
+
+  /** Writes an op of the store type. The only member of a store raises the schema along with it, if necessary. */
+  async submit(payload: object, onWritten?: WriteOptions["onWritten"]): Promise<Submitted> {
+    const { type, replica } = this.#options;
+    const schema = type.schemaOf?.(payload) ?? type.schema;
+    let raising: Promise<void> | undefined;
+    if (schema > replica.system.schemaNow()) {
+      // Leaving stops this write but not the raise, which must not be written alone.
+      if (replica.gate.find("leaving")) replica.gate.assert("write");
+      assertMayUseSchema(replica, type.type, schema);
+      raising = this.raise({ schema });
+    }
+    const app = encodePayload(type, payload, schema);
+    const submitting = this.write({ op: { oneofKind: "app", app } }, { onWritten });
+    if (raising === undefined) return await submitting;
+    // One flush writes both, so they are durable together or not at all.
+    const [submitted] = await Promise.all([submitting, raising]);
+    return submitted;
+  }
+
+  /**
+   * The raise is dated slightly ahead, so that it sorts after concurrent writes of others. Otherwise release 0.1 would
+   * rebuild its state.
+   */
+  async raise(agreement: Agreement): Promise<void> {
+    const { hlc, clock } = this.#options;
+    hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
+    await Promise.all(agreementOps(agreement).map((op) => this.write({ op })));
+  }
+
+  async write(ops: weaver.Ops, { onWritten, cites }: WriteOptions = {}): Promise<Submitted> {
+    const { replica, commits, guard } = this.#options;
+    const { intention, outcome } = guard(() =>
+      replica.submit(ops, { sign: commits.waitingCount === 0, cites }),
+    );
+    commits.note(outcome);
+    const submitted = { id: intention.id, hash: intention.hash };
+    onWritten?.(submitted);
+    await commits.commit();
+    return submitted;
+  }
+}

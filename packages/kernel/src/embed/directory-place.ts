@@ -1,0 +1,199 @@
+/** A store in a directory: `intentions/log.db` and `state/state.db`. */
+import { close, existsSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { LatticeError, systemRandom, toHex, type Random } from "@lattice/model";
+import {
+  makeDirectory,
+  openLmdbStorage,
+  removeLmdbStorage,
+  renameDurably,
+  syncInBackground,
+  type Storage,
+} from "@lattice/storage";
+import { SYSTEM_TABLES } from "@lattice/systemstore";
+import { bootId } from "../base/boot-id.ts";
+import type { DraftState, StateOptions, StorePlace } from "../base/place.ts";
+import { LOG_TABLES } from "../base/tables.ts";
+
+/** Keys of the state arrive in random order, so larger merges touch fewer pages. */
+const STATE_OVERLAY_BYTES = 3 << 20;
+/** A node often reads names, members, invites, tips and progress in all its stores, which must not open their files. */
+const WHEN_IDLE = { closesIdleFile: true, residentTables: [...SYSTEM_TABLES, "tips", "meta"] };
+/** Checking a larger state would delay the opening. Its rows are checked as they are read. */
+const VERIFIED_BYTES_MAX = 2 << 20;
+const DRAFT_PREFIX = "draft-";
+/** Smaller files are freed at once. */
+const LARGE_FILE_BYTES = 16 << 20;
+
+export interface StorePaths {
+  readonly log: string;
+  readonly state: string;
+}
+
+/** Returns the database files of a store in `directory`. */
+export function storePaths(directory: string): StorePaths {
+  const folders = { intentions: join(directory, "intentions"), state: join(directory, "state") };
+  return { log: join(folders.intentions, "log.db"), state: join(folders.state, "state.db") };
+}
+
+export interface DirectoryPlaceOptions {
+  /** Called after each write of the log to disk, with its duration in milliseconds. */
+  readonly onFlush?: ((durationMs: number) => void) | undefined;
+  /** Called if a state is replaced at opening because it is damaged. */
+  readonly onRepair?: (text: string) => void;
+}
+
+/** Returns the place of a store in a directory. Opening the log creates the directory. */
+export function directoryPlace(
+  directory: string,
+  random: Random = systemRandom,
+  { onFlush, onRepair }: DirectoryPlaceOptions = {},
+): StorePlace {
+  const paths = storePaths(directory);
+  const fresh = `${paths.log}.new.db`;
+  const openLog = (path: string, { isMovedAfterClose = false } = {}): Storage => {
+    for (const name of ["intentions", "state"]) {
+      makeDirectory(join(directory, name));
+    }
+    const tables = [...LOG_TABLES];
+    return openLmdbStorage({
+      path,
+      tables,
+      durability: "journal",
+      isMovedAfterClose,
+      ...WHEN_IDLE,
+      ...(onFlush && { onFlush }),
+    });
+  };
+  return {
+    name: paths.log,
+    exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
+    openLog: () => openLog(paths.log),
+    openState: (tables, given) => openState(paths.state, tables, { ...given, onRepair }),
+    removeState: () => remove(paths.state),
+    bootId: () => bootId(random),
+    openNewLog: () => {
+      remove(fresh);
+      return openLog(fresh, { isMovedAfterClose: true });
+    },
+    removeNewLog: () => remove(fresh),
+    replaceLog: ({ keepOld }) => {
+      if (keepOld) linkSync(paths.log, unusedName(`${paths.log}.damaged`));
+      // Closing the new log merged its journal, so it is a single file, and a log exists at every moment. The
+      // old journal does not match the new file and is ignored.
+      freeInBackground(paths.log, () => renameDurably(fresh, paths.log));
+      removeLmdbStorage(fresh);
+    },
+    bytes: () => directoryBytes(directory),
+    openDraftState: (tables) => openDraftState(paths.state, tables),
+    setAside: () => {
+      // Without a log, the state may be the only copy of the data. The folder of the log also has its journal.
+      const folders = [paths.state, paths.log]
+        .map((path) => dirname(path))
+        .filter((each) => existsSync(each));
+      if (folders.length === 0) return;
+      const aside = unusedName(join(directory, "damaged"));
+      makeDirectory(aside);
+      for (const folder of folders) renameDurably(folder, join(aside, basename(folder)));
+    },
+    remove: () => {
+      for (const path of [paths.state, paths.log]) remove(path);
+      rmSync(directory, { recursive: true, force: true });
+    },
+    removeLeftovers: () => {
+      remove(fresh);
+      const folder = dirname(paths.state);
+      for (const name of readdirSync(folder).filter((each) => each.startsWith(DRAFT_PREFIX))) {
+        const path = join(folder, name);
+        freeInBackground(path, () => rmSync(path, { force: true }));
+      }
+    },
+  };
+}
+
+function openDraftState(state: string, tables: readonly string[]): DraftState {
+  const path = join(dirname(state), `${DRAFT_PREFIX}${toHex(systemRandom.bytes(6))}.db`);
+  const storage = openLmdbStorage({
+    path,
+    tables,
+    durability: "lazy",
+    checksums: true,
+    overlayBytesMax: STATE_OVERLAY_BYTES,
+    syncsOnClose: false,
+  });
+  return {
+    storage,
+    sync: () => syncInBackground(path),
+    replaceState: () => {
+      renameDurably(path, state);
+      remove(path);
+    },
+    discard: async () => {
+      // The file is removed, so writes that fail do not matter.
+      await storage.close().catch(() => undefined);
+      remove(path);
+    },
+  };
+}
+
+function remove(path: string): void {
+  freeInBackground(path, () => removeLmdbStorage(path));
+}
+
+/** Freeing a large file takes long. It happens when the last descriptor is closed, which another thread does. */
+function freeInBackground(path: string, unlink: () => void): void {
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) < LARGE_FILE_BYTES) return unlink();
+  const fd = openSync(path, "r");
+  try {
+    unlink();
+  } finally {
+    close(fd, () => undefined);
+  }
+}
+
+function openState(
+  path: string,
+  tables: readonly string[],
+  options: Partial<StateOptions> & { readonly onRepair: DirectoryPlaceOptions["onRepair"] },
+): Storage {
+  const open = () =>
+    openLmdbStorage({
+      path,
+      tables: [...tables],
+      durability: "lazy",
+      checksums: true,
+      verifiedBytesMax: options.hasCrashed === true ? Infinity : VERIFIED_BYTES_MAX,
+      remedy: "it is rebuilt from the log when the store opens again",
+      onDamage: (error) => {
+        rmSync(path, { force: true });
+        options.onDamage?.(error);
+      },
+      overlayBytesMax: STATE_OVERLAY_BYTES,
+      ...WHEN_IDLE,
+    });
+  try {
+    return open();
+  } catch (error) {
+    const { code, message } = LatticeError.from(error);
+    if (code !== "corrupt") throw error;
+    options.onRepair?.(`${message}; it is rebuilt from the log`);
+    removeLmdbStorage(path);
+    return open();
+  }
+}
+
+/** Adds the first number that is free. */
+function unusedName(path: string): string {
+  let copy = 1;
+  while (existsSync(`${path}-${copy}`)) copy += 1;
+  return `${path}-${copy}`;
+}
+
+function directoryBytes(directory: string): number {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  // Chunks of files come and go meanwhile.
+  const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  return files.reduce((sum, file) => sum + sizeOf(join(file.parentPath, file.name)), 0);
+}

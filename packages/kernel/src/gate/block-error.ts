@@ -1,0 +1,103 @@
+/** Turns a block into the error of a refused call, and into a reason that each edge can put into its own words. */
+import {
+  advice,
+  reason,
+  toHex,
+  durationText,
+  FUTURE_MS_MAX,
+  LatticeError,
+  type ErrorCode,
+  type Reason,
+} from "@lattice/model";
+import type { Block, BlockOf } from "./block.ts";
+
+const CODES: Record<Block["kind"], ErrorCode> = {
+  archived: "failed-precondition",
+  "needs-update": "unsupported-schema",
+  rebuilding: "unavailable",
+  returning: "unavailable",
+  "not-writer": "permission-denied",
+  leaving: "permission-denied",
+  "missing-own-writes": "unavailable",
+  restored: "unavailable",
+  "disk-full": "disk-full",
+};
+
+const NAMES_MAX = 3;
+
+/** Its details have the kind as `block`, and the other fields of the block as text. */
+export function blockError(block: Block): LatticeError {
+  const { kind, message: _, ...fields } = block;
+  const details: Record<string, string> = { block: kind };
+  for (const [name, value] of Object.entries(fields))
+    if (value !== undefined) details[name] = value instanceof Uint8Array ? toHex(value) : String(value);
+  return new LatticeError(CODES[kind], blockReason(block), { details });
+}
+
+/** Says in one line what is wrong and what to do; empty without a block. */
+export function blockReason(block: Block | undefined): Reason {
+  if (block === undefined) return "";
+  if (block.message !== undefined) return block.message;
+  switch (block.kind) {
+    case "archived":
+      return describeArchived(block);
+    case "needs-update": {
+      const [software, version] = block.type === undefined ? ["Lattice", "level"] : [block.type, "schema"];
+      return `the store needs a newer ${software} (${version} ${block.needed}, this node has ${block.supported}): update this node`;
+    }
+    case "rebuilding":
+      return `the state of the store is being rebuilt, ${block.projectedCount} of ${block.intentionCount} writes so far: try again soon`;
+    case "returning":
+      return reason`this node cannot write until its earlier writes are back: ${adviseReturning(block)}`;
+    case "not-writer":
+      return describeNotWriter(block);
+    case "leaving":
+      return "this node is leaving the store, so it takes no new writes";
+    case "missing-own-writes":
+      return "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
+    case "restored":
+      return "this node may lack its own writes after a restore: let it sync";
+    case "disk-full":
+      return block.system === undefined
+        ? "the disk is full: free some space to write again"
+        : `the disk reports errors (${block.system}): writing resumes when it works again`;
+  }
+}
+
+function describeArchived({ cause, byName, above }: BlockOf<"archived">): Reason {
+  const who = byName || "a member";
+  const what = above === undefined ? "the store" : `the store "${above}" above this one`;
+  if (cause === "destroyed")
+    return reason`${who} has destroyed ${what}: ${advice("delete-copy", "deleting it")} removes this node's copy`;
+  const why =
+    cause === "cut" ? `${who} created ${what} after its role was revoked` : `${who} has archived ${what}`;
+  return reason`${why}: an admin can ${advice("unarchive", above ? `unarchive "${above}"` : "unarchive it", above)}`;
+}
+
+function adviseReturning({ waitsFor, holders }: BlockOf<"returning">): Reason {
+  const fork = reason`or ${advice("resume-writes", "resume writes")} to continue with a fork of its log`;
+  if (waitsFor === "holders") return reason`connect to ${listNames(holders)}, ${fork}`;
+  if (waitsFor === "sync") return reason`wait for the sync, or ${advice("diagnose-sync", "diagnose it")}`;
+  return reason`sync with a member that has the whole store, ${waitsFor === "members" ? "or join again with a link" : fork}`;
+}
+
+/** Lists the first few names, and counts the rest. */
+export function listNames(names: readonly string[]): string {
+  const restCount = names.length - NAMES_MAX;
+  return names.slice(0, NAMES_MAX).join(", ") + (restCount > 0 ? ` and ${restCount} more` : "");
+}
+
+function describeNotWriter(block: BlockOf<"not-writer">): string {
+  switch (block.cause) {
+    case "reader":
+      return "this node is not a writer of the store: ask an admin for that role";
+    case "removed":
+      return "this node is no longer a member of the store: ask an admin to readmit it";
+    case "not-admitted":
+      return "this node has not received its membership yet: it arrives with the first sync; if you imported the store, join it with an invite";
+    case "clock-behind":
+      return `this node's clock is ${durationText(block.offsetMs)} behind those of other members: correct it to use the store`;
+    case "admission-ahead":
+      return `this node is let into the store in ${durationText(block.offsetMs - FUTURE_MS_MAX)}, since what says so is dated ${durationText(block.offsetMs)} ahead of its clock: if the clock is behind, correct it`;
+  }
+}

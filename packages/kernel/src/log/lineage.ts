@@ -1,0 +1,139 @@
+/**
+ * Tells whether an intention lies within a cut: whether it is one of the cut's tips, or precedes one in its author's
+ * chain (weaver.md §7). Core.
+ *
+ * Without a fork, comparing sequence numbers is enough. But a revoked member can fork its chain, to give a new write an
+ * old number. So if two intentions have the same number, this follows `store_prev` down from the tip to see which of them
+ * the cut means.
+ */
+import { bytesKey, compareBytes, equalBytes, parentsOf, type IntentionId, type PubKey } from "@lattice/model";
+import { damagedState } from "@lattice/store";
+import { CUT_TIPS_MAX, type Ancestry, type ChainPosition } from "@lattice/systemstore";
+import type { WitnessLog } from "./log.ts";
+import type { Witnessed } from "./records.ts";
+
+/** A tip of a cut, and the positions of those of its predecessors that have a rival with the same sequence number. */
+interface Branch {
+  readonly author: PubKey;
+  readonly seq: number;
+  readonly wseqBySeq: Map<number, number>;
+}
+
+export class Lineage implements Ancestry {
+  readonly #log: WitnessLog;
+  readonly #branches = new Map<string, Branch>();
+
+  constructor(log: WitnessLog) {
+    this.#log = log;
+  }
+
+  /** Must be called after the log was rolled back or redated. */
+  reload(): void {
+    this.#branches.clear();
+  }
+
+  cites(id: IntentionId, cited: readonly Uint8Array[]): boolean {
+    const parents = parentsOf(this.#get(id).intention);
+    return cited.every((each) => parents.some((parent) => equalBytes(parent, each)));
+  }
+
+  positionOf(id: IntentionId): ChainPosition {
+    return { id, isWithin: (tips) => this.#isWithin(this.#get(id), tips) };
+  }
+
+  positionOfRecord(record: Witnessed): ChainPosition {
+    return { id: record.intention.id, isWithin: (tips) => this.#isWithin(record, tips) };
+  }
+
+  /** The author's latest intentions with ids below `before`, one for each branch. The longest branches come first. */
+  tipsBefore(author: PubKey, before: IntentionId | undefined): Witnessed[] {
+    const tips = this.#log.tipsOf(author).sort((a, b) => b.seq - a.seq);
+    const found = new Map<string, Witnessed>();
+    for (const tip of tips.slice(0, CUT_TIPS_MAX)) {
+      const last = before === undefined ? this.#get(tip.id) : this.#lastBefore(this.#get(tip.id), before);
+      if (last !== undefined) found.set(bytesKey(last.intention.id), last);
+    }
+    return [...found.values()];
+  }
+
+  /** The greatest sequence number whose first intention passes the test; 0 if none does. Those that pass must come first. */
+  lastSeqWhere(author: PubKey, test: (wseq: number) => boolean): number {
+    let [low, high] = [0, this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0)];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if (test(this.positionsAt(author, middle)[0]!)) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+
+  /** The log positions of the author's first two intentions with this sequence number. */
+  positionsAt(author: PubKey, seq: number): number[] {
+    const found: number[] = [];
+    for (const row of this.#log.chain(author, seq)) if (row.seq !== seq || found.push(row.wseq) === 2) break;
+    return found;
+  }
+
+  /** The least sequence number that the author has used twice. */
+  firstForkOf(author: PubKey): number | undefined {
+    let first: number | undefined;
+    for (const parent of this.#log.forkedParents(author))
+      first = Math.min(first ?? Infinity, this.#get(parent).intention.seq + 1);
+    return first;
+  }
+
+  #lastBefore(tip: Witnessed, before: IntentionId): Witnessed | undefined {
+    const top = tip.intention.seq;
+    const at = (seq: number): Witnessed =>
+      this.#log.at(this.#predecessor(this.#branchOf(tip.intention.id), seq));
+    let [low, high] = [0, top];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if (compareBytes(at(middle).intention.id, before) < 0) low = middle;
+      else high = middle - 1;
+    }
+    return low === 0 ? undefined : at(low);
+  }
+
+  #isWithin({ intention, wseq }: Witnessed, tips: readonly Uint8Array[]): boolean {
+    return tips.some((tip) => {
+      const branch = this.#branchOf(tip as IntentionId);
+      if (intention.seq > branch.seq || !equalBytes(intention.author, branch.author)) return false;
+      // A record that was witnessed after the tip cannot be its ancestor. So new writes of a removed member never cause a
+      // walk.
+      return wseq <= branch.wseqBySeq.get(branch.seq)! && wseq === this.#predecessor(branch, intention.seq);
+    });
+  }
+
+  /** The log position of the branch's intention with this sequence number. */
+  #predecessor({ author, wseqBySeq }: Branch, seq: number): number {
+    let from = seq;
+    let wseq = wseqBySeq.get(from);
+    while (wseq === undefined) {
+      const positions = this.positionsAt(author, from);
+      wseq = positions.length === 1 ? positions[0] : wseqBySeq.get(++from);
+    }
+    for (; from > seq; from--) {
+      wseq = this.#log.wseqOf(this.#log.at(wseq).intention.storePrev)!;
+      wseqBySeq.set(from - 1, wseq);
+    }
+    return wseq;
+  }
+
+  #branchOf(tip: IntentionId): Branch {
+    let branch = this.#branches.get(bytesKey(tip));
+    if (branch === undefined) {
+      const { intention, wseq } = this.#get(tip);
+      const { author, seq } = intention;
+      branch = { author: author.slice() as PubKey, seq, wseqBySeq: new Map([[seq, wseq]]) };
+      this.#branches.set(bytesKey(tip), branch);
+    }
+    return branch;
+  }
+
+  #get(id: IntentionId): Witnessed {
+    const record = this.#log.get(id);
+    if (record === undefined) throw damagedState("it names an intention that is not in the log");
+    return record;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Copies the undamaged part of a log into a new one, in steps. Core.
+ *
+ * Every intention passes the same checks as one from a peer, so indexes, tips, heads and forks are computed
+ * again, not copied.
+ */
+import {
+  bytesKey,
+  counted,
+  decodeIntention,
+  equalBytes,
+  ID_BYTES,
+  storeIdOf,
+  toHex,
+  u64be,
+  type Intention,
+  type Random,
+  type StoreId,
+} from "@lattice/model";
+import type { Storage } from "@lattice/storage";
+import { Role, type RoleSource } from "@lattice/systemstore";
+import { FloatingBuffer } from "../ingest/floating.ts";
+import { ingest } from "../ingest/ingest.ts";
+import { WitnessLog } from "../log/log.ts";
+import { lostLog } from "../log/lost-log.ts";
+import { begin } from "../driver/open-store.ts";
+import { decodeFloating, decodeWitness } from "../log/records.ts";
+import { SoundRecords, type LogRows } from "./sound-records.ts";
+import { copyExportNote } from "../unsent/withheld.ts";
+
+const LOST_LINES_MAX = 1000;
+/** Accepts every timestamp, because this node already accepted it once. */
+const FOREVER_MS = 2 ** 48 - 1;
+
+/** These intentions were accepted before. The projection decides again who was a member. */
+const everyone: RoleSource = { roleNow: () => Role.OWNER, roleAt: () => Role.OWNER };
+
+export class LogCopy {
+  readonly #target: Storage;
+  readonly #floating: FloatingBuffer;
+  readonly #storeId: StoreId;
+  readonly #lost: string[] = [];
+  #lostCount = 0;
+  #droppedCount = 0;
+  readonly records: SoundRecords = new SoundRecords((line) => this.#noteLost(line));
+  /** The new log. */
+  readonly log: WitnessLog;
+
+  /** Throws `corrupt` if the genesis is damaged. */
+  constructor({ old, target, random }: { old: LogRows; target: Storage; random: Random }) {
+    const genesis = old.table("witness").get(u64be(1));
+    const record = genesis && decodeWitness(genesis);
+    try {
+      begin(target, record ?? { body: new Uint8Array(0), signature: undefined }, random);
+    } catch (cause) {
+      throw lostLog("the genesis of the store is damaged", cause);
+    }
+    this.#target = target;
+    this.#floating = new FloatingBuffer(target);
+    this.log = new WitnessLog(target);
+    this.#storeId = storeIdOf(this.log.at(1).intention.hash);
+  }
+
+  get hasLoss(): boolean {
+    return this.#lostCount > 0;
+  }
+
+  /** Writes the next batch that `records` has read. Returns false if there is none. */
+  writeBatch(): boolean {
+    const batch = this.records.batches.shift();
+    if (batch === undefined) return false;
+    const wallMs = new Map(batch.map((record) => [bytesKey(record.id), record.wallMs]));
+    const wallMsOf = ({ id }: Intention): number | undefined => wallMs.get(bytesKey(id));
+    const context = {
+      storeId: this.#storeId,
+      floating: this.#floating,
+      roles: everyone,
+      nowMs: FOREVER_MS,
+      writers: new Map(),
+      wallMsOf,
+    };
+    const report = this.log.write((writer) => ingest(writer, context, batch));
+    for (const [reason, count] of report.rejectedByReason)
+      this.#noteLost(`${counted(count, "intention")}: ${reason}`);
+    this.#droppedCount += report.droppedCount;
+    return true;
+  }
+
+  /** Must be called after the last batch. Returns what was lost, one line each. */
+  finish(old: LogRows): string[] {
+    const lost = [...this.#lost];
+    const { count } = this.#floating;
+    if (this.#lostCount > lost.length) lost.push(`and ${this.#lostCount - lost.length} more`);
+    if (this.#droppedCount > 0)
+      lost.push(`${counted(this.#droppedCount, "intention depends", "intentions depend")} on lost parents`);
+    if (count > 0) lost.push(`${counted(count, "intention waits", "intentions wait")} for lost parents`);
+    copyFloating(old, this.#target, lost);
+    copyExportNote(old.table("meta"), this.#target);
+    return lost;
+  }
+
+  #noteLost(line: string): void {
+    if (++this.#lostCount <= LOST_LINES_MAX) this.#lost.push(line);
+  }
+}
+
+/** Keeps floating intentions, because after an earlier rebuild they may be the only copies of this node's own. */
+function copyFloating(old: LogRows, target: Storage, lost: string[]): void {
+  const copied = new Set<string>();
+  target.transaction((table) => {
+    for (const [key, row] of old.table("floating").range()) {
+      const record = decodeFloating(row);
+      const intention = record && decodeIntention(record.body);
+      if (intention === undefined || typeof intention === "string" || !equalBytes(intention.id, key)) {
+        lost.push(`floating ${toHex(key)}: damaged`);
+      } else if (!table("index").has(key)) {
+        table("floating").put(key, row);
+        copied.add(bytesKey(key));
+      }
+    }
+    for (const [key, row] of old.table("waiting").range()) {
+      if (copied.has(bytesKey(key.subarray(-ID_BYTES)))) table("waiting").put(key, row);
+    }
+  });
+}

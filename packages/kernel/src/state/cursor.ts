@@ -1,0 +1,71 @@
+/**
+ * How far the projection has come, and which code wrote its rows. It is a row of `meta`:
+ *
+ *   wseq u64 ‖ system wseq u64 ‖ chain hash [32] ‖ latest op [40] ‖ schema u64 ‖ (system layout u32 ‖ type layout u32)?
+ *
+ * The row omits the layouts if both are 1 and the state is complete and not guarded, as in release 0.1. That release
+ * treats a longer row as damaged and rebuilds the state, which is right, because it cannot continue from rows
+ * with other layouts.
+ */
+import { ID_BYTES, newBytes, readSeqBe, writeU64be, type Hash, type IntentionId } from "@lattice/model";
+
+export interface Cursor {
+  readonly wseq: number;
+  /** System ops are folded up to here. It is ahead of `wseq` while the store type's part waits or is rebuilt. */
+  readonly systemWseq: number;
+  /** The chain hash of the log at `systemWseq`. */
+  readonly chainHash: Hash;
+  /** The greatest id of all projected ops of the store type. */
+  readonly latestOp: IntentionId;
+  readonly code: Code;
+  /** Set if release 0.1 must not continue from this state, because it does not know revocations. */
+  readonly isGuarded?: boolean;
+}
+
+/** Identifies the code that wrote the rows. Other code may write different rows for the same ops. */
+export interface Code {
+  /** The schema of the store type. */
+  readonly schema: number;
+  readonly systemLayout: number;
+  readonly typeLayout: number;
+}
+
+const SHORT_BYTES = 8 + 8 + 32 + ID_BYTES + 8;
+const LONG_BYTES = SHORT_BYTES + 8;
+
+export function encodeCursor(cursor: Cursor): Uint8Array {
+  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false } = cursor;
+  const short = newBytes(SHORT_BYTES);
+  writeU64be(short, wseq, 0);
+  writeU64be(short, systemWseq, 8);
+  short.set(chainHash, 16);
+  short.set(latestOp, 48);
+  writeU64be(short, code.schema, 48 + ID_BYTES);
+  const isWhole = wseq > 0 || systemWseq === 0;
+  if (code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded) return short;
+  const long = new Uint8Array(LONG_BYTES);
+  long.set(short);
+  const view = new DataView(long.buffer);
+  view.setUint32(SHORT_BYTES, code.systemLayout);
+  view.setUint32(SHORT_BYTES + 4, code.typeLayout);
+  return long;
+}
+
+/** Returns undefined if the row is not a valid cursor. */
+export function decodeCursor(row: Uint8Array): Cursor | undefined {
+  if (row.length !== SHORT_BYTES && row.length !== LONG_BYTES) return undefined;
+  const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
+  const layoutAt = (at: number) => (row.length === LONG_BYTES ? view.getUint32(at) : 1);
+  return {
+    wseq: readSeqBe(row),
+    systemWseq: readSeqBe(row, 8),
+    chainHash: row.slice(16, 48) as Hash,
+    latestOp: row.slice(48, 48 + ID_BYTES) as IntentionId,
+    code: {
+      schema: readSeqBe(row, 48 + ID_BYTES),
+      systemLayout: layoutAt(SHORT_BYTES),
+      typeLayout: layoutAt(SHORT_BYTES + 4),
+    },
+    ...(row.length === LONG_BYTES && { isGuarded: true }),
+  };
+}

@@ -1,0 +1,29 @@
+/** Decodes the ops of an intention. Returns undefined if they are invalid. */
+import type { Intention } from "@lattice/model";
+import { weaver } from "@lattice/proto";
+import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protobuf-ts/runtime";
+
+/** The defaults of protobuf-ts, which would create a decoder for each message. That takes longer than the rest. */
+const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const READING: BinaryReadOptions = {
+  readUnknownField: true,
+  readerFactory: (bytes) => new BinaryReader(bytes, DECODER),
+};
+
+export function decodeOps(intention: Intention): weaver.Ops | undefined {
+  return decodeMessage(weaver.Ops, intention.ops);
+}
+
+/** Undefined if the bytes are malformed. */
+export function decodeMessage<T extends object>(
+  type: IMessageType<T>,
+  bytes: Uint8Array,
+  unknownFields: "keep" | "drop" = "keep",
+): T | undefined {
+  const options = unknownFields === "keep" ? READING : { ...READING, readUnknownField: false };
+  try {
+    return type.internalBinaryRead(options.readerFactory(bytes), bytes.length, options);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,438 @@
+/**
+ * Computes the state of a store from its witness log (weaver.md §3 "Poison", §4, §8). Core.
+ *
+ * The log is the source of truth, and the state is only its *projection*: the result of applying each intention in turn.
+ * So the state needs no sync to disk, and can be thrown away and rebuilt. A cursor says how far it has come. The state
+ * has two parts:
+ *
+ *  system table   members, invites, children and versions, from system ops. Kept up to date in any case.
+ *  store type     the tables that `apply` writes. It pauses at an op that needs newer software.
+ *
+ * An op that is invalid or refused cannot be removed from the log, so it is recorded as *poison* and has no effect.
+ * If the log or the code changes under an existing state, `Corrections` brings it back to where it can go on.
+ *
+ * Invariants
+ *  1. The state is the fold of the log up to the cursor. The cursor includes the chain hash, so a state of
+ *     another log is detected and rebuilt.
+ *  2. The effects of an intention and the cursor are written in one transaction.
+ *  3. An op that is invalid or rejected changes only the poison table, and does so equally on every node.
+ *  4. Whether the schema of an op is agreed depends on the order of ids, never on the order of arrival. If
+ *     that changes for a projected op, the store type's part is rebuilt.
+ *  5. During a rebuild, system ops are still folded up to the end of the log. Old rows are removed before
+ *     anything is projected.
+ *  6. Each write counts with its author's role at that point of its chain. If that changes, the write is undone and applied
+ *     again, or the store type's part is rebuilt.
+ */
+import { say, equalBytes, LatticeError, type Hash, type IntentionId } from "@lattice/model";
+import type { Row, Storage, Table } from "@lattice/storage";
+import { allTables, type StateReader, type StoreType } from "@lattice/store";
+import {
+  isLevel,
+  LEVEL_BASE,
+  STORE_LEVEL,
+  hasSkippedOps,
+  SystemState,
+  withCuts,
+  type FoldContext,
+  type RoleSource,
+} from "@lattice/systemstore";
+import { AppliedStandings } from "./applied-standings.ts";
+import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
+import { Corrections, forgetApp } from "./corrections.ts";
+import type { Cursor } from "./cursor.ts";
+import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "../base/limits.ts";
+import { Lineage } from "../log/lineage.ts";
+import type { WitnessLog } from "../log/log.ts";
+import { ProjectionStep } from "./projection-step.ts";
+import type { Witnessed } from "../log/records.ts";
+import type { Replaced } from "../log/replace-in-log.ts";
+import { RowRemover } from "../base/row-remover.ts";
+import { StateLedger, type TableSum } from "./state-ledger.ts";
+import { StepBudget } from "../base/step-budget.ts";
+import {
+  appTable,
+  assertDeclared,
+  clearTable,
+  CUT_SUM,
+  indexTables,
+  META_TABLE,
+  POISON_TABLE,
+  seenTables,
+  stateTables,
+} from "../base/tables.ts";
+import { MissingType } from "./missing-type.ts";
+import { PoisonReason } from "./poison-reasons.ts";
+import { blockReason } from "../gate/block-error.ts";
+import type { BlockOf } from "../gate/block.ts";
+
+/** The changes made by one step of the projection. */
+export interface Projected {
+  /** The events that the store type's `apply` returned. */
+  readonly events: readonly unknown[];
+  readonly wseq: number;
+  /** The chain hash of the log at `wseq`. */
+  readonly chainHash: Hash;
+  /** See `Projection.cuts`. */
+  readonly cuts?: Uint8Array | undefined;
+  /** Whether members, names, children or other system data may have changed. */
+  readonly systemChanged: boolean;
+  /** Whether the store type's part has changed in ways that the events do not show, as when it is rebuilt. */
+  readonly restarted: boolean;
+}
+
+export interface ProjectionOptions {
+  readonly storage: Storage;
+  readonly log: WitnessLog;
+  readonly type: StoreType;
+  /** The members of the root, for a child store. A root store uses its own. */
+  readonly roles?: RoleSource | undefined;
+  /** Later records of the log are ignored. */
+  readonly lastWseq?: number;
+}
+
+export class Projection {
+  readonly #storage: AuditedStorage;
+  readonly #lastWseq: number;
+  readonly #oldRows: RowRemover;
+  readonly #log: WitnessLog;
+  readonly #type: StoreType;
+  readonly #context: FoldContext;
+  readonly #standings: AppliedStandings;
+  readonly #corrections: Corrections;
+  readonly system: SystemState;
+  readonly lineage: Lineage;
+  #ledger: StateLedger;
+  #missingSchema: number | undefined;
+  #refoldCount = 0;
+  #restartCount = 0;
+  /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
+  #sharedWseq = Infinity;
+
+  constructor(options: ProjectionOptions) {
+    this.#storage = new AuditedStorage(options.storage);
+    this.#lastWseq = options.lastWseq ?? Infinity;
+    this.#oldRows = new RowRemover([
+      POISON_TABLE,
+      ...seenTables(options.type),
+      ...allTables(options.type).map(appTable),
+    ]);
+    this.#log = options.log;
+    this.#type = options.type;
+    this.lineage = new Lineage(options.log);
+    this.#context = { roles: options.roles, ancestry: this.lineage };
+    this.system = new SystemState(this.#storage, () => this.#storage.table("system").version);
+    this.#standings = new AppliedStandings({
+      log: options.log,
+      lineage: this.lineage,
+      meta: { range: (range) => this.#storage.table(META_TABLE).range(range) },
+      current: (author) => {
+        const standing = (options.roles ?? this.system).standingOf?.(author);
+        return standing && options.roles ? withCuts(standing, (name) => this.system.cutOf(name)) : standing;
+      },
+    });
+    this.#ledger = this.#readLedger();
+    this.#corrections = new Corrections({
+      storage: this.#storage,
+      log: this.#log,
+      type: this.#type,
+      context: this.#context,
+      system: this.system,
+      standings: this.#standings,
+      ledger: () => this.#ledger,
+    });
+  }
+
+  get cursor(): Cursor {
+    return this.#ledger.cursor;
+  }
+
+  /** The schema or level of the next write, if this program is too old for it. The store type's part then waits. */
+  get missingSchema(): number | undefined {
+    return this.#missingSchema;
+  }
+
+  /** The source of this block for the gate. */
+  needsUpdate(): BlockOf<"needs-update"> | undefined {
+    const needed = this.#missingSchema;
+    // No update would help a node that lacks the type.
+    if (needed === undefined || this.#type instanceof MissingType) return undefined;
+    return isLevel(needed)
+      ? { kind: "needs-update", type: undefined, needed: needed - LEVEL_BASE, supported: STORE_LEVEL }
+      : { kind: "needs-update", type: this.#type.type, needed, supported: this.#type.schema };
+  }
+
+  /** How far a rebuild has come. */
+  progress(): BlockOf<"rebuilding"> {
+    return { kind: "rebuilding", projectedCount: this.cursor.wseq, intentionCount: this.#log.head.wseq };
+  }
+
+  /** `needsUpdate` in words; empty if the projection does not wait. */
+  get paused(): string {
+    return say(blockReason(this.needsUpdate()));
+  }
+
+  /** How often the members of the root have changed. That can change the state without a write. */
+  get refoldCount(): number {
+    return this.#refoldCount;
+  }
+
+  /** How often the store type's part has changed in a way that new operations do not explain. */
+  get restartCount(): number {
+    return this.#restartCount;
+  }
+
+  get #endWseq(): number {
+    return Math.min(this.#log.head.wseq, this.#lastWseq);
+  }
+
+  /** The store type's own tables. */
+  readonly app: StateReader = {
+    table: (name) => {
+      assertDeclared(this.#type, name);
+      return this.#storage.table(appTable(name));
+    },
+  };
+
+  /** Whether there is something to project now, or an index to rebuild. */
+  get isBehind(): boolean {
+    if (this.#ledger.indexes.isBehind || this.#standings.isReapplying || !this.#standings.isReviewed)
+      return true;
+    return this.#missingSchema === undefined ? this.cursor.wseq < this.#endWseq : this.isSystemBehind;
+  }
+
+  get isSystemBehind(): boolean {
+    return this.cursor.systemWseq < this.#endWseq;
+  }
+
+  /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
+  get isRebuilding(): boolean {
+    if (this.#ledger.indexes.isBehind || this.#standings.isReapplying) return true;
+    return this.#missingSchema === undefined && this.cursor.wseq < this.cursor.systemWseq;
+  }
+
+  /**
+   * Checks the existing rows. Removes the state if it belongs to another log. If other code wrote the store
+   * type's rows, starts to rebuild them; the system's part remains usable.
+   */
+  adopt(): void {
+    if (!this.belongsToLog() || !this.#foldSkippedOps()) return this.clear();
+    this.#corrections.adoptCode();
+  }
+
+  /** Folds the ops that release 0.1 has skipped. Returns false if it has kept one that this code cannot decode. */
+  #foldSkippedOps(): boolean {
+    try {
+      if (!this.system.hasLevelOps() && hasSkippedOps(this.#storage)) this.#refold({ fromGenesis: true });
+      return true;
+    } catch (error) {
+      if (LatticeError.from(error).code === "corrupt") return false;
+      throw error;
+    }
+  }
+
+  /**
+   * Must be called after a rollback, before `adopt`. If the state has writes that a long log has lost, takes them
+   * out of the system's part, and leaves the store type's part to a rebuild in the background.
+   */
+  rewind(): void {
+    if (this.belongsToLog()) return;
+    const systemWseq = Math.min(this.#sharedWseq, this.#endWseq, this.cursor.systemWseq);
+    this.#sharedWseq = systemWseq;
+    // A short log is projected again at once, so that it stays readable on a full disk.
+    if (systemWseq > PROJECT_COUNT_MAX) this.#corrections.rewindTo(systemWseq);
+  }
+
+  /** Whether the state is the fold of a part of this log. */
+  belongsToLog(): boolean {
+    const { wseq, systemWseq, chainHash } = this.cursor;
+    if (systemWseq === 0) return this.#ledger.isEmpty;
+    if (wseq > systemWseq || systemWseq > this.#log.head.wseq) return false;
+    return equalBytes(this.#log.chainHashAt(systemWseq), chainHash);
+  }
+
+  /** Like `advance`, but short enough for work in the background. */
+  step(): Projected {
+    return this.advance(STEP_BYTES / STEP_ROW_BYTES, new StepBudget());
+  }
+
+  /**
+   * Projects at most `limit` intentions after the cursor. System ops are folded further while the store
+   * type's part waits, because permissions must not depend on the version of this program.
+   */
+  advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
+    if (!this.isBehind) return this.#outcome(NOTHING);
+    if (limit > 0 && (this.#removeOldRows() || this.#ledger.fillIndexes())) return this.#outcome(NOTHING);
+    const head = this.#endWseq;
+    const sums = this.#ledger.pendingSums();
+    const done = this.#transaction((table) => {
+      const step = new ProjectionStep({
+        table,
+        sums,
+        log: this.#log,
+        type: this.#type,
+        context: this.#context,
+        standings: this.#standings,
+        system: this.system,
+        cursor: this.cursor,
+      });
+      step.missingSchema = this.#missingSchema;
+      if (!this.#standings.isReviewed) this.#standings.reviewAll(table(META_TABLE), step.wseq);
+      if (limit > 0) step.reapply();
+      step.until = Math.min(head, step.wseq + limit);
+      while (step.wseq < step.until && step.goesOn && !budget.isSpent)
+        step.project(this.#read(step.wseq + 1, budget));
+      const { wseq } = step;
+      const isApart = limit === 0 || step.missingSchema !== undefined || wseq < step.systemWseq;
+      step.systemWseq = Math.max(wseq, step.systemWseq);
+      step.until = isApart ? Math.min(head, step.systemWseq + PROJECT_COUNT_MAX) : step.systemWseq;
+      while (step.systemWseq < step.until && !step.restart && !budget.isSpent)
+        step.projectSystem(this.#read(step.systemWseq + 1, budget));
+      if (step.restart) forgetApp(sums, this.#type);
+      const { systemWseq, latestOp } = step;
+      const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
+      return { step, cursor: this.#ledger.write(table, sums, cursor) };
+    });
+    this.#ledger.keep(done.cursor, sums);
+    const { events, systemChanged, restart, hasReapplied, missingSchema } = done.step;
+    this.#missingSchema = restart ? undefined : missingSchema;
+    return this.#outcome({ events, systemChanged, restarted: restart || hasReapplied });
+  }
+
+  #transaction<T>(body: (table: (name: string) => Table) => T): T {
+    try {
+      return this.#storage.transaction(body);
+    } catch (error) {
+      this.#standings.reload();
+      throw error;
+    }
+  }
+
+  #read(wseq: number, budget: StepBudget): Witnessed {
+    const record = this.#log.at(wseq);
+    budget.spendOnRow(record.intention.body.length);
+    return record;
+  }
+
+  /** Removes some of the store type's rows before a rebuild. Returns false if there are none left. */
+  #removeOldRows(): boolean {
+    if (this.cursor.wseq > 0 || this.cursor.systemWseq === 0) return false;
+    return this.#storage.transaction((table) => this.#oldRows.step(table));
+  }
+
+  /** Empties the state. `advance` then projects the whole log. */
+  clear(): void {
+    this.#sharedWseq = 0;
+    this.#storage.transaction((table) => {
+      for (const name of stateTables(this.#type)) clearTable(table(name));
+    });
+    this.reload();
+  }
+
+  /** Must be called after the storage was changed by other code. */
+  reload(): void {
+    this.#restartCount += 1;
+    this.#storage.restartAudits();
+    this.#oldRows.reset();
+    this.lineage.reload();
+    this.#standings.reload();
+    this.#ledger = this.#readLedger();
+    this.#missingSchema = undefined;
+  }
+
+  /** To be called after intentions were replaced. Corrects the system's part and rebuilds the type's part. */
+  replace(replaced: readonly Replaced[]): Projected {
+    this.lineage.reload();
+    const systemChanged = this.#corrections.replace(replaced);
+    this.#missingSchema = undefined;
+    if (systemChanged) this.#sharedWseq = 0;
+    return this.#outcome({ events: [], systemChanged, restarted: true });
+  }
+
+  /** To be called on a child store after the members of its root changed. */
+  refoldSystem(): Projected {
+    this.#refoldCount += 1;
+    if (this.cursor.systemWseq === 0) return this.#outcome(NOTHING);
+    return this.#refold({ fromGenesis: false });
+  }
+
+  #refold(how: { fromGenesis: boolean }): Projected {
+    const restarted = this.#corrections.refold(how);
+    if (restarted) this.#missingSchema = undefined;
+    return this.#outcome({ events: [], systemChanged: true, restarted });
+  }
+
+  /** The sums of all tables that the digest covers. */
+  tableSums(): TableSum[] {
+    return this.#ledger.tableSums();
+  }
+
+  /** The sums of the indexes. They may differ between nodes, because some programs do not know the indexes. */
+  indexSums(): TableSum[] {
+    return this.#ledger.tableSums(indexTables(this.#type));
+  }
+
+  /** A hash of the digests of all tables (weaver.md §8). */
+  digest(): Hash {
+    return this.#ledger.digest().slice() as Hash;
+  }
+
+  /** Returns at most `limit` stored rows with keys greater than `after`. */
+  rows(table: string, after: Uint8Array | undefined, limit: number): Iterable<Row> {
+    return this.#storage.table(table).range({ ...(after && { gt: after }), limit });
+  }
+
+  /** Starts to sum the stored rows of a table. */
+  audit(table: string): RowAudit {
+    return this.#storage.audit(table);
+  }
+
+  poisonReason(id: IntentionId): string | undefined {
+    const row = this.#storage.table(POISON_TABLE).get(id);
+    return row === undefined ? undefined : new TextDecoder().decode(row);
+  }
+
+  /** Changes whenever the set of cut writes does. Undefined while it is empty. */
+  cuts(): Uint8Array | undefined {
+    return this.cutCount() === 0 ? undefined : this.#ledger.sumOf(CUT_SUM).sum();
+  }
+
+  /** The writes of the store type that are cut. */
+  *cutIds(): Iterable<IntentionId> {
+    for (const [id, reason] of this.#storage.table(POISON_TABLE).range())
+      if (new TextDecoder().decode(reason) === PoisonReason.cut) yield new Uint8Array(id) as IntentionId;
+  }
+
+  /** They are part of `poisonCount`. */
+  cutCount(): number {
+    return this.#ledger.sumOf(CUT_SUM).count;
+  }
+
+  poisonCount(): number {
+    return this.#ledger.sumOf(POISON_TABLE).count;
+  }
+
+  #outcome({
+    events,
+    systemChanged,
+    restarted,
+  }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
+    if (restarted) this.#restartCount += 1;
+    const { wseq } = this.cursor;
+    return {
+      events,
+      systemChanged,
+      restarted,
+      wseq,
+      chainHash: this.#log.chainHashAt(wseq),
+      cuts: this.cuts(),
+    };
+  }
+
+  #readLedger(): StateLedger {
+    const isGuarded = (): boolean =>
+      this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
+    return new StateLedger({ storage: this.#storage, log: this.#log, type: this.#type, isGuarded });
+  }
+}
+
+const NOTHING = { events: [], systemChanged: false, restarted: false };

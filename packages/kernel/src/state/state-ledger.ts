@@ -1,0 +1,124 @@
+/** The rows of `meta` that describe a state: its cursor, the sums of its tables, and whether its indexes are complete. Core. */
+import { SetSum, sha256Parts, utf8, versioned, ZERO_ID, type Hash } from "@lattice/model";
+import type { Storage, Table } from "@lattice/storage";
+import type { StoreType } from "@lattice/store";
+import { SYSTEM_LAYOUT } from "@lattice/systemstore";
+import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts";
+import { IndexKeeper } from "./index-keeper.ts";
+import type { WitnessLog } from "../log/log.ts";
+import { PendingSums, sumKey } from "./pending-sums.ts";
+import { CUT_SUM, digestedTables, indexTables, META_TABLE } from "../base/tables.ts";
+
+/** The digest of one table. */
+export interface TableSum {
+  readonly table: string;
+  readonly sum: SetSum;
+}
+
+export interface StateLedgerOptions {
+  readonly storage: Pick<Storage, "table" | "transaction">;
+  readonly log: WitnessLog;
+  readonly type: StoreType;
+  /** See `Cursor.isGuarded`. */
+  readonly isGuarded: () => boolean;
+}
+
+type Position = Pick<Cursor, "wseq" | "systemWseq" | "latestOp">;
+
+const CURSOR_KEY = utf8("cursor");
+const START: Position = { wseq: 0, systemWseq: 0, latestOp: ZERO_ID };
+
+/** Reads the rows once. After other code has changed them, a new ledger is needed. */
+export class StateLedger {
+  readonly #options: StateLedgerOptions;
+  readonly #sums = new Map<string, SetSum>();
+  #cursor: Cursor;
+  readonly indexes: IndexKeeper;
+  /** Every change of a sum comes with a new cursor. */
+  readonly digest: () => Hash = versioned(
+    () => this.#cursor,
+    () => sha256Parts(...this.tableSums().flatMap(({ table, sum }) => [utf8(`${table}\0`), sum.encode()])),
+  );
+
+  constructor(options: StateLedgerOptions) {
+    const { storage, type } = options;
+    this.#options = options;
+    const meta = storage.table(META_TABLE);
+    const stored = meta.get(CURSOR_KEY);
+    // A damaged cursor must not match any log.
+    const systemWseq = stored === undefined ? 0 : Number.MAX_SAFE_INTEGER;
+    this.#cursor = (stored && decodeCursor(stored)) ?? { ...this.#cursorAt(START), systemWseq };
+    this.indexes = new IndexKeeper(type, meta, stored);
+    for (const name of [...digestedTables(type), ...indexTables(type), CUT_SUM]) {
+      const row = meta.get(sumKey(name));
+      this.#sums.set(name, (row && SetSum.decode(row)) ?? new SetSum());
+    }
+  }
+
+  get cursor(): Cursor {
+    return this.#cursor;
+  }
+
+  get isEmpty(): boolean {
+    return this.#sums.values().every((sum) => sum.count === 0);
+  }
+
+  sumOf(name: string): SetSum {
+    return this.#sums.get(name)!;
+  }
+
+  tableSums(tables: readonly string[] = digestedTables(this.#options.type)): TableSum[] {
+    return tables.toSorted().map((table) => ({ table, sum: this.sumOf(table) }));
+  }
+
+  /** The sums for one transaction. */
+  pendingSums(): PendingSums {
+    return new PendingSums(this.#sums);
+  }
+
+  /** Stores the sums and a position. Pass the result to `keep` after the commit. */
+  write(table: (name: string) => Table, sums: PendingSums, at: Position): Cursor {
+    const cursor = this.#cursorAt(at);
+    const meta = table(META_TABLE);
+    const row = encodeCursor(cursor);
+    meta.put(CURSOR_KEY, row);
+    this.indexes.mark(meta, row);
+    sums.write(meta);
+    return cursor;
+  }
+
+  keep(cursor: Cursor, sums: PendingSums): void {
+    this.#cursor = cursor;
+    sums.keep();
+  }
+
+  /** Runs a step of the index rebuild. Returns false if the indexes are up to date. */
+  fillIndexes(): boolean {
+    if (!this.indexes.isBehind) return false;
+    const sums = this.pendingSums();
+    const filling = this.#options.storage.transaction((table) => {
+      const next = this.indexes.fill(table, sums, encodeCursor(this.#cursor));
+      sums.write(table(META_TABLE));
+      return next;
+    });
+    this.keep({ ...this.#cursor }, sums);
+    this.indexes.noteFilled(filling);
+    return true;
+  }
+
+  #cursorAt({ wseq, systemWseq, latestOp }: Position): Cursor {
+    const { log, type, isGuarded } = this.#options;
+    return {
+      wseq,
+      systemWseq,
+      chainHash: log.chainHashAt(systemWseq),
+      latestOp: wseq === 0 ? ZERO_ID : latestOp,
+      code: codeOf(type),
+      isGuarded: isGuarded(),
+    };
+  }
+}
+
+export function codeOf({ schema, layout = 1 }: StoreType): Code {
+  return { schema, typeLayout: layout, systemLayout: SYSTEM_LAYOUT };
+}

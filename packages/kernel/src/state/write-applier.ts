@@ -1,0 +1,139 @@
+/**
+ * Hands writes to the store type within one transaction, and records those that have no effect. Core.
+ *
+ * A store type may throw at any point of `apply`. Its changes for that write are then undone, and the write becomes poison,
+ * which happens alike on every node. A failure of the disk must not do that, because it hits only this node, so it ends the
+ * whole transaction. A write whose author's role changes later is undone and applied again, if the type has an `undo`.
+ */
+import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import type { Table } from "@lattice/storage";
+import { Refusal, type AppliedOp, type AuthorRole, type Seeing, type StoreType } from "@lattice/store";
+import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
+import { AppTx } from "./app-tx.ts";
+import { decodeOps } from "./decode-ops.ts";
+import { decodeOp } from "./payload.ts";
+import { DigestTable } from "./digest-table.ts";
+import type { WitnessLog } from "../log/log.ts";
+import type { PendingSums } from "./pending-sums.ts";
+import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
+import type { Witnessed } from "../log/records.ts";
+import { SeenIndex } from "./seen-index.ts";
+import { CUT_SUM, POISON_TABLE, SEEN_TABLE } from "../base/tables.ts";
+
+export interface WriteApplierOptions {
+  readonly table: (name: string) => Table;
+  readonly sums: PendingSums;
+  readonly type: StoreType;
+  readonly log: WitnessLog;
+}
+
+const DECODER = new TextDecoder();
+/** Reasons for poison that hold whatever role the author has. */
+const FINAL: ReadonlySet<string | undefined> = new Set([
+  PoisonReason.undecodable,
+  PoisonReason.schemaAboveAgreed,
+]);
+
+export class WriteApplier {
+  readonly #options: WriteApplierOptions;
+  #tx: AppTx | undefined;
+  readonly events: unknown[] = [];
+
+  constructor(options: WriteApplierOptions) {
+    this.#options = options;
+  }
+
+  /** Applies a write with its author's role at that point of its chain. Below the role of a writer, the write is cut. */
+  apply({ intention, wseq }: Witnessed, app: weaver.AppOp, role: Role): void {
+    const { type } = this.#options;
+    const isCut = !mayWrite(role);
+    const decoded = decodeOp(type, intention, app, isCut ? undefined : (roleName(role) as AuthorRole));
+    if (decoded === undefined) return this.poison(intention.id, PoisonReason.undecodable);
+    const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(wseq) } : decoded;
+    const tx = this.#begin();
+    try {
+      const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
+      // Not a spread: the maximum number of arguments differs between machines.
+      for (const event of events) this.events.push(event);
+    } catch (error) {
+      tx.undo();
+      if (isDamage(error)) throw error;
+      return this.poison(
+        op.id,
+        error instanceof Refusal ? refusedBecause(error.message) : PoisonReason.refused,
+      );
+    }
+    if (!isCut) return;
+    this.poison(op.id, PoisonReason.cut);
+    this.#options.sums.of(CUT_SUM).add(op.hash);
+  }
+
+  /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
+  applyAgain(record: Witnessed, role: Role, lastWseq: number): "same" | "changed" | "impossible" {
+    const { intention } = record;
+    const { type } = this.#options;
+    const ops = decodeOps(intention)?.op;
+    if (ops?.oneofKind !== "app" || isLevel(ops.app.schema) || FINAL.has(this.#reason(intention.id)))
+      return "same";
+    if (type.undo === undefined) return "impossible";
+    const op = this.#applied(intention.id, lastWseq);
+    try {
+      if (op !== undefined) type.undo(this.#begin(), op, (id) => this.#applied(id, lastWseq));
+    } catch (error) {
+      if (LatticeError.from(error).code !== "internal" && isDamage(error)) throw error;
+      // A rebuild gives the right state without the faulty `undo`.
+      return "impossible";
+    }
+    if (this.#reason(intention.id) === PoisonReason.cut)
+      this.#options.sums.of(CUT_SUM).remove(intention.hash);
+    this.#poison.delete(intention.id);
+    this.apply(record, ops.app, role);
+    return "changed";
+  }
+
+  poison(id: IntentionId, reason: string): void {
+    this.#poison.put(id, utf8(reason));
+  }
+
+  #seeingAt(wseq: number): Seeing {
+    const index = new SeenIndex(this.#options.table(SEEN_TABLE), this.#options.log);
+    index.advance(wseq);
+    return { hasSeen: (id) => id.length === ID_BYTES && index.hasSeen(wseq, id as IntentionId) };
+  }
+
+  /** Returns a write that `apply` or `applyCut` of the store type has accepted. */
+  #applied(id: IntentionId, lastWseq: number): AppliedOp<unknown> | undefined {
+    const { log, type } = this.#options;
+    const record = log.get(id);
+    const ops = record && record.wseq <= lastWseq ? decodeOps(record.intention)?.op : undefined;
+    if (ops?.oneofKind !== "app" || isLevel(ops.app.schema)) return undefined;
+    const reason = this.#reason(id);
+    const isCut = reason === PoisonReason.cut;
+    if (reason !== undefined && !(isCut && type.applyCut !== undefined)) return undefined;
+    const op = decodeOp(type, record!.intention, ops.app);
+    return op && { ...op, isCut };
+  }
+
+  #reason(id: IntentionId): string | undefined {
+    const row = this.#options.table(POISON_TABLE).get(id);
+    return row && DECODER.decode(row);
+  }
+
+  get #poison(): DigestTable {
+    const { table, sums } = this.#options;
+    return new DigestTable(table(POISON_TABLE), sums.of(POISON_TABLE));
+  }
+
+  #begin(): AppTx {
+    const { table, sums, type } = this.#options;
+    this.#tx ??= new AppTx(table, sums, type);
+    this.#tx.begin();
+    return this.#tx;
+  }
+}
+
+/** Whether the disk failed. Such errors must not count as a fault of the op, unlike a row that is too large. */
+function isDamage(error: unknown): boolean {
+  return error instanceof LatticeError && error.code !== "invalid-argument" && error.code !== "too-large";
+}

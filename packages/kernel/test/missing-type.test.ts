@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { kvstore, mapOf } from "@lattice/kvstore";
+import { expect, it, onTestFinished } from "vitest";
+import { admit, directoryPlace, openStore, openStoreAt, revoke, syncStores } from "../src/index.ts";
+import { MissingType } from "../src/internal.ts";
+import { signerNamed } from "./world.ts";
+
+const type = new MissingType(kvstore.type);
+const signer = signerNamed("keeper");
+
+function folder(): string {
+  const directory = mkdtempSync(join(tmpdir(), "lattice-missing-type-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+it("a store without its type forwards writes and follows the members, and has a state once the type is there", async () => {
+  await using ann = await openStore({ directory: folder(), type: kvstore });
+  await using ben = await openStore({ directory: folder(), type: kvstore, copyOf: ann });
+  const place = directoryPlace(folder());
+  const { intention, signature } = ann.log.at(1);
+  const genesis = { body: intention.body, signature };
+
+  // The second round opens the store without the type after it has had a state.
+  for (const round of ["first", "second"]) {
+    await mapOf(ann.methods).set("round", round);
+    await (round === "first" ? admit(ann, ben.author) : revoke(ann, ben.author));
+    await using keeper = await openStoreAt({ place, type, signer, genesis });
+    await syncStores(ann, keeper);
+    await syncStores(keeper, ben);
+    expect(await mapOf(ben.methods).get("round")).toBe(round);
+    expect(keeper.roster.can(ben.author, "write")).toBe(round === "first");
+    expect([keeper.state, keeper.gate.find("needs-update")]).toEqual([undefined, undefined]);
+    await expect(keeper.submit({})).rejects.toMatchObject({ code: "failed-precondition" });
+    expect(() => keeper.digest()).toThrow("cannot read it");
+    await keeper.close();
+
+    await using reader = await openStoreAt({ place, type: kvstore, signer });
+    expect(reader.state?.digest()).toEqual(ann.digest());
+    expect(await mapOf(reader.methods).get("round")).toBe(round);
+  }
+});
+
+it("a store cannot be created without its type", async () => {
+  await expect(openStoreAt({ place: directoryPlace(folder()), type, signer })).rejects.toThrow("is gone");
+});
