@@ -1,6 +1,6 @@
 /** Compares the content that a node should have with what is on its disk. */
-import type { Blobs } from "./blobs.ts";
-import { keyOf } from "./chunk-list.ts";
+import type { Blobs } from "./disk/blobs.ts";
+import { keyOf } from "./disk/chunk-list.ts";
 import type { Copies } from "./copies.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { Notes } from "./notes.ts";
@@ -34,7 +34,7 @@ export class Audit {
     this.#options = options;
   }
 
-  /** The files that were complete here and no longer are, as far as it shows without reading them. */
+  /** The files that were complete here and now lack chunks. It does not read the chunks, so it misses damage in them. */
   async lost(): Promise<Reference[]> {
     const { host, blobs, notes } = this.#options;
     const lost: Reference[] = [];
@@ -71,11 +71,11 @@ export class Audit {
   ): Promise<Pick<FilesCheck, "nowhere" | "unreachable">> {
     const { host, copies } = this.#options;
     const files = absent.map(({ file }) => file);
-    const rest = new Set(await copies.unconfirmed(files, { vouch: false, signal }));
-    const keepers = host.possibleHolders();
-    const isEverybodyOnline = keepers.length <= host.connected().length;
+    const rest = new Set(await copies.unconfirmed(files, { attest: false, signal }));
+    const storeHolders = host.possibleHolders();
+    const isEverybodyOnline = storeHolders.length <= host.connected().length;
     const answers = isEverybodyOnline
-      ? await Promise.all(keepers.map((peer) => copies.ask(peer, [...rest])))
+      ? await Promise.all(storeHolders.map((peer) => copies.ask(peer, [...rest])))
       : [];
     const isCertain = isEverybodyOnline && answers.every(({ lacked }) => lacked.length === rest.size);
     const unheld = absent.filter(({ file }) => rest.has(file) && host.references().has(keyOf(file)));

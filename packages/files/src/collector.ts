@@ -1,9 +1,12 @@
 /**
- * Frees the blobs that nothing refers to: mark and sweep, with a grace period.
+ * Frees the blobs that the state no longer refers to: mark and sweep, with a grace period.
+ *
+ * A sweep notes since when each blob has been unused, and a later one removes it once `GRACE_MS` have passed. Until then,
+ * a member that is behind can still fetch it, and a revocation can bring back the write that named it.
  *
  * Invariant: a blob is removed only if the references at that very moment do not lead to it, and the state is complete.
  */
-import type { Blobs } from "./blobs.ts";
+import type { Blobs } from "./disk/blobs.ts";
 import { GRACE_MS, SWEEP_MS, UPLOAD_MS } from "./limits.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
@@ -25,6 +28,7 @@ export class Collector {
 
   constructor(options: CollectorOptions) {
     this.#options = options;
+    // A sweep that fails leaves unused chunks for the next one.
     this.#timer = new Timer(options.host.clock, () => void this.sweep().catch(() => undefined));
     options.closing.addEventListener("abort", () => this.#timer.stop());
   }
@@ -42,7 +46,7 @@ export class Collector {
     this.noteArrival(name);
   }
 
-  /** Lets `sweep` free the chunks of an upload that has failed. */
+  /** Ends the protection of all uploads, so that `sweep` can free the chunks of one that has failed. */
   endUploads(): void {
     this.#uploadedMs = -Infinity;
   }
@@ -86,7 +90,7 @@ export class Collector {
     return sum;
   }
 
-  /** Returns the blobs whose time is up. */
+  /** Notes which blobs are unused, and returns those whose grace period has ended. */
   #mark(live: ReadonlySet<string>, graceMs: number): string[] {
     const { host, blobs, notes } = this.#options;
     const now = host.clock.now();

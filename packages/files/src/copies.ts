@@ -1,15 +1,16 @@
 /**
- * Knows which other members hold a file, from their own word.
+ * Finds out which other members hold a file, by asking them, and remembers the answers in the notes.
  *
- * Invariant: if the notes name a holder, some other member has the file, unless it has lost its disk. A holder lets go
- * only after another one has vouched for the file, and the one that vouches forgets all holders that it knew.
+ * Invariant: if the notes name a holder, some other member has the file, unless it has lost its disk. It may not be the
+ * named one, but a holder drops a file only after another member has attested it. That member then forgets all holders
+ * that it knew, so it never counts on the one that relies on it.
  */
 import { toHex, withTimeout, type FileRef, type PubKey } from "@lattice/model";
-import type { Blobs } from "./blobs.ts";
-import { keyOf } from "./chunk-list.ts";
+import type { Blobs } from "./disk/blobs.ts";
+import { keyOf } from "./disk/chunk-list.ts";
 import { STATUS_WINDOW_COUNT, SURVEY_MS } from "./limits.ts";
 import type { Notes } from "./notes.ts";
-import type { Peers } from "./peers.ts";
+import type { Peers } from "./wire/peers.ts";
 import type { StoreHost } from "./store-host.ts";
 import { unlessAborted } from "./timers.ts";
 
@@ -19,7 +20,7 @@ interface CopiesOptions {
   readonly notes: Notes;
   readonly peers: Peers;
   readonly closing: AbortSignal;
-  /** Whether this node is letting go of a file, by `keyOf`. */
+  /** Whether this node is dropping a file, by `keyOf`. */
   readonly isReleasing: (key: string) => boolean;
 }
 
@@ -29,13 +30,13 @@ export interface Answers {
   readonly held: FileRef[];
   readonly lacked: FileRef[];
   heldBytes: number;
-  /** It was asked to keep a file, and has no room for it. */
+  /** Whether it was asked to keep a file and has no room for it. */
   isFull: boolean;
 }
 
 export interface ConfirmOptions {
-  /** Whether this node will rely on the answer and let go. The member then reads the whole file first. */
-  readonly vouch: boolean;
+  /** Whether this node will rely on the answer and drop its copy. The member then reads the whole file first. */
+  readonly attest: boolean;
   readonly except?: PubKey | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -48,13 +49,13 @@ export class Copies {
     this.#options = options;
   }
 
-  /** See `StoreHost.keepers`. A caller that looks at many files passes the same list each time. */
-  keepers(): readonly PubKey[] {
-    return this.#options.host.keepers();
+  /** See `StoreHost.storeHolders`. A caller that looks at many files passes the same list each time. */
+  storeHolders(): readonly PubKey[] {
+    return this.#options.host.storeHolders();
   }
 
   /** The members that are known to hold all of a file. */
-  holdersOf(file: FileRef, members = this.keepers()): PubKey[] {
+  holdersOf(file: FileRef, members = this.storeHolders()): PubKey[] {
     const holders = this.#options.notes.holders.get(keyOf(file));
     if (holders === undefined) return [];
     if (!this.#byHex.has(members)) this.#byHex.set(members, new Map(members.map((key) => [toHex(key), key])));
@@ -74,17 +75,17 @@ export class Copies {
     return files;
   }
 
-  /** Those of `here` that no other member is known to hold. */
+  /** The files that are complete here, and that no other member is known to hold. */
   async onlyHere(): Promise<FileRef[]> {
     const files = await this.here();
-    const members = files.length === 0 ? [] : this.#options.host.keepers();
+    const members = files.length === 0 ? [] : this.#options.host.storeHolders();
     return files.filter((file) => this.holdersOf(file, members).length === 0);
   }
 
   /** Returns the files for which no member says now that it holds them. One that held a file earlier may have lost it. */
   async unconfirmed(
     files: readonly FileRef[],
-    { vouch, except, signal }: ConfirmOptions,
+    { attest, except, signal }: ConfirmOptions,
   ): Promise<FileRef[]> {
     const { peers, closing } = this.#options;
     const over = signal === undefined ? closing : AbortSignal.any([signal, closing]);
@@ -97,7 +98,7 @@ export class Copies {
     let rest = [...files];
     for (const { peer } of ranked) {
       if (rest.length === 0) break;
-      const held = new Set((await unlessAborted(this.ask(peer, rest, { vouch }), over)).held);
+      const held = new Set((await unlessAborted(this.ask(peer, rest, { attest }), over)).held);
       rest = rest.filter((file) => !held.has(file));
     }
     return rest;
@@ -108,9 +109,11 @@ export class Copies {
     const { host, notes, closing } = this.#options;
     if (files.length === 0 || closing.aborted) return;
     const asking = Promise.allSettled(members.map((peer) => this.ask(peer, files)));
+    // The survey counts the answers that came in time.
     await withTimeout({ clock: host.clock, timeoutMs: SURVEY_MS, signal: closing }, (over) =>
       unlessAborted(asking, over),
     ).catch(() => undefined);
+    // The notes stay in memory, and the next save writes them.
     await notes.save().catch(() => undefined);
   }
 
@@ -126,12 +129,16 @@ export class Copies {
   }
 
   /** If the member stops answering, the remaining files are in neither list. */
-  async ask(peer: PubKey, files: readonly FileRef[], { keep = false, vouch = false } = {}): Promise<Answers> {
+  async ask(
+    peer: PubKey,
+    files: readonly FileRef[],
+    { keep = false, attest = false } = {},
+  ): Promise<Answers> {
     const { blobs, notes, peers, isReleasing } = this.#options;
     const answers: Answers = { held: [], lacked: [], heldBytes: 0, isFull: false };
     const askOne = async (file: FileRef): Promise<boolean> => {
       const holds = (await blobs.isComplete(file)) && !isReleasing(keyOf(file));
-      const answer = await peers.link(peer)?.status({ file, holds, keep, vouch });
+      const answer = await peers.client(peer)?.status({ file, holds, keep, attest });
       if (answer === undefined) return false;
       const isHeld = answer.bytes === Number(file.size);
       (isHeld ? answers.held : answers.lacked).push(file);

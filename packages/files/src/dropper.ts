@@ -1,11 +1,15 @@
 /**
- * Lets go of content that other members hold.
+ * Frees the content of files that other members hold, without ever removing the last copy.
  *
- * Invariant: a node stops counting as a holder before it asks. So two nodes that let go at once never rely on each other.
+ * Each file is dropped only after a connected member has *attested* it: it has read its whole copy and found it
+ * intact.
+ *
+ * Invariant: a node stops saying that it holds a file before it asks. So two nodes that drop a file at once never rely on
+ * each other.
  */
 import type { FileRef } from "@lattice/model";
-import type { Blobs } from "./blobs.ts";
-import { keyOf } from "./chunk-list.ts";
+import type { Blobs } from "./disk/blobs.ts";
+import { keyOf } from "./disk/chunk-list.ts";
 import type { Copies } from "./copies.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
@@ -23,7 +27,7 @@ interface DropperOptions {
 export interface Dropped {
   readonly count: number;
   readonly freedBytes: number;
-  /** They stay, because no connected member vouches for them. */
+  /** The files that were not dropped, because no connected member attests them. */
   readonly kept: readonly Reference[];
 }
 
@@ -40,7 +44,10 @@ export class Dropper {
     return this.#running.values().some((keys) => keys.has(key));
   }
 
-  /** The files of which this node may have the last chunks. A download that has never ended is not among them. */
+  /**
+   * The files whose last copy may be here: complete ones, and the remains of ones that were complete. An unfinished
+   * download is not among them.
+   */
   async entrusted(): Promise<Reference[]> {
     const { host, blobs, notes } = this.#options;
     const found: Reference[] = [];
@@ -60,7 +67,7 @@ export class Dropper {
     const entrusted: Reference[] = [];
     try {
       entrusted.push(...(await this.entrusted()).filter(({ file }) => keys.has(keyOf(file))));
-      const unconfirmed = new Set(await copies.unconfirmed(filesOf(entrusted), { vouch: true, signal }));
+      const unconfirmed = new Set(await copies.unconfirmed(filesOf(entrusted), { attest: true, signal }));
       const kept = entrusted.filter(({ file }) => unconfirmed.has(file));
       const gone = keys.difference(new Set(kept.map(({ file }) => keyOf(file))));
       for (const key of gone) {

@@ -1,9 +1,17 @@
 /** Reads files from this node's disk, and gets what is missing from members. What has arrived stays, so a new attempt resumes. */
-import { CHUNK_BYTES, LatticeError, withTimeout, type FileRef, type PubKey } from "@lattice/model";
-import type { Blobs } from "./blobs.ts";
-import { decodeList, invalidFile, listOf, type BlobRef } from "./chunk-list.ts";
+import {
+  advice,
+  CHUNK_BYTES,
+  LatticeError,
+  reason,
+  withTimeout,
+  type FileRef,
+  type PubKey,
+} from "@lattice/model";
+import type { Blobs } from "./disk/blobs.ts";
+import { decodeList, invalidFile, listOf, type BlobRef } from "./disk/chunk-list.ts";
 import { CONNECT_MS, WINDOW_COUNT } from "./limits.ts";
-import type { Peers } from "./peers.ts";
+import type { Peers } from "./wire/peers.ts";
 import type { StoreHost } from "./store-host.ts";
 import { unlessAborted } from "./timers.ts";
 
@@ -34,7 +42,7 @@ interface FetcherOptions {
 
 interface Obtained {
   readonly bytes: Uint8Array;
-  /** Undefined if it was here. */
+  /** The member that sent the blob; undefined if it was on this node's disk. */
   readonly source?: PubKey;
 }
 
@@ -69,7 +77,7 @@ export class Fetcher {
   /** Resolves when the whole file is here and durable. */
   async fetch(file: FileRef, options: FetchOptions): Promise<void> {
     const { blobs } = this.#options;
-    // Other stores fill the same disk, so one look is not enough.
+    // Other stores fill the same disk meanwhile, so this is checked again after each chunk.
     const assertRoom = async (): Promise<void> => {
       if (options.keepsReserve !== true || (await blobs.isComplete(file))) return;
       if (!(await blobs.hasRoomFor(file))) throw noRoom();
@@ -80,13 +88,13 @@ export class Fetcher {
     await blobs.flush();
   }
 
-  /** Like `fetch`, but returns false if the file cannot be had now, or there is no room for it. */
+  /** Like `fetch`, but returns false if the file is unavailable now, or there is no room for it. */
   async tryFetch(file: FileRef, options: FetchOptions): Promise<boolean> {
     try {
       await this.fetch(file, options);
       return true;
     } catch (error) {
-      if (isLost(error) || LatticeError.from(error).code === "disk-full") return false;
+      if (isUnavailable(error) || LatticeError.from(error).code === "disk-full") return false;
       throw error;
     }
   }
@@ -170,13 +178,12 @@ export class Fetcher {
   }
 }
 
-/** Whether an error of a fetch means that the file cannot be had now. */
-export function isLost(error: unknown): boolean {
+/** Whether an error of a fetch means only that the file is unavailable now. */
+export function isUnavailable(error: unknown): boolean {
   return ["unavailable", "corrupt"].includes(LatticeError.from(error).code);
 }
 
 function noRoom(): LatticeError {
-  const text =
-    'the disk is almost full, so this node fetches no files in the background: free some space, for example with "store files --drop"';
+  const text = reason`the disk is almost full, so this node fetches no files in the background: free some space, for example ${advice("drop-files", "by dropping files")}`;
   return new LatticeError("disk-full", text);
 }

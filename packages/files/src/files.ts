@@ -10,21 +10,21 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
-import type { BlobStorage } from "./blob-storage.ts";
-import { storeClosed } from "./blobs.ts";
-import { isLost } from "./fetcher.ts";
+import type { BlobStorage } from "./disk/blob-storage.ts";
+import { storeClosed } from "./disk/blobs.ts";
+import { isUnavailable } from "./fetcher.ts";
 import { holdFile } from "./hold-file.ts";
 import { SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
-import { FILES_PROTOCOL } from "./protocol.ts";
+import { FILES_PROTOCOL } from "./wire/protocol.ts";
 import { referencesOf } from "./references.ts";
-import { serveChannel, type Served } from "./serve-channel.ts";
+import { serveChannel, type Served } from "./wire/serve-channel.ts";
 import { StoreFiles } from "./store-files.ts";
 import type { FetchMode, StoreHost } from "./store-host.ts";
 
 /** The parts of a node that its files use. */
 export interface FilesHost {
   readonly clock: Clock;
-  readonly transport: Transport;
+  readonly transport: Pick<Transport, "handle">;
   readonly catalog: {
     entryOf(
       store: Store,
@@ -35,6 +35,7 @@ export interface FilesHost {
     isAbsent(store: Store, member: PubKey): boolean;
     isCertainlyAbsent(store: Store, member: PubKey): boolean;
   };
+  readonly holderChanges?: { note(store: Store, what: "files"): void };
   readonly fetchModes: {
     of(store: Store): FetchMode;
     set(store: Store, mode: FetchMode, how: { keepsBelow: boolean }): Promise<void>;
@@ -55,7 +56,10 @@ export interface FilesHost {
   };
 }
 
-export class Files {
+/** What a node needs of its files. A page offers the same, but loads the code on demand. */
+export type Files = Pick<NodeFiles, keyof NodeFiles>;
+
+export class NodeFiles {
   readonly #host: FilesHost;
   readonly #storageOf: (id: StoreId) => BlobStorage;
   /** Undefined if opening has failed. */
@@ -84,7 +88,7 @@ export class Files {
   /** To be called when a store has opened. */
   add(store: Store): void {
     if (store.type.files === undefined) return;
-    store.useFileHolder((file, signal) => this.hold(store, file, signal));
+    store.state?.useFileHolder((file, signal) => this.hold(store, file, signal));
     void this.#open(store);
   }
 
@@ -92,7 +96,7 @@ export class Files {
   async hold(store: Store, file: FileRef, signal: AbortSignal | undefined): Promise<boolean> {
     return await holdFile(await this.of(store), file, signal).then(
       () => true,
-      (error: unknown) => (isLost(error) ? false : Promise.reject(error)),
+      (error: unknown) => (isUnavailable(error) ? false : Promise.reject(error)),
     );
   }
 
@@ -101,11 +105,13 @@ export class Files {
     this.#stores
       .get(store)
       ?.then((files) => files.wake(member))
+      // If opening fails, the next use of a file tries again and reports the error.
       .catch(ignore);
   }
 
   /** See `StoreFiles.forgetHolder`. */
   forgetHolder(store: Store, member: PubKey): void {
+    // See `wake` for a failure to open.
     this.#stores.get(store)?.then((files) => files.forgetHolder(member), ignore);
   }
 
@@ -120,6 +126,7 @@ export class Files {
   async drop(store: Store): Promise<void> {
     const opening = this.#stores.get(store);
     this.#stores.delete(store);
+    // If opening has failed, there is nothing to close.
     await opening?.then((files) => files.close(), ignore);
   }
 
@@ -146,15 +153,16 @@ export class Files {
       isSettled: () => {
         const row = catalog.entryOf(store)?.row;
         const isWhole = row?.isRecovering === false && row.isReturning !== true;
-        return isWhole && store.isOpen && !store.isRebuilding && store.replica.projection.paused === "";
+        return isWhole && store.isOpen && store.state?.isComplete === true;
       },
       isWithdrawn: () => receipts.isWithdrawn(store),
       fetchMode: () => fetchModes.of(store),
       fetchAlways: () => fetchModes.set(store, "always", { keepsBelow: true }),
       members: () => membership.peersOf(store),
-      keepers: () => membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer)),
+      storeHolders: () => membership.peersOf(store).filter((peer) => !receipts.isAbsent(store, peer)),
       possibleHolders: () =>
         membership.peersOf(store).filter((peer) => !receipts.isCertainlyAbsent(store, peer)),
+      onHolders: () => this.#host.holderChanges?.note(store, "files"),
       connected: () => connector.sessions(store).map(({ peer }) => peer),
       mayRead: (peer) => membership.mayRead(store, peer),
       connect: (signal) => {
@@ -187,7 +195,8 @@ export class Files {
 function follow(store: Store, files: StoreFiles): void {
   const note = (): void => files.noteWrite();
   store.listen({ witnessed: note, systemChanged: note, takenBack: note, projectionPaused: note });
-  if (store.isRebuilding) store.rebuilt().then(note, ignore);
+  // The store reports a rebuild that fails.
+  if (store.gate.find("rebuilding")) store.state?.rebuilt().then(note, ignore);
 }
 
 function ignore(): void {}

@@ -1,6 +1,6 @@
 export type { FilesCheck } from "./audit.ts";
-export type { BlobStorage } from "./blob-storage.ts";
-export { isLost } from "./fetcher.ts";
-export { Files, type FilesHost } from "./files.ts";
+export type { BlobStorage } from "./disk/blob-storage.ts";
+export { isUnavailable } from "./fetcher.ts";
+export { NodeFiles, type Files, type FilesHost } from "./files.ts";
 export type { FilesStatus, FileStatus, StoreFiles } from "./store-files.ts";
 export type { FetchMode, Reference } from "./store-host.ts";

@@ -1,6 +1,6 @@
 /** Limits of files. Those of the format are in model. */
 
-/** Blobs travel in frames of this size, so that a slow peer can be told from a stalled one. */
+/** Blobs travel in frames of this size, so that a slow peer can be distinguished from a stalled one. */
 export const PIECE_BYTES = 128 << 10;
 /** Chunks that one reader requests ahead. */
 export const WINDOW_COUNT = 8;
@@ -12,7 +12,7 @@ export const SERVED_PER_PEER_COUNT_MAX = 64;
 /** A peer that owes an answer and makes no progress for this long is skipped. */
 export const STALL_MS = 15_000;
 /** How long a peer that stalled or sent wrong bytes is not asked. */
-export const SHUN_MS = 60_000;
+export const BAN_MS = 60_000;
 /** A channel without requests is closed after this time, and by the serving side after `SERVE_IDLE_MS`. */
 export const IDLE_MS = 5_000;
 export const SERVE_IDLE_MS = 60_000;
@@ -27,7 +27,10 @@ export const POLL_MS = 200;
 export const RESERVE_SHARE = 1 / 5;
 export const RESERVE_BYTES_MAX = 1 << 30;
 
-/** Delay between a write and the look at the files that the state refers to, so that writes share it. */
+/**
+ * Delay between a write and the next listing of the files that the state refers to, so that many writes share one
+ * listing.
+ */
 export const SETTLE_MS = 250;
 /** Pauses between attempts to fetch files in the background. */
 export const RETRY_MS_MIN = 2_000;

@@ -1,7 +1,7 @@
 /** Asks the type of a store which files its state refers to, once for each state. */
-import type { Store } from "@lattice/kernel";
+import type { Store, State } from "@lattice/kernel";
 import { equalBytes, isFileRef, type FileRef } from "@lattice/model";
-import { keyOf } from "./chunk-list.ts";
+import { keyOf } from "./disk/chunk-list.ts";
 import type { Reference } from "./store-host.ts";
 
 type References = ReadonlyMap<string, Reference>;
@@ -13,19 +13,20 @@ export function referencesOf(store: Store): () => References {
   let last = NONE;
   let lastDigest: Uint8Array = new Uint8Array();
   return () => {
-    if (!store.isOpen || store.isRebuilding) return NONE;
-    const digest = store.digest();
+    const { state, gate, type } = store;
+    if (state === undefined || !store.isOpen || gate.find("rebuilding")) return NONE;
+    const digest = state.digest();
     if (equalBytes(digest, lastDigest)) return last;
-    const found = read(store);
+    const found = read(type, state);
     if (!isSame(found, last)) last = found;
     lastDigest = digest;
     return last;
   };
 }
 
-function read({ type, replica }: Store): References {
+function read(type: Store["type"], state: State): References {
   const found = new Map<string, { file: FileRef; names: Uint8Array[] }>();
-  for (const { size, hash, name } of type.files?.inState(replica.projection.app) ?? []) {
+  for (const { size, hash, name } of type.files?.inState(state.tables) ?? []) {
     const file = { size, hash: new Uint8Array(hash) };
     if (!isFileRef(file)) continue;
     if (!found.has(keyOf(file))) found.set(keyOf(file), { file, names: [] });

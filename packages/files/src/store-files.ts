@@ -1,29 +1,47 @@
-/** The files of one store on this node. Driver. */
+/**
+ * The files of one store on this node (docs/files.md). Driver.
+ *
+ * The log holds only a file's size and hash. The content is stored beside it, as chunks and a list of their hashes, and
+ * is not synced with the log. So a member can have the whole store and only some of its files.
+ *
+ *   Fetcher      reads a file, and gets missing chunks from members
+ *   Prefetcher   fetches in the background the files that this node should have
+ *   Copies       asks members which files they hold
+ *   Replicator   asks members to fetch a file, so that it has enough copies
+ *   Dropper      frees a file that the state refers to, once another member attests it
+ *   Collector    frees the chunks that the state no longer refers to
+ *   Audit        checks the chunks on disk
+ *   Responder    answers the requests of other members
+ */
 import {
+  advice,
   CHUNK_BYTES,
   FILE_BYTES_MAX,
   isFileRef,
   LatticeError,
+  reason,
   sha256,
   toHex,
   type FileRef,
   type Hash,
   type PubKey,
+  type Reason,
 } from "@lattice/model";
-import type { BlobStorage } from "./blob-storage.ts";
+import type { BlobStorage } from "./disk/blob-storage.ts";
 import { Audit } from "./audit.ts";
-import { Blobs, storeClosed } from "./blobs.ts";
-import { chunkCountOf, decodeList, encodeList, keyOf } from "./chunk-list.ts";
+import { Blobs, storeClosed } from "./disk/blobs.ts";
+import { chunkCountOf, decodeList, encodeList, keyOf } from "./disk/chunk-list.ts";
 import { Collector } from "./collector.ts";
 import { Copies } from "./copies.ts";
 import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
-import { Keeper } from "./keeper.ts";
+import { Prefetcher } from "./prefetcher.ts";
 import { SETTLE_MS } from "./limits.ts";
+import { hasFetchAlways } from "./compat/old-notes.ts";
 import { Notes } from "./notes.ts";
-import { Peers } from "./peers.ts";
-import { Responder } from "./responder.ts";
-import { Spreader } from "./spreader.ts";
+import { Peers } from "./wire/peers.ts";
+import { Responder } from "./wire/responder.ts";
+import { Replicator } from "./replicator.ts";
 import type { FetchMode, Reference, StoreHost } from "./store-host.ts";
 import { Timer } from "./timers.ts";
 
@@ -40,15 +58,15 @@ export interface FilesStatus {
   /** All content of this store on this node, and the part of it that nothing refers to. */
   readonly storedBytes: number;
   readonly unusedBytes: number;
-  /** See `Keeper.problem`. */
-  readonly problem: string;
+  /** See `Prefetcher.problem`. */
+  readonly problem: Reason | undefined;
 }
 
 /** Use `StoreFiles.open` to get one. */
 export class StoreFiles {
   readonly fetcher: Fetcher;
   readonly copies: Copies;
-  readonly spreader: Spreader;
+  readonly replicator: Replicator;
   readonly audit: Audit;
   readonly responder: Responder;
   readonly #dropper: Dropper;
@@ -56,7 +74,7 @@ export class StoreFiles {
   readonly #blobs: Blobs;
   readonly #notes: Notes;
   readonly #peers: Peers;
-  readonly #keeper: Keeper;
+  readonly #prefetcher: Prefetcher;
   readonly #collector: Collector;
   readonly #settling: Timer;
   readonly #closing = new AbortController();
@@ -66,7 +84,7 @@ export class StoreFiles {
   private constructor(host: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
     this.#host = host;
     this.#notes = notes;
-    this.#blobs = new Blobs(storage, sizes, () => this.#keeper.retry());
+    this.#blobs = new Blobs(storage, sizes, () => this.#prefetcher.retry());
     this.#peers = new Peers(host);
     const parts = {
       host,
@@ -87,25 +105,27 @@ export class StoreFiles {
         void copies.survey([file], [...sources]);
       },
     }));
-    const keeper = (this.#keeper = new Keeper({ ...parts, fetcher }));
-    this.spreader = new Spreader({ ...parts, copies });
+    const prefetcher = (this.#prefetcher = new Prefetcher({ ...parts, fetcher }));
+    this.replicator = new Replicator({ ...parts, copies });
     this.audit = new Audit({ ...parts, copies, fetcher });
-    this.responder = new Responder({ ...parts, keeper, onNoted: () => this.noteWrite() });
+    this.responder = new Responder({ ...parts, prefetcher, onNoted: () => this.noteWrite() });
     this.#dropper = new Dropper({
       ...parts,
       copies,
-      onDropped: (key) => keeper.forget(key),
+      onDropped: (key) => prefetcher.forget(key),
       free: (names) => this.#collector.free(names),
     });
+    // If this fails, chunks stay and notes are saved after a later write.
     this.#settling = new Timer(host.clock, () => void this.#settle().catch(() => undefined));
     this.noteWrite();
   }
 
   static async open(host: StoreHost, storage: BlobStorage): Promise<StoreFiles> {
     const sizes = await storage.open();
-    const notes = new Notes(storage, await storage.readNotes());
-    if (notes.fetchesAlways) await host.fetchAlways();
-    notes.fetchesAlways = false;
+    const text = await storage.readNotes();
+    const isOutdated = hasFetchAlways(text);
+    if (isOutdated) await host.fetchAlways();
+    const notes = new Notes(storage, text, { isOutdated, onHolders: host.onHolders });
     return new StoreFiles(host, storage, sizes, notes);
   }
 
@@ -166,7 +186,7 @@ export class StoreFiles {
   }
 
   async status(): Promise<FilesStatus> {
-    const members = this.#host.keepers();
+    const members = this.#host.storeHolders();
     const files: FileStatus[] = [];
     for (const reference of this.#host.references().values()) {
       const held = await this.#blobs.heldBytes(reference.file);
@@ -180,10 +200,16 @@ export class StoreFiles {
     }
     const unusedBytes = await this.#collector.unusedBytes();
     const storedBytes = [...this.#blobs.sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    return { fetch: this.#host.fetchMode(), files, storedBytes, unusedBytes, problem: this.#keeper.problem };
+    return {
+      fetch: this.#host.fetchMode(),
+      files,
+      storedBytes,
+      unusedBytes,
+      problem: this.#prefetcher.problem,
+    };
   }
 
-  /** Whether there is content, but the state is incomplete, so that it is unknown which files that is. */
+  /** Whether there is content, but the state is incomplete, so that it is unknown which files the content belongs to. */
   get isUncounted(): boolean {
     return this.#blobs.sizes.size > 0 && !this.#host.isSettled();
   }
@@ -193,25 +219,25 @@ export class StoreFiles {
     return this.#dropper.entrusted();
   }
 
-  /** The files that would be lost with this copy, because no member vouches for them now. */
-  async unvouched(signal?: AbortSignal): Promise<Reference[]> {
+  /** The files that would be lost with this copy, because no member attests them now. */
+  async unattested(signal?: AbortSignal): Promise<Reference[]> {
     const entrusted = await this.#dropper.entrusted();
     const files = entrusted.map(({ file }) => file);
-    const unconfirmed = new Set(await this.copies.unconfirmed(files, { vouch: true, signal }));
+    const unconfirmed = new Set(await this.copies.unconfirmed(files, { attest: true, signal }));
     return entrusted.filter(({ file }) => unconfirmed.has(file));
   }
 
-  /** Frees the chosen files if other members vouch for them. A later read fetches them again. */
+  /** Frees the chosen files if other members attest them. A later read fetches them again. */
   async drop(isChosen: (reference: Reference) => boolean, signal: AbortSignal): Promise<Dropped> {
     if (this.#host.fetchMode() === "always") {
-      const text = 'this node would fetch the files again at once: add "--fetch on-demand"';
+      const text = reason`this node would fetch the files again at once: ${advice("fetch-on-demand", "fetch on demand instead")}`;
       throw new LatticeError("failed-precondition", text);
     }
     this.#assertSettled();
-    // It ends the protection of uploads that a write has named.
+    // The chunks of a recent upload are protected from removal. A sweep ends that protection once a write has named them.
     await this.#collector.sweep();
     const dropped = await this.#dropper.drop(isChosen, signal);
-    this.#keeper.retry();
+    this.#prefetcher.retry();
     return dropped;
   }
 
@@ -219,7 +245,7 @@ export class StoreFiles {
   async free(): Promise<number> {
     this.#assertSettled();
     const freedBytes = await this.#collector.sweep(0);
-    this.#keeper.retry();
+    this.#prefetcher.retry();
     return freedBytes;
   }
 
@@ -233,7 +259,7 @@ export class StoreFiles {
 
   /** To be called when the fetch mode has changed, or with a member that has connected. */
   wake(member?: PubKey): void {
-    this.#keeper.retry();
+    this.#prefetcher.retry();
     if (member !== undefined) void this.copies.recheck(member);
   }
 
@@ -247,7 +273,7 @@ export class StoreFiles {
     this.#closing.abort(storeClosed());
     this.#settling.stop();
     this.#peers.close();
-    // A program may end right after its upload. After an error, the next start notes it.
+    // The notes must list an upload even if the program ends right after it. If this fails, the next start lists it.
     if (this.#hasUploaded) await this.#noteHeld().catch(() => undefined);
     await this.#blobs.close();
     await this.#notes.close();
@@ -257,7 +283,10 @@ export class StoreFiles {
     if (this.#host.isSettled()) return;
     const text =
       "this node does not have the whole state of the store, so it cannot tell which files are unused";
-    throw new LatticeError("failed-precondition", `${text}: see "store status"`);
+    throw new LatticeError(
+      "failed-precondition",
+      reason`${text}: see ${advice("show-status", "the status of the store")}`,
+    );
   }
 
   async #noteHeld(): Promise<void> {
@@ -270,7 +299,7 @@ export class StoreFiles {
     const references = this.#host.references();
     if (references === this.#settled) return await this.#notes.save();
     this.#settled = references;
-    this.#keeper.wake();
+    this.#prefetcher.wake();
     await this.#noteHeld();
     await this.#collector.sweep();
   }

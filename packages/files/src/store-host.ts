@@ -26,9 +26,11 @@ export interface StoreHost {
   /** All other members. */
   members(): readonly PubKey[];
   /** The members, except those that are known not to have the store. */
-  keepers(): readonly PubKey[];
+  storeHolders(): readonly PubKey[];
   /** The members, except those that certainly have no content of the store. */
   possibleHolders(): readonly PubKey[];
+  /** Called when a holder of a file was added or removed. */
+  readonly onHolders?: () => void;
   connected(): readonly PubKey[];
   mayRead(peer: PubKey): boolean;
   /** Tries once to connect to the other members. */

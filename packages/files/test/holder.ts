@@ -3,13 +3,13 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
-import { MemoryNetwork, type Transport } from "@lattice/net";
-import { FakeClock } from "@lattice/testkit";
+import { type Transport } from "@lattice/net";
+import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { onTestFinished } from "vitest";
-import { keyOf } from "../src/chunk-list.ts";
-import { DirectoryStorage } from "../src/directory-storage.ts";
-import { FILES_PROTOCOL, type FileRequest } from "../src/protocol.ts";
-import { serveChannel, type Served } from "../src/serve-channel.ts";
+import { keyOf } from "../src/disk/chunk-list.ts";
+import { DirectoryStorage } from "../src/disk/directory-storage.ts";
+import { FILES_PROTOCOL, type FileRequest } from "../src/wire/protocol.ts";
+import { serveChannel, type Served } from "../src/wire/serve-channel.ts";
 import { StoreFiles } from "../src/store-files.ts";
 import type { FetchMode, Reference, StoreHost } from "../src/store-host.ts";
 
@@ -117,7 +117,7 @@ export class Holder {
       isWithdrawn: () => this.isWithdrawn,
       fetchMode: () => this.fetchMode,
       fetchAlways: async () => void (this.fetchMode = "always"),
-      keepers: members,
+      storeHolders: members,
       possibleHolders: members,
       members,
       connected: members,

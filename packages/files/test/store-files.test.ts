@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHUNK_BYTES, FILE_BYTES_MAX, sha256, toHex, utf8 } from "@lattice/model";
+import { CHUNK_BYTES, FILE_BYTES_MAX, say, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import {
   GRACE_MS,
@@ -13,8 +13,8 @@ import {
   SWEEP_MS,
   UPLOAD_MS,
 } from "../src/limits.ts";
-import { DirectoryStorage } from "../src/directory-storage.ts";
-import { Answer, blobFrames, decodeRequest, encodeRequest, heldFrame } from "../src/protocol.ts";
+import { DirectoryStorage } from "../src/disk/directory-storage.ts";
+import { Answer, blobFrames, decodeRequest, encodeRequest, heldFrame } from "../src/wire/protocol.ts";
 import { nameOf, NEVER, Team } from "./holder.ts";
 
 const CONTENT = randomBytes(2 * CHUNK_BYTES + 1000);
@@ -175,8 +175,8 @@ describe("copies", () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     expect(await ann.files.copies.onlyHere()).toEqual([file]);
-    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
-    expect(await team.during(spreading, POLL_MS / 20)).toEqual({
+    const replicating = ann.files.replicator.replicate([file], { ...oneMore, timeoutMs: 1e9 });
+    expect(await team.during(replicating, POLL_MS / 20)).toEqual({
       isDone: true,
       holders: [ben.key],
       full: [],
@@ -192,13 +192,13 @@ describe("copies", () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     ben.answer = () => Promise.resolve([heldFrame(5)]);
-    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
-    expect((await team.during(spreading, STALL_MS / 30)).holders).toEqual([cat.key]);
+    const replicating = ann.files.replicator.replicate([file], { ...oneMore, timeoutMs: 1e9 });
+    expect((await team.during(replicating, STALL_MS / 30)).holders).toEqual([cat.key]);
   });
 
-  it("are vouched for only by a member that stays, is connected, and has read the file just now", async () => {
+  it("are attested only by a member that stays, is connected, and has read the file just now", async () => {
     const { team, ann, ben, file } = await withFile();
-    const atRisk = async () => (await ann.files.unvouched()).length;
+    const atRisk = async () => (await ann.files.unattested()).length;
     await ben.read(file);
     expect(await atRisk()).toBe(0);
     ben.isWithdrawn = true;
@@ -216,24 +216,24 @@ describe("copies", () => {
   it("stops waiting for a file that has been replaced", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     team.network.cut(ann.key, ben.key);
-    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1e9 });
+    const replicating = ann.files.replicator.replicate([file], { ...oneMore, timeoutMs: 1e9 });
     team.refer();
-    expect(await team.during(spreading, POLL_MS)).toMatchObject({ isDone: true });
+    expect(await team.during(replicating, POLL_MS)).toMatchObject({ isDone: true });
   });
 
   it("does not wait for a member that gives no answer", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     team.network.cut(ann.key, ben.key);
-    const spreading = ann.files.spreader.spread([file], { ...oneMore, timeoutMs: STALL_MS });
-    expect((await team.during(spreading, POLL_MS / 20)).holders).toEqual([cat.key]);
+    const replicating = ann.files.replicator.replicate([file], { ...oneMore, timeoutMs: STALL_MS });
+    expect((await team.during(replicating, POLL_MS / 20)).holders).toEqual([cat.key]);
   });
 
   it("counts nobody when the time is up", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     team.network.cut(ann.key, ben.key);
     expect(
-      await team.during(ann.files.spreader.spread([file], { ...oneMore, timeoutMs: 1000 }), POLL_MS),
+      await team.during(ann.files.replicator.replicate([file], { ...oneMore, timeoutMs: 1000 }), POLL_MS),
     ).toEqual({ isDone: false, holders: [], full: [] });
   });
 });
@@ -252,7 +252,7 @@ describe("the reserve", () => {
   it("makes a member decline a file at once, and the sender turn to another one", async () => {
     const { team, ann, ben, file } = await withFile();
     ben.roomBytes = CONTENT.length - 1;
-    const spread = () => team.during(ann.files.spreader.spread([file], wish), POLL_MS / 20);
+    const spread = () => team.during(ann.files.replicator.replicate([file], wish), POLL_MS / 20);
     expect(await spread()).toEqual({ isDone: false, holders: [], full: [ben.key] });
     expect(ben.blobNames()).toEqual([]);
     const cat = await team.add("cat");
@@ -264,19 +264,19 @@ describe("the reserve", () => {
     const second = await ann.put(randomBytes(CONTENT.length));
     team.refer(file, second);
     ben.roomBytes = CONTENT.length * 1.5;
-    const { full } = await team.during(ann.files.spreader.spread([file, second], wish), POLL_MS / 20);
+    const { full } = await team.during(ann.files.replicator.replicate([file, second], wish), POLL_MS / 20);
     expect([full, (await ben.files.copies.here()).length]).toEqual([[ben.key], 1]);
-    expect((await ben.files.status()).problem).toContain("the disk is almost full");
+    expect(say((await ben.files.status()).problem!)).toContain("the disk is almost full");
     await Promise.all([ben.read(file), ben.read(second)]);
     expect(await ben.files.copies.here()).toHaveLength(2);
     await ben.files.drop(() => true, NEVER);
-    await expect.poll(async () => (await ben.files.status()).problem).toBe("");
+    await expect.poll(async () => (await ben.files.status()).problem).toBeUndefined();
   });
 
   it("is not announced to a sender that would take the answer for a fault", async () => {
     const { ann, ben, file } = await withFile(SMALL);
     ben.roomBytes = 0;
-    const frame = encodeRequest({ kind: "status", file, holds: true, keep: true, vouch: false });
+    const frame = encodeRequest({ kind: "status", file, holds: true, keep: true, attest: false });
     frame[frame.length - 1] = 3;
     const frames = [];
     for await (const each of (await ben.files.responder.answer(ann.key, decodeRequest(frame)!))!)
@@ -288,7 +288,7 @@ describe("the reserve", () => {
 describe("dropping", () => {
   const all = () => true;
 
-  it("frees what a member vouches for, keeps the rest and the chunks that it shares, and tells the members", async () => {
+  it("frees what a member attests, keeps the rest and the chunks that it shares, and tells the members", async () => {
     const { team, ann, ben, file } = await withFile();
     await ben.read(file);
     const part = await ann.put(CONTENT.subarray(0, CHUNK_BYTES));
@@ -307,7 +307,7 @@ describe("dropping", () => {
     expect(await ann.read(file)).toBe(nameOf(SMALL));
   });
 
-  it("makes the member that vouches forget holders that it has not heard of for a while", async () => {
+  it("makes the member that attests forget holders that it has not heard of for a while", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");
     for (const { files } of [ben, cat]) await files.fetcher.fetch(file, { signal: NEVER });
@@ -336,7 +336,7 @@ describe("checking", () => {
     await ben.read(file);
     rmSync(ben.directory, { recursive: true });
     const wish = { shortfall: ({ length }: readonly unknown[]) => Math.max(0, 1 - length), timeoutMs: 1e9 };
-    expect((await team.during(ann.files.spreader.spread([file], wish), POLL_MS / 20)).isDone).toBe(true);
+    expect((await team.during(ann.files.replicator.replicate([file], wish), POLL_MS / 20)).isDone).toBe(true);
     expect(ben.blobNames()).toHaveLength(4);
   });
 

@@ -1,4 +1,4 @@
-import type { Channel } from "./transport.ts";
+import type { Channel } from "./channel.ts";
 
 export type Accept = (channel: Channel) => void;
 

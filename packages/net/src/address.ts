@@ -1,5 +1,5 @@
 /** Parses, formats and classifies the addresses of nodes, which are multiaddrs. Pure. */
-import { LatticeError } from "@lattice/model";
+import { advice, LatticeError, reason } from "@lattice/model";
 import { isForBrowsers, parseBrowserEndpoint, webSocketAddress } from "./browser-address.ts";
 import { ipVersion, subnets } from "./ip.ts";
 
@@ -74,7 +74,7 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
   if (endpoints.length > 0) return endpoints.map(formatEndpoint);
   throw new LatticeError(
     "invalid-argument",
-    `"${text}" is not the address of a node; write HOST:PORT or [IPV6]:PORT with a port from 1 to 65535, or an address from "node status"`,
+    reason`"${text}" is not the address of a node; write HOST:PORT or [IPV6]:PORT with a port from 1 to 65535, or an address from ${advice("show-node", "the status of the node")}`,
   );
 }
 
@@ -91,8 +91,8 @@ export function parseAnnounced(text: string, defaultPort?: number): string[] {
 }
 
 /**
- * Puts the carriers of each host side by side, and lets addresses for nodes and for pages take turns. So a list keeps
- * all kinds when it is cut.
+ * Puts the carriers of each host side by side, and lets addresses for nodes and for pages take turns. So a list that is
+ * shortened still has all kinds.
  */
 export function groupedByHost(addresses: Iterable<string>): string[] {
   const all = [...addresses];
@@ -121,7 +121,10 @@ export function scopeOfHost(host: string): Scope {
   return isPrivate(host) ? "private" : "public";
 }
 
-/** Whether somebody as near as `source` can know about addresses of this scope. */
+/**
+ * Whether a peer that connects from the scope `source` can know about addresses of `scope`: a local peer knows public
+ * ones, but not the reverse.
+ */
 export function covers(source: Scope, scope: Scope): boolean {
   return SCOPES.indexOf(scope) <= SCOPES.indexOf(source);
 }

@@ -1,4 +1,4 @@
-import type { Channel } from "./transport.ts";
+import type { Channel } from "./channel.ts";
 
 /** Returns a channel for the frames that follow those already read from `frames`. A channel can be iterated only once. */
 export function continueChannel(

@@ -12,7 +12,7 @@ export type Reader = "none" | "reading" | "left";
 export class FrameInbox implements AsyncIterable<Uint8Array> {
   readonly #onTaken: () => void;
   readonly #onReader: (reader: Reader) => void;
-  #frames: Uint8Array[] = [];
+  #frames: (Uint8Array | undefined)[] = [];
   #first = 0;
   #unreadBytes = 0;
   #ended = false;
@@ -75,9 +75,10 @@ export class FrameInbox implements AsyncIterable<Uint8Array> {
   #next(): Promise<IteratorResult<Uint8Array>> {
     const frame = this.#frames[this.#first];
     if (frame !== undefined) {
-      this.#first++;
-      if (this.#first === this.#frames.length) {
-        this.#frames = [];
+      // A slow reader never empties the inbox, so it must not keep what was read until then.
+      this.#frames[this.#first++] = undefined;
+      if (2 * this.#first >= this.#frames.length) {
+        this.#frames = this.#frames.slice(this.#first);
         this.#first = 0;
       }
       this.#unreadBytes -= frame.length;

@@ -1,10 +1,5 @@
 export * from "./portable.ts";
 export type { DiscoveryOutcome } from "./lan/discovery.ts";
-export {
-  openLibp2pTransport,
-  type BrowserListening,
-  type Libp2pTransportOptions,
-  type ListenAddress,
-} from "./libp2p/open-libp2p-transport.ts";
-export { MemoryNetwork, type MemoryNetworkOptions } from "./memory/memory-network.ts";
+export { openLibp2pTransport } from "./libp2p/open-libp2p-transport.ts";
+export type { BrowserListening, Libp2pTransportOptions, ListenAddress } from "./transport-options.ts";
 export type { PortMappingOutcome } from "./port-mapping/outcome.ts";

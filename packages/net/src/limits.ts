@@ -21,7 +21,7 @@ export const STREAMS_PER_CONNECTION_COUNT_MAX = 512;
 export const CONNECTIONS_PER_PEER_COUNT_MAX = 8;
 export const CONNECTIONS_COUNT_MAX = 300;
 /**
- * Limit of connections during their handshake. An attacker can hold a place only for `HANDSHAKE_TIMEOUT_MS`.
+ * Limit of connections during their handshake. An attacker can hold a slot only for `HANDSHAKE_TIMEOUT_MS`.
  */
 export const PENDING_CONNECTIONS_COUNT_MAX = 192;
 /** High, because one host can be a whole office behind one address. */
@@ -50,7 +50,7 @@ export const PAGE_DIAL_SPREAD_MS = 2_000;
 /** Hosts in the addresses for pages, beside loopback. Those addresses are long, and invites contain them. */
 export const BROWSER_HOSTS_COUNT_MAX = 3;
 export const WEBSOCKET_MESSAGE_BYTES_MAX = 128 << 10;
-/** What may wait in the socket of a page. */
+/** The unsent bytes that may wait in the socket of a page. */
 export const SOCKET_QUEUE_BYTES_MAX = 1 << 20;
 /** Head start of a tunnel before the next one is tried as well. */
 export const TUNNEL_STAGGER_MS = 1_500;

@@ -1,4 +1,7 @@
-/** Wakes all waiting senders after a change. Each checks again whether it can continue. */
+/**
+ * A condition variable for senders that wait for room in a queue. It wakes all of them after a change. Each checks again
+ * whether it can continue.
+ */
 export class Room {
   #next: PromiseWithResolvers<void> | undefined;
 

@@ -1,6 +1,6 @@
-/** The means of a transport to get through routers. The node decides when to use them, and for whom. */
+/** NAT traversal: what a transport can do to get through routers. The node decides when to do it, and for whom. */
 import type { PubKey } from "@lattice/model";
-import type { Channel } from "./transport.ts";
+import type { Channel } from "./channel.ts";
 
 export interface Traversal {
   /** The transport's addresses without announced and mapped ones. */

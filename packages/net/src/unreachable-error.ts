@@ -1,4 +1,4 @@
-import { LatticeError, type PubKey } from "@lattice/model";
+import { advice, joinReasons, LatticeError, reason, say, type PubKey, type Reason } from "@lattice/model";
 
 const FAILURE_TEXTS = {
   silent: "no answer",
@@ -8,9 +8,12 @@ const FAILURE_TEXTS = {
   "not-allowed": "not dialled, because the name points into a private network",
   "other-identity": "a node with another identity answers",
   invalid: "this node cannot dial such an address",
-  "not-for-pages": "this page can dial none of its addresses; start the node with --browsers",
+  "not-for-pages": reason`this page can dial none of its addresses; ${advice("admit-pages", "let the node listen for pages")}`,
   "no-permission":
     "no answer, and this site may not reach the local network; allow that in the browser's settings for the site",
+  "no-code":
+    "this page cannot load its code for connections; it tries again when it is online, or after a reload",
+  "relay-quota": "the quota of the relay is used up",
   broken: "the connection broke during the handshake",
 } as const;
 
@@ -22,7 +25,7 @@ export interface DialAttempt {
   readonly way: string | PubKey;
   readonly failure: DialFailure;
   /** The failure, for people. */
-  readonly text: string;
+  readonly text: Reason;
 }
 
 export function failedAttempt(way: string | PubKey, failure: DialFailure): DialAttempt {
@@ -30,21 +33,19 @@ export function failedAttempt(way: string | PubKey, failure: DialFailure): DialA
 }
 
 /** Describes attempts in one line. */
-export function attemptsText(attempts: readonly DialAttempt[]): string {
+export function attemptsText(attempts: readonly DialAttempt[]): Reason {
   const nameOf = ({ way }: DialAttempt): string => (typeof way === "string" ? way : "relay");
-  const groups = [...Map.groupBy(attempts, ({ text }) => text)];
-  return (
-    groups.map(([text, alike]) => `${text} (${alike.map(nameOf).join(", ")})`).join("; ") ||
-    "no address is known"
-  );
+  const groups = [...Map.groupBy(attempts, ({ text }) => say(text)).values()];
+  const lines = groups.map((alike) => reason`${alike[0]!.text} (${alike.map(nameOf).join(", ")})`);
+  return joinReasons(lines, "; ") || "no address is known";
 }
 
-/** All ways to a peer have failed. */
+/** All routes to a peer have failed. */
 export class UnreachableError extends LatticeError {
   readonly attempts: readonly DialAttempt[];
 
   constructor(attempts: readonly DialAttempt[]) {
-    super("unavailable", `the peer is unreachable: ${attemptsText(attempts)}`);
+    super("unavailable", reason`the peer is unreachable: ${attemptsText(attempts)}`);
     this.attempts = attempts;
   }
 }

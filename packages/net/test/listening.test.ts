@@ -4,6 +4,7 @@ import { networkInterfaces } from "node:os";
 import { promisify } from "node:util";
 import { LatticeError } from "@lattice/model";
 import { openLibp2pTransport, type Channel, type ListenAddress, type Transport } from "@lattice/net";
+import { freePort } from "./free-port.ts";
 import { seedOf } from "./seed-of.ts";
 import { afterEach, describe, expect, it, vi } from "vitest";
 
@@ -46,8 +47,9 @@ describe("a transport", () => {
   });
 
   it("can listen on the same port again after a restart", async () => {
-    const first = await open({ host: "127.0.0.1" });
-    const [port] = portsOf(first);
+    const port = await freePort("127.0.0.1");
+    const first = await open({ host: "127.0.0.1", port });
+    expect(portsOf(first)).toEqual([port, port]);
     await first.close();
     expect(portsOf(await open({ host: "127.0.0.1", port }))).toEqual([port, port]);
   });
@@ -118,15 +120,12 @@ describe("a transport", () => {
 
   it("reaches a peer that has restarted", async () => {
     const [a, seed] = [await open({ host: "127.0.0.1" }), seedOf(made++)];
-    const start = () => openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }] });
-    let first = await start();
-    // Another program may have the TCP port of the same number.
-    for (; new Set(portsOf(first)).size > 1; first = await start()) await first.close();
+    const listen = [{ host: "127.0.0.1", port: await freePort("127.0.0.1") }];
+    const first = await openLibp2pTransport({ seed, listen });
     const addresses = first.addresses();
     await connect(a, first, addresses);
-    const [port] = portsOf(first);
     await first.close();
-    const second = await openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1", port }] });
+    const second = await openLibp2pTransport({ seed, listen });
     opened.push(second);
     expect(second.addresses()).toEqual(addresses);
     expect((await connect(a, second, addresses)).closed).toBe(false);

@@ -51,7 +51,9 @@ describe("a page over WebSocket", () => {
   test("says what to do if the node does not listen for pages", async () => {
     const { node, page, addresses } = await openPair();
     const forNodes = addresses.filter((address) => !isForBrowsers(address));
-    await expect(page.open(node.self, ECHO, { addresses: forNodes })).rejects.toThrow("with --browsers");
+    await expect(page.open(node.self, ECHO, { addresses: forNodes })).rejects.toThrow(
+      "let the node listen for pages",
+    );
   });
 
   test("other nodes do not dial the addresses for pages", async () => {

@@ -2,13 +2,14 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { afterEach, expect, it, vi } from "vitest";
 import { rejectIfPortRefuses } from "../src/libp2p/port-refusal.ts";
+import { freePort } from "./free-port.ts";
 
 const sockets: Socket[] = [];
 
 async function bind(host: string): Promise<Socket> {
   const socket = createSocket(host.includes(":") ? "udp6" : "udp4");
   sockets.push(socket);
-  socket.bind(0, host);
+  socket.bind(await freePort(host), host);
   await once(socket, "listening");
   return socket;
 }
@@ -19,8 +20,7 @@ afterEach(() => {
 });
 
 it.each(["127.0.0.1", "::1"])("rejects if no program listens on the port (%s)", async (host) => {
-  const port = (await bind(host)).address().port;
-  sockets.pop()!.close();
+  const port = await freePort(host);
   await expect(rejectIfPortRefuses({ host, port }, new AbortController().signal)).rejects.toMatchObject({
     code: "unavailable",
     message: `no program listens on UDP port ${port} of ${host}`,

@@ -9,10 +9,10 @@ describe("staggeredRace", () => {
   it("tries the next address as soon as one fails", async () => {
     const tried: string[] = [];
     const winner = await staggeredRace({
-      ways: ["a", "b", "c"],
-      attempt: async (way: string) => {
-        tried.push(way);
-        return way === "b" ? await Promise.resolve(way) : await Promise.reject(new Error(way));
+      routes: ["a", "b", "c"],
+      attempt: async (route: string) => {
+        tried.push(route);
+        return route === "b" ? await Promise.resolve(route) : await Promise.reject(new Error(route));
       },
       discard: () => undefined,
       signal: never,
@@ -27,10 +27,10 @@ describe("staggeredRace", () => {
     const discarded = Promise.withResolvers<string>();
     const signals: AbortSignal[] = [];
     const winner = await staggeredRace({
-      ways: ["hangs", "works"],
-      attempt: (way: string, signal) => {
+      routes: ["hangs", "works"],
+      attempt: (route: string, signal) => {
         signals.push(signal);
-        return way === "hangs" ? late.promise : Promise.resolve(way);
+        return route === "hangs" ? late.promise : Promise.resolve(route);
       },
       discard: discarded.resolve,
       signal: never,
@@ -44,8 +44,8 @@ describe("staggeredRace", () => {
 
   it("rejects with all failures, and without any addresses", async () => {
     const failing = staggeredRace({
-      ways: [1, 2, 3],
-      attempt: (way) => Promise.reject(new Error(String(way))),
+      routes: [1, 2, 3],
+      attempt: (route) => Promise.reject(new Error(String(route))),
       discard: () => undefined,
       signal: never,
       staggerMs: NO_TIME_MS,
@@ -53,7 +53,7 @@ describe("staggeredRace", () => {
     const errors = await failing.catch((error: unknown) => (error as AggregateError).errors);
     expect(errors.map(String)).toEqual(["Error: 1", "Error: 2", "Error: 3"]);
     const nowhere = staggeredRace({
-      ways: [],
+      routes: [],
       attempt: () => Promise.resolve(1),
       discard: () => undefined,
       signal: never,
@@ -65,9 +65,9 @@ describe("staggeredRace", () => {
     const cancel = new AbortController();
     const tried: number[] = [];
     const race = staggeredRace({
-      ways: [1, 2],
-      attempt: (way) => {
-        tried.push(way);
+      routes: [1, 2],
+      attempt: (route) => {
+        tried.push(route);
         cancel.abort();
         return Promise.reject(new Error("aborted"));
       },

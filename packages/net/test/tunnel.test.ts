@@ -1,3 +1,4 @@
+import { LatticeError } from "@lattice/model";
 import { openLibp2pTransport, type Channel, type Transport } from "@lattice/net";
 import { expect, it, onTestFinished } from "vitest";
 import { seedOf } from "./seed-of.ts";
@@ -67,4 +68,14 @@ it("a relay cannot lead a tunnel to another node", async () => {
   await expect(alice.open((await open(4)).self, "/echo", { tunnels })).rejects.toMatchObject({
     attempts: [{ way: relay.self, failure: "broken" }],
   });
+});
+
+it("a used-up quota is told apart from other refusals of a relay", async () => {
+  const [alice, relay, bob] = await Promise.all([open(1), open(2), open(3)]);
+  const dial = (details: Record<string, string>) => {
+    const refuse = () => Promise.reject(new LatticeError("unavailable", "it refuses", { details }));
+    return alice.open(bob.self, "/echo", { tunnels: [{ relay: relay.self, open: refuse }] });
+  };
+  await expect(dial({ limit: "quota" })).rejects.toMatchObject({ attempts: [{ failure: "relay-quota" }] });
+  await expect(dial({})).rejects.toMatchObject({ attempts: [{ failure: "refused" }] });
 });

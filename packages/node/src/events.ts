@@ -1,5 +1,5 @@
 /** The events of a node, for people and programs that watch it. */
-import { Broadcast, type PubKey, type StoreId } from "@lattice/model";
+import { Broadcast, type PubKey, type Reason, type StoreId } from "@lattice/model";
 import { EVENTS_KEPT_MAX, EVENTS_PENDING_MAX } from "./limits.ts";
 
 export type NodeEventKind =
@@ -22,7 +22,7 @@ export interface NodeEvent {
   readonly storeId?: StoreId | undefined;
   readonly peer?: PubKey | undefined;
   /** One line for people. */
-  readonly text: string;
+  readonly text: Reason;
   /** Counts the events since the node started, from 1. */
   readonly seq: number;
 }
@@ -45,10 +45,10 @@ export class NodeEvents {
   }
 
   publish(event: Omit<NodeEvent, "seq" | "timeMs">): void {
-    const told = { ...event, timeMs: this.#now(), seq: ++this.#seq };
+    const numbered = { ...event, timeMs: this.#now(), seq: ++this.#seq };
     // Removing half of them now and then costs less than removing one at a time.
-    if (this.#kept.push(told) > EVENTS_KEPT_MAX) this.#kept = this.#kept.slice(EVENTS_KEPT_MAX / 2);
-    this.#live.publish(told);
+    if (this.#kept.push(numbered) > EVENTS_KEPT_MAX) this.#kept = this.#kept.slice(EVENTS_KEPT_MAX / 2);
+    this.#live.publish(numbered);
   }
 
   /**

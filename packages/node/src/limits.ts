@@ -3,15 +3,21 @@
 /** The first and the longest delay before an unreachable peer is dialed again. */
 export const REDIAL_MS_MIN = 500;
 export const REDIAL_MS_MAX = 60_000;
-/** A node with many links waits one millisecond for each this many before it looks for dials that are due. */
-export const LINKS_PER_MS = 8;
+/**
+ * Before it looks for due dials, a node waits one millisecond for every so many peerings, so that more dials share one
+ * scan.
+ */
+export const PEERINGS_PER_MS = 8;
 /** Dials that start in one turn. Each takes a fraction of a millisecond. */
 export const DIALS_AT_ONCE_MAX = 32;
 /** How long a peer that broke the protocol is ignored. */
 export const FAULT_PAUSE_MS = 60_000;
 /** Longer than the transport needs to give up on a dead connection and a dial, so that it can say why. */
 export const DIAL_WAIT_MS = 16_000;
-/** How often a running dial starts over because a peer has told a new way. Otherwise a liar could keep it from ending. */
+/**
+ * How often a dial in progress is cancelled and repeated because a new route was reported. Without a limit, a lying peer
+ * could keep it from ever ending.
+ */
 export const DIAL_RESTARTS_MAX = 3;
 /** How long a diagnosis waits for a comparison with a member. */
 export const WHY_WAIT_MS = 5_000;
@@ -21,6 +27,10 @@ export const SIMULTANEOUS_MS = 2_000;
 export const STEADY_MS = 10_000;
 /** The interval at which waiting intentions, failed stores and agreed levels are checked. */
 export const RECONSIDER_MS = 15_000;
+/** After this time without a batch or a further file, an import counts as over. */
+export const IMPORT_PAUSE_MS = 5 * 60_000;
+/** How long automatic writes to a child store wait for its first sync with a member that has connected. */
+export const CHILD_SYNC_WAIT_MS = 60_000;
 /** This many wrong secrets within this time block a peer for this long. */
 export const WRONG_SECRETS_MAX = 5;
 export const WRONG_SECRETS_WITHIN_MS = 60_000;
@@ -36,7 +46,7 @@ export const EVENTS_PENDING_MAX = 256;
 /** Past events that a listener can still get when it resumes. */
 export const EVENTS_KEPT_MAX = 1024;
 /** The interval of progress reports during the first sync. */
-export const FIRST_SYNC_TOLD_MS = 500;
+export const FIRST_SYNC_PROGRESS_MS = 500;
 /** Peers whose addresses are sent in one session. */
 export const ADDRESS_BOOK_PEERS_MAX = 64;
 /** Clocks that differ by at least this much count as different. Writes are accepted up to five minutes ahead. */
@@ -71,12 +81,8 @@ export const HURRY_AGAIN_MS = 1_000;
 export const HURRY_AGAIN_MS_MAX = 30_000;
 /** By default, the stable frontier leaves out members that have been silent for this long. */
 export const AWAY_MS = 30 * 24 * 3_600_000;
-/** Records that are read to compare the parallel branches of an author that forked. */
-export const BRANCH_READS_MAX = 2_048;
 /** After a crash, the time at which a peer was last seen may be too early by this much. */
 export const SEEN_SAVE_MS = 3_600_000;
-/** Bytes of the log that one step searches for the content of an incremental export. */
-export const EXPORT_STEP_BYTES = 32 << 10;
 /** A step of an import ends at the first signature after this many intentions or bytes. */
 export const IMPORT_STEP_COUNT = 100;
 export const IMPORT_STEP_BYTES = 16 << 10;
@@ -86,9 +92,9 @@ export const LEAVE_WAIT_MS = 10_000;
 export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
 /** How long a child store sends nothing to a member after a cut for it has arrived without its revocation. */
 export const REVOCATION_WAIT_MS = 5 * 60_000;
-/** How long a former member with an appeal may send. If that is too short, it appeals again. */
-export const HEARING_MS = 20_000;
+/** How long a former member with a valid appeal may send writes. If that is too short, it appeals again. */
+export const APPEAL_SESSION_MS = 20_000;
 /** How many stores or files one message about a copy names. */
 export const COPY_NAMED_COUNT_MAX = 20;
 /** For this long after a start, only the child stores that calls need are opened. */
-export const START_REST_MS = 400;
+export const START_DELAY_MS = 400;

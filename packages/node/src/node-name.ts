@@ -1,8 +1,7 @@
 /** The name that this node gives itself. The inventory stores it, and root stores show it to other members. */
 import { LatticeError, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { Role } from "@lattice/systemstore";
-import type { Inventory } from "./inventory.ts";
+import type { Inventory } from "./stores/inventory.ts";
 import { NODE_NAME_CHARS_MAX } from "./limits.ts";
 
 export class NodeName {
@@ -32,9 +31,9 @@ export class NodeName {
 
   /** Writes the name to a store, if this node is a writer of it and the store does not have the name yet. */
   async publish(store: Store): Promise<void> {
-    if (store.replica.whyWritesPause !== undefined) return;
+    if (store.gate.find("returning")) return;
     const name = this.value;
-    const isMember = store.parent === undefined && store.system.roleNow(this.#self) >= Role.WRITER;
+    const isMember = store.parent === undefined && store.roster.can(this.#self, "write");
     if (name === "" || !isMember || store.system.memberName(this.#self) === name) return;
     await store.submitSystem({ oneofKind: "setMemberName", setMemberName: { name } });
   }

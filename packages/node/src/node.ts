@@ -1,7 +1,6 @@
 /** A node: many stores with one identity, kept in sync with their other members. Service. The runtime and the API use it. */
-import { bytesKey, equalBytes, LatticeError, type PubKey, toHex } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
 import {
-  ownRole,
   verifyStore,
   type RebuiltLog,
   type Store,
@@ -13,39 +12,42 @@ import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import type { Receipt } from "@lattice/sync";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
-import type { Copy, CopyRequest } from "./copy/copy-store.ts";
-import type { Exporter } from "./exporter.ts";
-import type { Importer } from "./importer.ts";
-import type { Custody } from "./custody/custody.ts";
-import { familyOf, type Family } from "./custody/family.ts";
-import type { Risk } from "./custody/risk.ts";
-import type { FetchModes } from "./fetch-modes.ts";
+import { loadSessionCode } from "#session-code";
+import { versionOf } from "./compat/old-releases.ts";
+import { copyStore, type Copy, type CopyRequest } from "./features/copy/copy-store.ts";
+import type { Exporter } from "./features/backup/exporter.ts";
+import type { Importer } from "./features/backup/importer.ts";
+import type { Custody } from "./features/custody/custody.ts";
+import { familyOf, type Family } from "./features/custody/family.ts";
+import type { Risk } from "./features/custody/risk.ts";
+import type { FetchModes } from "./features/files/fetch-modes.ts";
+import { filesToWrite } from "./features/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
-import { nodeFigures, type NodeFigures } from "./figures.ts";
-import { redialByLink } from "./follow-link.ts";
-import type { MadeInvite, NewInvite } from "./invites.ts";
-import { joinStore, type JoinChoices, type JoinStep } from "./joining.ts";
-import type { Lifecycle } from "./lifecycle.ts";
-import type { Departures } from "./members/departures.ts";
-import type { RoleChanges } from "./members/role-changes.ts";
-import { NameClashes } from "./name-clashes.ts";
+import { nodeFigures, type NodeFigures } from "./features/diagnosis/figures.ts";
+import { nodeWarnings } from "./features/diagnosis/warnings.ts";
+import { redialByLink } from "./features/joining/follow-link.ts";
+import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
+import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./features/joining/joining.ts";
+import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
+import type { Departures } from "./features/members/departures.ts";
+import type { RoleChanges } from "./features/members/role-changes.ts";
+import type { NameClashes } from "./stores/name-clashes.ts";
 import { checkNodeName } from "./node-name.ts";
-import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./peer-sync.ts";
-import type { Holdings } from "./receipts/holdings.ts";
-import type { Returns } from "./returns.ts";
-import type { Entry } from "./store-catalog.ts";
-import type { NewStore } from "./store-factory.ts";
-import type { Upgrade } from "./upgrade.ts";
-import type { UpkeepTask } from "./upkeep.ts";
-import type { Diagnosis } from "./why/diagnosis.ts";
-
+import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
+import type { Holdings } from "./features/receipts/holdings.ts";
+import type { Returns } from "./features/recovery/returns.ts";
+import type { Entry } from "./stores/store-catalog.ts";
+import type { NewStore } from "./stores/store-factory.ts";
+import type { Upgrade } from "./features/upgrade/upgrade.ts";
+import type { UpkeepTask } from "./stores/upkeep.ts";
+import type { Diagnosis } from "./features/diagnosis/diagnosis.ts";
 import { NodeParts, type NodeOptions } from "./node-parts.ts";
 
 /** Use `Node.start` to create one. */
 export class Node implements AsyncDisposable {
   readonly #parts: NodeParts;
   #closed: Promise<void> | undefined;
-  readonly #isDestroyed = (entry: Entry): boolean => this.lifecycle.closureOf(entry)?.kind === "destroyed";
+  readonly #isDestroyed = (entry: Entry): boolean => this.lifecycle.isDestroyed(entry);
   readonly events: NodeEvents;
   /** Tracks which members hold which writes. */
   readonly holdings: Holdings;
@@ -83,13 +85,16 @@ export class Node implements AsyncDisposable {
     this.roles = parts.roles;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
-    this.nameClashes = new NameClashes(parts);
+    this.nameClashes = parts.nameClashes;
     this.exporter = parts.exporter;
     this.importer = parts.importer;
     this.files = parts.files;
   }
 
   static async start(options: NodeOptions): Promise<Node> {
+    // A page accepts no connections, so it needs that code only with its first dial.
+    const loading = options.transport.isPage === true ? undefined : loadSessionCode();
+    if (loading !== undefined) await loading;
     const node = new Node(options);
     const leftovers = node.#parts.inventory.drafts();
     if (leftovers.length > 0) await node.#parts.drafts.removeLeftovers(leftovers);
@@ -113,12 +118,12 @@ export class Node implements AsyncDisposable {
   }
 
   get self(): PubKey {
-    return this.#parts.options.signer.publicKey;
+    return this.#parts.self;
   }
 
   /** The time of this node's clock. */
   get nowMs(): number {
-    return this.#parts.options.clock.now();
+    return this.#parts.clock.now();
   }
 
   get name(): string {
@@ -146,7 +151,7 @@ export class Node implements AsyncDisposable {
 
   /** When this node last heard from a peer; 0 if never. */
   seenMs(peer: PubKey): number {
-    return this.#parts.seenMs(peer);
+    return this.#parts.lastSeen.heardMs(peer);
   }
 
   /** Whether a peer is connected and had the same set in the last comparison. */
@@ -162,8 +167,12 @@ export class Node implements AsyncDisposable {
   /** The version of a member's software, for people; empty if it is unknown. */
   softwareOf(member: PubKey): string {
     if (equalBytes(member, this.self)) return this.#parts.options.version ?? "";
-    const software = this.#parts.inventory.software(member);
-    return software?.level === 0 ? "first release" : (software?.version ?? "");
+    return versionOf(this.#parts.inventory.software(member));
+  }
+
+  /** Whether a member's software is known to be too old for revocations and archives. */
+  isOutdated(member: PubKey): boolean {
+    return this.#parts.upgrades.levelOf(member) === "waiting";
   }
 
   addressesOf(peer: PubKey): readonly string[] {
@@ -199,13 +208,18 @@ export class Node implements AsyncDisposable {
   open(text: string): Store {
     const { store, problem } = this.resolve(text);
     if (store === undefined)
-      throw new LatticeError("failed-precondition", `the store is not open: ${problem}`);
+      throw new LatticeError("failed-precondition", reason`the store is not open: ${problem}`);
     return store;
   }
 
   /** Throws `not-found` if the store was deleted. */
   entryOf(store: Store): Entry {
     return this.#parts.catalog.entryOf(store) ?? this.resolve(toHex(store.id));
+  }
+
+  /** The root above a store, or the store itself. Throws if it is not open. */
+  rootOf(store: Store): Store {
+    return this.#parts.catalog.openRootOf(store);
   }
 
   storeName(entry: Entry): string {
@@ -225,16 +239,20 @@ export class Node implements AsyncDisposable {
   /** Creates a root store, or a child of `parent`. */
   async createStore(options: NewStore): Promise<Entry> {
     const entry = await this.#parts.factory.create(options);
-    if (entry.store !== undefined) await this.#parts.childCuts.follow(entry.store);
-    if (entry.store !== undefined) await this.#parts.allowFiles(entry.store);
+    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
+    return entry;
+  }
+
+  /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */
+  async ensureChild(options: NewStore & { readonly parent: Store }): Promise<Entry> {
+    const entry = await this.#parts.factory.ensureChild(options);
+    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
     return entry;
   }
 
   /** Copies the present state of a store and of all stores below it into a new root store. See `copyStore`. */
-  async copyStore(from: Store, request: CopyRequest): Promise<Copy> {
-    const copy = await this.#parts.factory.copy(from, request);
-    const clashes = [...this.nameClashes.of(copy), ...this.nameClashes.amongSiblings(copy)];
-    return { ...copy, warnings: [...copy.warnings, ...clashes] };
+  copyStore(from: Store, request: CopyRequest): Promise<Copy> {
+    return copyStore(from, request, this.#parts);
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
@@ -252,20 +270,8 @@ export class Node implements AsyncDisposable {
    */
   join(tokenText: string, { signal, name, sparesInvite }: JoinChoices = {}): AsyncIterable<JoinStep> {
     if (name !== undefined) checkNodeName(name);
-    return joinStore(tokenText, {
-      ...this.#parts.options,
-      self: this.self,
-      nodeName: name ?? this.name,
-      sparesInvite,
-      membership: this.#parts.membership,
-      returns: this.returns,
-      reach: this.#parts.reach,
-      stores: this.#parts.stores,
-      catalog: this.#parts.catalog,
-      clocks: this.#parts.clocks,
-      connector: this.#parts.connector,
-      signal,
-    });
+    const parts: JoinParts = this.#parts;
+    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, signal });
   }
 
   /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
@@ -281,15 +287,15 @@ export class Node implements AsyncDisposable {
     if (link !== undefined) await redialByLink(link, this.#parts.reach.dialler, this.#parts.connector);
   }
 
-  /** Why the last dial of a member has failed, for each way. Empty if it has not. */
+  /** Why the last dial of a member has failed, for each route. Empty if it has not. */
   failedDials(store: Store, peer: PubKey): readonly DialAttempt[] {
-    const { failure } = this.#parts.connector.linkTo(store, peer);
+    const { failure } = this.#parts.connector.peeringWith(store, peer);
     return (failure?.kind === "dial" && failure.attempts) || [];
   }
 
   /** Dials all missing members now, also if earlier attempts have failed. */
   redial(): void {
-    this.#parts.connector.redial(undefined, { hasNewWay: true });
+    this.#parts.connector.redial(undefined, { hasNewRoute: true });
     for (const store of this.#parts.catalog.open()) this.#parts.connector.retryNow(store);
   }
 
@@ -302,7 +308,7 @@ export class Node implements AsyncDisposable {
     const isSafe =
       force ||
       (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
-      this.lifecycle.closureOf(root)?.kind === "destroyed";
+      this.lifecycle.isDestroyed(root);
     return handover.release(root, { force: isSafe, letGo: () => stores.remove(catalog.subtree(root)) });
   }
 
@@ -312,31 +318,18 @@ export class Node implements AsyncDisposable {
   }
 
   /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
-  async filesToWrite(store: Store): Promise<StoreFiles> {
-    if (this.files === undefined)
-      throw new LatticeError("unimplemented", "this node keeps no files: use another member");
-    const files = await this.files.of(store);
-    if (store.replica.whyArchived !== "")
-      throw new LatticeError("failed-precondition", store.replica.whyArchived);
-    await store.rebuilt();
-    if (ownRole(store.replica) === "reader")
-      throw new LatticeError(
-        "permission-denied",
-        "this member may only read the store: ask an admin for the role writer",
-      );
-    await this.#parts.upgrades.assertMayUseFiles(store, { isFirst: () => files.referenced().length === 0 });
-    return files;
+  filesToWrite(store: Store): Promise<StoreFiles> {
+    return filesToWrite(store, this.#parts);
   }
 
   /** Compares a store with every member and exchanges what differs. */
   async sync(store: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
     this.#parts.connector.retryNow(store);
     const peers = this.#parts.membership.peersOf(store);
-    const ports = { clock: this.#parts.options.clock, connector: this.#parts.connector, signal };
+    const ports = { clock: this.#parts.clock, connector: this.#parts.connector, signal };
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
     for (const { peer, error } of synced)
-      if (error === "" && this.returns.whyPaused(store) !== "")
-        await this.returns.fetchFrom(store, peer, signal);
+      if (error === "" && store.gate.find("returning")) await this.returns.fetchFrom(store, peer, signal);
     return Promise.all(synced.map((each) => this.#parts.peerStates.check(store, each)));
   }
 
@@ -358,18 +351,17 @@ export class Node implements AsyncDisposable {
       { ...options, kind: "verify", storeId: store.id },
       (watched) => verifyStore(store, watched),
     );
-    const ports = { clock: this.#parts.options.clock, connector: this.#parts.connector };
     const peers = this.#parts.membership.peersOf(store);
     return {
       ...verification,
-      peers: await Promise.all(peers.map((peer) => compareWithPeer(store, peer, ports))),
+      peers: await Promise.all(peers.map((peer) => compareWithPeer(store, peer, this.#parts))),
     };
   }
 
   /** Rebuilds a store, open or not, from the undamaged part of its log. An open store answers meanwhile. */
   rebuild(entry: Entry, options: UpkeepOptions = {}): Promise<{ entry: Entry; log: RebuiltLog }> {
     return this.#parts.upkeep.run({ ...options, kind: "rebuild", storeId: entry.row.id }, (watched) =>
-      this.#parts.stores.rebuild(entry, watched),
+      this.#parts.rebuilds.run(entry, watched),
     );
   }
 
@@ -378,19 +370,20 @@ export class Node implements AsyncDisposable {
     return this.#parts.upkeep.tasks();
   }
 
-  /** See `Stores.whenSwitched`. */
+  /** See `Repairs.whenSwitched`. */
   whenSwitched(text: string): Promise<void> | undefined {
-    return this.#parts.stores.whenSwitched(text);
+    return this.#parts.repairs.whenSwitched(text);
   }
 
   /** The disk space that a store uses. */
   diskBytes(store: Store): number {
-    return this.#parts.options.placeOf(store.id).bytes();
+    return this.#parts.placeOf(store.id).bytes();
   }
 
-  /** Sends the withheld writes whose time has come, or redates them if this machine's clock is right again. */
+  /** Sends the withheld writes whose time has come, or redates them if this machine's clock is right again. Never rejects. */
   settleTimes(store: Store): Promise<void> {
-    return this.#parts.clockRepair.settle(store);
+    // The writes are on disk, so their call must not fail. They stay unsent until the next attempt.
+    return this.#parts.clockRepair.settle(store).catch(this.#parts.logged("send unsent writes"));
   }
 
   /**
@@ -402,13 +395,13 @@ export class Node implements AsyncDisposable {
   }
 
   /** Problems that need attention, one line each. */
-  warnings(): string[] {
-    return [...this.#parts.warnings.ofNode(), ...this.nameClashes.amongSiblings()];
+  warnings(): Reason[] {
+    return nodeWarnings(this.#parts);
   }
 
   /** Why writes to a store do not reach others, or those of others do not show here; one line each. */
-  storeWarnings(store: Store): string[] {
-    return this.#parts.warnings.ofStore(store);
+  storeWarnings(store: Store): Reason[] {
+    return this.#parts.features.warnings(store);
   }
 
   /**
@@ -416,18 +409,11 @@ export class Node implements AsyncDisposable {
    * agree or none has told its time.
    */
   clockAheadMs(): number {
-    return this.#parts.warnings.clockAheadMs();
+    return this.#parts.clockWarnings.aheadMs();
   }
 
   figures(): NodeFigures {
-    return nodeFigures({
-      catalog: this.#parts.catalog,
-      membership: this.#parts.membership,
-      connector: this.#parts.connector,
-      totals: this.#parts.totals,
-      diskBytes: (store) => this.diskBytes(store),
-      seenMs: (peer) => this.seenMs(peer),
-    });
+    return nodeFigures(this.#parts);
   }
 
   /** Closes the sessions, then the transport, then the stores. Can be called twice. */

@@ -1,2 +1,2 @@
 /** `#on-disk` in Node: the exports that need files. */
-export { placesIn } from "./places.ts";
+export { placesIn } from "./stores/places.ts";

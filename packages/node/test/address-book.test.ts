@@ -11,8 +11,8 @@ import { UNPROVEN_COUNT_MAX } from "../src/reach/limits.ts";
 
 const signer = signerFromSeed(new Uint8Array(32).fill(1));
 const ann = signer.publicKey;
-const fromAnn = { teller: ann, scope: "public" } as const;
-const fromBen = { teller: signerFromSeed(new Uint8Array(32).fill(2)).publicKey, scope: "public" } as const;
+const fromAnn = { reporter: ann, scope: "public" } as const;
+const fromBen = { reporter: signerFromSeed(new Uint8Array(32).fill(2)).publicKey, scope: "public" } as const;
 const at = (host: string, port = 1) => `/ip4/${host}/tcp/${port}`;
 const [HOME, CAFE] = [at("203.0.113.1"), at("203.0.113.2")];
 const ALL = [HOME, at("10.0.0.1"), at("127.0.0.1")];
@@ -79,11 +79,11 @@ it("a member that keeps changing its addresses gets a bounded number of dials, a
   const dialled = new Set<string>();
   for (let port = 1; port < 200; port++) {
     book.learn(ann, [at("198.51.100.1", port)], fromAnn);
-    for (const address of book.ration(ann, book.candidates(ann))) dialled.add(address);
+    for (const address of book.withinBudget(ann, book.candidates(ann))) dialled.add(address);
   }
   expect(dialled.size).toBe(UNPROVEN_COUNT_MAX + 1);
   book.noteNearby(ann, [at("10.0.0.9")]);
-  expect(book.ration(ann, book.candidates(ann))).toEqual([at("10.0.0.9"), HOME]);
+  expect(book.withinBudget(ann, book.candidates(ann))).toEqual([at("10.0.0.9"), HOME]);
 });
 
 it("a member with many interfaces is still dialled over TCP", () => {
@@ -98,12 +98,12 @@ it("contacts survive a restart, and damaged ones count as empty", () => {
   const book = newBook(inventory);
   book.learnRecord(signAddresses(signer, [CAFE], 1), fromAnn);
   book.prove(ann, [HOME], "private");
-  book.noteReached({ peer: ann, route: { kind: "relayed", relay: fromBen.teller } }, []);
+  book.noteReached({ peer: ann, route: { kind: "relayed", relay: fromBen.reporter } }, []);
   expect(newBook(inventory).contact(ann)).toMatchObject({
     record: { addresses: [CAFE] },
     proven: [HOME],
     isLocal: true,
-    relay: fromBen.teller,
+    relay: fromBen.reporter,
   });
   for (const text of ["", "null", '{"proven":[1],"relay":"zz","body":7}'])
     expect(decodeContact(text)).toEqual({ proven: [], isLocal: false });

@@ -1,9 +1,11 @@
 import { createGenesis, LOG_TABLES, stateTables, Store, WitnessLog } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import {
+  advice,
   compareBytes,
   decodeIntention,
   HybridClock,
+  LatticeError,
   sha256,
   signerFromSeed,
   toHex,
@@ -12,14 +14,16 @@ import {
   type PubKey,
   type Signer,
 } from "@lattice/model";
-import { MemoryNetwork, type Channel, type Transport } from "@lattice/net";
+import { type Channel, type Transport } from "@lattice/net";
 import { weaver } from "@lattice/proto";
 import { MemoryStorage } from "@lattice/storage";
 import { encodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Connector } from "../src/connector.ts";
-import { FakeClock } from "@lattice/testkit";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { Connector } from "../src/sessions/connector.ts";
+import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { put, turns } from "./mesh.ts";
+import { errorLog } from "../src/error-log.ts";
+import { Features } from "../src/feature.ts";
 
 const unhandled: unknown[] = [];
 const note = (reason: unknown) => void unhandled.push(reason);
@@ -87,6 +91,12 @@ class End {
     this.store = store;
     this.stores = [store];
     this.transport = new CountingTransport(pair.network.transport(self.publicKey));
+    const logged = errorLog(undefined);
+    const features = new Features({ clock: pair.clock, logged });
+    features.add({
+      onSessionStarted: () => void (this.started += 1),
+      onSessionEnded: () => void (this.ended += 1),
+    });
     this.connector = new Connector({
       transport: this.transport,
       clock: pair.clock,
@@ -94,14 +104,8 @@ class End {
       stores: () => this.stores,
       peersOf: () => [peer],
       dial: (to, options) => this.transport.open(to, SYNC_PROTOCOL, options),
-      addressBook: () => [],
-      onAddresses: () => undefined,
-      onClock: () => {},
-      onSoftware: () => {},
-      onSession: (_, change) => {
-        if (change === "started") this.started += 1;
-        if (change === "ended") this.ended += 1;
-      },
+      features,
+      logged,
     });
   }
 
@@ -489,4 +493,27 @@ describe("a connector that is closed", () => {
     expect(pair.clock.timerCount).toBe(0);
     expect(ends.map(({ openCount }) => openCount)).toEqual([0, 0]);
   });
+});
+
+it.each(["dial", "session"])("the advice of a failed %s is kept", async (phase) => {
+  const pair = new Pair();
+  const end = await endOf(pair, 0);
+  const peer = pair.signers[1]!.publicKey;
+  const remedy = advice("rebuild", "rebuild the store");
+  const fail = () => Promise.reject(new LatticeError("corrupt", remedy));
+  const broken: Channel = {
+    protocol: SYNC_PROTOCOL,
+    closed: false,
+    [Symbol.asyncDispose]: async () => {},
+    peer,
+    outbound: true,
+    frames: { [Symbol.asyncIterator]: () => ({ next: fail }) },
+    send: async () => {},
+    close: async () => {},
+    abort: () => {},
+  };
+  vi.spyOn(end.transport, "open").mockImplementation(phase === "dial" ? fail : async () => broken);
+  end.connector.retryNow(end.store);
+  await expect.poll(() => end.connector.lastError(end.store, peer)).toEqual(remedy);
+  await end.close();
 });

@@ -1,3 +1,4 @@
+import { say } from "@lattice/model";
 import { expect, test } from "vitest";
 import { NodeEvents, type NodeEvent } from "../src/events.ts";
 import { EVENTS_KEPT_MAX, EVENTS_PENDING_MAX } from "../src/limits.ts";
@@ -15,7 +16,7 @@ async function take(stream: AsyncIterable<NodeEvent>, count: number): Promise<st
   const taken: string[] = [];
   for await (const { kind, text, seq } of stream) {
     expect(seq).toBeGreaterThanOrEqual(0);
-    taken.push(kind === "gap" ? "gap" : text);
+    taken.push(kind === "gap" ? "gap" : say(text));
     if (taken.length === count) break;
   }
   return taken;

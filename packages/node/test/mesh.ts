@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { loadIdentity, type Store, type StorePlace } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { LatticeError, systemClock, systemRandom, utf8, type Clock, type Signer } from "@lattice/model";
-import { MemoryNetwork } from "@lattice/net";
+import { MemoryNetwork } from "@lattice/testkit/internal";
 import { openLmdbStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
-import { INVENTORY_TABLES, Node, placesIn } from "../src/index.ts";
+import { INVENTORY_TABLES, Node, placesIn, type NodeOptions } from "../src/index.ts";
 
 export class Mesh implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), "lattice-mesh-"));
@@ -34,7 +34,7 @@ export class Mesh implements AsyncDisposable {
   /** Starts or restarts the node with this name, optionally with its own clock. */
   async node(
     name: string,
-    options: {
+    options: Pick<NodeOptions, "log" | "lastFeature" | "openFiles"> & {
       clock?: Clock;
       types?: readonly StoreType[];
       opensChildrenLater?: boolean;
@@ -56,6 +56,9 @@ export class Mesh implements AsyncDisposable {
       clock: options.clock ?? this.#clock,
       random: systemRandom,
       opensChildrenLater: options.opensChildrenLater,
+      log: options.log,
+      lastFeature: options.lastFeature,
+      openFiles: options.openFiles,
     });
     this.#nodes.add(node);
     return node;

@@ -55,7 +55,7 @@ it("a mistyped store name gets a suggestion", async () => {
   const node = await mesh.node("ann");
   await createRoot(node, "journal");
   expect(() => node.resolve("jurnal")).toThrow('no store named "jurnal"; did you mean "journal"?');
-  expect(() => node.resolve("nowhere")).toThrow('there is no store "nowhere": see "store list"');
+  expect(() => node.resolve("nowhere")).toThrow('there is no store "nowhere": see the list of stores');
 });
 
 describe("a child store", () => {

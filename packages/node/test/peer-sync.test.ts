@@ -4,12 +4,14 @@ import { join } from "node:path";
 import { openStore } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { signerFromSeed, systemClock, systemRandom, type Clock } from "@lattice/model";
-import { MemoryNetwork } from "@lattice/net";
+import { MemoryNetwork } from "@lattice/testkit/internal";
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import { expect, it, onTestFinished } from "vitest";
-import { Connector } from "../src/connector.ts";
+import { Connector } from "../src/sessions/connector.ts";
 import { SIMULTANEOUS_MS } from "../src/limits.ts";
-import { syncWithPeer } from "../src/peer-sync.ts";
+import { syncWithPeer } from "../src/sessions/peer-sync.ts";
+import { errorLog } from "../src/error-log.ts";
+import { Features } from "../src/feature.ts";
 
 it("a sync keeps dialing for as long as a peer may prefer its session from before a restart", async () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-peer-sync-"));
@@ -29,12 +31,12 @@ it("a sync keeps dialing for as long as a peer may prefer its session from befor
   const network = new MemoryNetwork();
   const peer = signerFromSeed(new Uint8Array(32)).publicKey;
   network.transport(peer).handle(SYNC_PROTOCOL, (channel) => void setImmediate(() => channel.abort()));
-  const none = () => [];
+  const logged = errorLog(undefined);
   const transport = network.transport(store.author);
   const connector = new Connector({
     ...{ transport, dial: () => transport.open(peer, SYNC_PROTOCOL), clock, random: systemRandom },
-    ...{ stores: () => [store], peersOf: () => [peer], addressBook: none },
-    ...{ onAddresses: none, onSession: none, onClock: none, onSoftware: none },
+    ...{ stores: () => [store], peersOf: () => [peer] },
+    ...{ features: new Features({ clock, logged }), logged },
   });
   connector.evaluate();
   const { same } = await syncWithPeer(store, peer, { clock, connector, signal: undefined });

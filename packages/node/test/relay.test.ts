@@ -1,12 +1,11 @@
-import type { Hash } from "@lattice/model";
-import { MemoryNetwork } from "@lattice/net";
+import { LatticeError, type Hash } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
-import { FakeClock } from "@lattice/testkit";
+import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { expect, it, onTestFinished } from "vitest";
 import { RELAY_PERIOD_MS } from "../src/reach/limits.ts";
 import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "../src/reach/relay.ts";
-import { ask } from "../src/reach/requests.ts";
+import { ask, refuse } from "../src/reach/requests.ts";
 import { createRoot, join2, Mesh } from "./mesh.ts";
 
 /** A relay with the store of an owner and a writer, and a quota of 100 bytes. Each target sends 60 bytes. */
@@ -31,7 +30,7 @@ async function setUp() {
     transport,
     clock,
     quotaBytes: 100,
-    roster: { roots: () => [store], peersOf: () => store.system.memberKeys() },
+    rootStores: { roots: () => [store], peersOf: () => store.system.memberKeys() },
   });
   transport.handle(RELAY_PROTOCOL, (channel) => void relay.serve(channel));
   const fetch = async (from: string, to: string, secretHash?: Hash) => {
@@ -64,8 +63,23 @@ it("a used-up quota stops only the member that has asked, for a day", async () =
   const { clock, fetch } = await setUp();
   expect(await fetch("writer", "owner")).toBe(60);
   expect(await fetch("writer", "owner").catch(() => 0)).toBe(0);
-  await expect(fetch("writer", "owner")).rejects.toThrow("quota for today");
+  await expect(fetch("writer", "owner")).rejects.toMatchObject({
+    message: "the quota for today is used up",
+    details: { limit: "quota" },
+  });
   expect(await fetch("owner", "writer")).toBe(60);
   clock.advance(RELAY_PERIOD_MS);
   expect(await fetch("writer", "owner")).toBe(60);
+});
+
+it("another limit of a relay is not taken for its quota", async () => {
+  const [clock, network] = [new FakeClock(), new MemoryNetwork()];
+  await using mesh = new Mesh({ clock });
+  const [relay, member] = ["relay", "member"].map((name) => network.transport(mesh.signer(name).publicKey));
+  const limit = new LatticeError("resource-exhausted", "too many tunnels are open");
+  relay!.handle(RELAY_PROTOCOL, (channel) => void refuse(channel, limit, clock));
+  const channel = await member!.open(relay!.self, RELAY_PROTOCOL);
+  const asking = ask(channel, Uint8Array.of(0), { clock, signal: new AbortController().signal });
+  const { message, details } = LatticeError.from(await asking.catch((error: unknown) => error));
+  expect([message, details]).toEqual([limit.message, {}]);
 });

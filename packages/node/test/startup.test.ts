@@ -14,7 +14,7 @@ import {
 import { openLmdbStorage } from "@lattice/storage";
 import { describe, expect, it, vi } from "vitest";
 import { INVENTORY_TABLES, type Node } from "../src/index.ts";
-import { DIALS_AT_ONCE_MAX, START_REST_MS } from "../src/limits.ts";
+import { DIALS_AT_ONCE_MAX, START_DELAY_MS } from "../src/limits.ts";
 import { createRoot, eventually, get, join2, Mesh, put, turns, until } from "./mesh.ts";
 
 const HOUR_MS = 3_600_000;
@@ -23,7 +23,7 @@ const HOUR_MS = 3_600_000;
 function restingClock(aheadMs = 0): Clock {
   return {
     now: () => systemClock.now() + aheadMs,
-    after: (ms, callback) => (ms === START_REST_MS ? () => {} : systemClock.after(ms, callback)),
+    after: (ms, callback) => (ms === START_DELAY_MS ? () => {} : systemClock.after(ms, callback)),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Store } from "@lattice/kernel";
-import { formatStoreId } from "@lattice/model";
+import { formatStoreId, say } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import type { Node } from "../src/index.ts";
@@ -43,7 +43,9 @@ it("finds a store by its path, the end of its path, or ids within it", async () 
 
   const slashed = await createRoot(ann, "team/photos");
   expect(idOf(ann.open("team/photos"))).toBe(idOf(slashed));
-  expect(ann.nameClashes.of(ann.entryOf(slashed))).toEqual([expect.stringContaining(idOf(ours))]);
+  expect(ann.nameClashes.of(ann.entryOf(slashed)).map((line) => say(line))).toEqual([
+    expect.stringContaining(idOf(ours)),
+  ]);
 });
 
 it("reports two children that got one name through sync, until one is renamed or destroyed", async () => {
@@ -60,8 +62,8 @@ it("reports two children that got one name through sync, until one is renamed or
   expect(() => ann.resolve("team/docs")).toThrow("choose one by its id");
   expect(() => below("docs")).toThrow(`team/docs (${idOf(first)}) or team/docs (${idOf(second)})`);
   expect(below(idOf(second))).toBe(idOf(second));
-  expect(ann.warnings()).toEqual([
-    `2 stores are named "team/docs" (${idOf(first)}, ${idOf(second)}): rename one with "store name NAME --store ID"`,
+  expect(ann.warnings().map((each) => say(each))).toEqual([
+    `2 stores are named "team/docs" (${idOf(first)}, ${idOf(second)}): rename one of them`,
   ]);
   await rename(first, "drafts");
   expect([ann.warnings(), below("drafts")]).toEqual([[], idOf(first)]);

@@ -1,7 +1,9 @@
 /** The data directory of a node (see ARCHITECTURE.md). */
+import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import type { Reason } from "@lattice/model";
+import { claimDirectory, syncDirectory, type ClaimedDirectory } from "@lattice/storage";
 
 export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): string {
   if (env["LATTICE_DATA"] !== undefined && env["LATTICE_DATA"] !== "") return env["LATTICE_DATA"];
@@ -38,9 +40,22 @@ export function dataPaths(directory: string): DataPaths {
  * Locks the directory, and creates it if necessary. Throws `in-use` if another process owns it, or why it is
  * unusable.
  */
-export function lockDataDirectory(directory: string, whatToDo: string): ClaimedDirectory {
+export function lockDataDirectory(directory: string, whatToDo: Reason): ClaimedDirectory {
   const databases = [dataPaths(directory).inventory];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo, databases, contents: CONTENTS });
+}
+
+/** Deletes the identity and the inventory of a node that has no stores. Throws as `lockDataDirectory` does. */
+export function eraseIdentity(directory: string): void {
+  const lock = lockDataDirectory(directory, "stop it, and sign out again");
+  try {
+    // The identity goes last, so that a new one never inherits the name and the contacts of the old one.
+    for (const name of CONTENTS.toReversed())
+      if (name !== "types.json") rmSync(join(directory, name), { force: true });
+    syncDirectory(directory);
+  } finally {
+    lock.release();
+  }
 }
 
 export function socketPath(directory: string): string {

@@ -1,6 +1,6 @@
 /** Reads and writes the identity in a data directory, without a node. */
 import { placeIdentitySeed, readIdentitySeed } from "@lattice/kernel";
-import { LatticeError, signerFromSeed, toHex } from "@lattice/model";
+import { advice, LatticeError, reason, signerFromSeed, toHex } from "@lattice/model";
 import { dataPaths, lockDataDirectory } from "./data-directory.ts";
 
 export { decodeIdentity, encodeIdentity, unsealSeed } from "@lattice/kernel";
@@ -11,7 +11,7 @@ export function readIdentity(dataDirectory: string): Uint8Array {
   if (seed !== undefined) return seed;
   throw new LatticeError(
     "not-found",
-    `there is no identity in ${dataDirectory}: start a node to create one, or choose another directory with --data`,
+    reason`there is no identity in ${dataDirectory}: start a node to create one, or ${advice("other-directory", "choose another directory")}`,
   );
 }
 
@@ -20,7 +20,7 @@ export function readIdentity(dataDirectory: string): Uint8Array {
  * `already-exists` if it has an identity, and `in-use` if another process owns it.
  */
 export function putIdentity(dataDirectory: string, seed: Uint8Array): void {
-  const whatToDo = "stop it, or choose another directory with --data";
+  const whatToDo = reason`stop it, or ${advice("other-directory", "choose another directory")}`;
   const lock = lockDataDirectory(dataDirectory, whatToDo);
   try {
     const { identity } = dataPaths(dataDirectory);
@@ -28,7 +28,7 @@ export function putIdentity(dataDirectory: string, seed: Uint8Array): void {
     const key = toHex(signerFromSeed(readIdentity(dataDirectory)).publicKey);
     throw new LatticeError(
       "already-exists",
-      `${dataDirectory} already has the identity ${key}: choose another directory with --data, or move ${identity} away to replace it`,
+      reason`${dataDirectory} already has the identity ${key}: ${advice("other-directory", "choose another directory")}, or move ${identity} away to replace it`,
     );
   } finally {
     lock.release();

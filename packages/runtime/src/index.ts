@@ -1,8 +1,21 @@
 export { dataPaths, defaultDataDirectory, socketPath, type DataPaths } from "./data-directory.ts";
+export { folderDevice, type FolderDeviceOptions } from "./folder-device.ts";
+export type {
+  Device,
+  Holding,
+  InviteOptions,
+  JoinProgress,
+  MemberInfo,
+  Role,
+  StoreHandle,
+  StoreInfo,
+  StoreStatus,
+} from "@lattice/handle";
 export { loadStoreTypes, type LoadStoreTypesOptions } from "./load-store-types.ts";
 export { openMap, type OpenMapOptions, type SharedMap } from "./open-map.ts";
-export { openRuntime, type Runtime, type RuntimeOptions } from "./open-runtime.ts";
-export { openTracing, type OpenTracing } from "./open-tracing.ts";
+export { openRuntime, type Runtime } from "./open-runtime.ts";
+export type { RuntimeOptions } from "./runtime-options.ts";
+export { openTracing, type OpenTracing } from "./telemetry/open-tracing.ts";
 export { shippedStoreTypes } from "./store-types.ts";
 export { VERSION } from "./version.ts";
-export type { BrowserOptions } from "./browser-ports.ts";
+export type { BrowserOptions } from "./network/browser-ports.ts";

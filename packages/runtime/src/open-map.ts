@@ -1,9 +1,26 @@
 /** A map that several devices share, in one call. Service. */
 import { methodsOfStore } from "@lattice/api";
+import type {
+  ChildOptions,
+  ForceOptions,
+  Holding,
+  InviteOptions,
+  MemberInfo,
+  Role,
+  SignalOptions,
+  StoreHandle,
+  StoreInfo,
+  StoreStatus,
+  TypeOptions,
+} from "@lattice/handle";
 import { kvstore, KvMap, KvStoreClient } from "@lattice/kvstore";
-import { checkOptions, equalBytes, idText, kindOf, LatticeError } from "@lattice/model";
+import { checkOptions, equalBytes, idText, kindOf, LatticeError, type FileRef } from "@lattice/model";
+import { infoOf } from "@lattice/handle/host";
 import type { Entry, Node } from "@lattice/node";
-import { openRuntime, type Runtime, type RuntimeOptions } from "./open-runtime.ts";
+import type { Methods } from "@lattice/store";
+import { deviceIn } from "./folder-device.ts";
+import type { RuntimeOptions } from "./runtime-options.ts";
+import { openRuntime, type Runtime } from "./open-runtime.ts";
 
 /** Accepts the options of `openRuntime`, such as `listen`. */
 export interface OpenMapOptions extends Omit<RuntimeOptions, "dataDirectory"> {
@@ -32,30 +49,112 @@ export async function openMap(folder: string, options: OpenMapOptions = {}): Pro
   }
 }
 
-/** Use `openMap` to get one. */
-export class SharedMap extends KvMap implements AsyncDisposable {
+/** A `KvMap` with all methods of a `StoreHandle`, which describes them. Use `openMap` to get one. */
+export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
+  readonly #handle: StoreHandle<KvStoreClient>;
   /** The node that keeps the map, for everything that a map does not offer. */
   readonly runtime: Runtime;
   /** The id of the store, as text. */
   readonly id: string;
+  readonly name: string;
+  readonly isInviteUnused: boolean = false;
+  readonly client: Methods<KvStoreClient>;
 
   constructor(runtime: Runtime, id: string) {
-    super(methodsOfStore(runtime.client, { store: id, service: KvStoreClient }));
+    // The runtime's own client traces calls, and uses the option `wording`.
+    const client = methodsOfStore(runtime.client, { store: id, service: KvStoreClient });
+    super(client);
+    const info = infoOf(runtime.node, runtime.node.resolve(id));
+    this.#handle = deviceIn(runtime.dataDirectory, async () => runtime).handleOn(info, kvstore);
+    this.name = info.name;
+    this.client = client;
     this.runtime = runtime;
     this.id = id;
   }
 
   /**
-   * Returns a text that lets one other device join, within seven days. This device must be reachable then. Throws
-   * `permission-denied` on a device that has joined with an invite itself.
+   * Returns a text that lets one other device join, by default within seven days. This device or another admin must be
+   * reachable then. Throws `permission-denied` unless this device is an admin or an owner.
    */
-  async invite(): Promise<string> {
-    return (await this.runtime.client.store.invite({ store: this.id })).token;
+  invite(options?: InviteOptions & SignalOptions): Promise<string> {
+    return this.#handle.invite(options);
   }
 
-  /** Stops syncing. All changes are on disk. Can be called twice. */
+  status(options?: SignalOptions): Promise<StoreStatus> {
+    return this.#handle.status(options);
+  }
+
+  watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void> {
+    return this.#handle.watchStatus(options);
+  }
+
+  confirmed(options?: SignalOptions): Promise<void> {
+    return this.#handle.confirmed(options);
+  }
+
+  watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void> {
+    return this.#handle.watchHoldings(options);
+  }
+
+  fileHolders(files: readonly FileRef[], options?: SignalOptions): Promise<string[][]> {
+    return this.#handle.fileHolders(files, options);
+  }
+
+  uploadFile(content: Blob, options?: SignalOptions): Promise<FileRef> {
+    return this.#handle.uploadFile(content, options);
+  }
+
+  downloadFile(file: FileRef, options?: SignalOptions): Promise<Blob> {
+    return this.#handle.downloadFile(file, options);
+  }
+
+  freeFiles(options?: SignalOptions): Promise<number> {
+    return this.#handle.freeFiles(options);
+  }
+
+  children(options?: SignalOptions): Promise<StoreInfo[]> {
+    return this.#handle.children(options);
+  }
+
+  child<Child>(name: string, options: ChildOptions<Child>): Promise<StoreHandle<Child>> {
+    return this.#handle.child(name, options);
+  }
+
+  createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>> {
+    return this.#handle.createChild(name, options);
+  }
+
+  members(options?: SignalOptions): Promise<MemberInfo[]> {
+    return this.#handle.members(options);
+  }
+
+  watchMembers(options?: SignalOptions): AsyncGenerator<MemberInfo[], void> {
+    return this.#handle.watchMembers(options);
+  }
+
+  setRole(member: string, role: Role, options?: SignalOptions): Promise<void> {
+    return this.#handle.setRole(member, role, options);
+  }
+
+  remove(member: string, options?: ForceOptions): Promise<void> {
+    return this.#handle.remove(member, options);
+  }
+
+  rename(name: string, options?: SignalOptions): Promise<void> {
+    return this.#handle.rename(name, options);
+  }
+
+  leave(options?: SignalOptions): Promise<void> {
+    return this.#handle.leave(options);
+  }
+
+  forget(options?: { readonly force?: boolean }): Promise<void> {
+    return this.#handle.forget(options);
+  }
+
+  /** Stops syncing, unless a child is still open. All changes are on disk. Can be called twice. */
   close(): Promise<void> {
-    return this.runtime.close();
+    return this.#handle.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -9,73 +9,41 @@ import {
   nodeHandlers,
   serveGrpc,
   tracedHandlers,
-  type ClusterView,
   type LatticeClient,
-  type Tracing,
+  type LatticeHandlers,
 } from "@lattice/api";
-import { Files } from "@lattice/files";
+import { NodeFiles } from "@lattice/files";
 import { DirectoryStorage } from "@lattice/files/directory";
 import type { HttpServer } from "@lattice/http";
 import { loadIdentitySeed } from "@lattice/kernel";
 import {
+  advice,
   formatStoreId,
   LatticeError,
+  reason,
+  reasonOf,
+  say,
   signerFromSeed,
   systemClock,
   systemRandom,
   toHex,
-  type Log,
+  type Reason,
+  type Wording,
 } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { INVENTORY_TABLES, Inventory, Node, placesIn } from "@lattice/node";
 import { openLmdbStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { checkRuntimeOptions } from "./check-runtime-options.ts";
+import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
 import { dataPaths, lockDataDirectory } from "./data-directory.ts";
-import { NetworkReport } from "./network-report.ts";
-import { logEvents } from "./node-log.ts";
-import { type NetworkOptions, openTransport } from "./open-transport.ts";
-import { portWarnings } from "./port-warnings.ts";
+import { NetworkReport } from "./network/network-report.ts";
+import { logEvents } from "./telemetry/node-log.ts";
+import { openTransport } from "./network/open-transport.ts";
+import { portWarnings } from "./network/port-warnings.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
 import { shippedStoreTypes } from "./store-types.ts";
-import { traceSyncs } from "./trace-syncs.ts";
+import { traceSyncs } from "./telemetry/trace-syncs.ts";
 import { VERSION } from "./version.ts";
-
-export interface RuntimeOptions extends NetworkOptions {
-  /** Created if it does not exist. */
-  readonly dataDirectory: string;
-  /** Store types in addition to the built-in ones. */
-  readonly types?: readonly StoreType[];
-  /**
-   * Modules with more store types, as for `loadStoreTypes`. The data directory remembers them. Even an empty
-   * list loads remembered modules, which runs their code.
-   */
-  readonly typeModules?: readonly string[];
-  /** Whether other processes can use the node through its socket. Default: true. */
-  readonly serve?: boolean;
-  /**
-   * Whether to resolve once the root stores are open. Calls of `client` wait for what they need, but users of `node` must
-   * wait for `node.whenOpen(store)` or `node.whenStarted()`. Default: false.
-   */
-  readonly opensChildrenLater?: boolean;
-  /** Serves the web page and the API over HTTP, on loopback only. Default: off. */
-  readonly web?: WebOptions;
-  /** Receives log messages. Default: none are written. */
-  readonly log?: Log;
-  /** Traces calls and syncs. Default: no traces. */
-  readonly tracing?: Tracing;
-  /** Clusters that the node reports on. The caller closes it. Default: none. */
-  readonly clusters?: ClusterView;
-}
-
-export interface WebOptions {
-  /** 0 means any free port. */
-  readonly port: number;
-  /** If the port is taken, start without HTTP and add a warning. Default: do not start. */
-  readonly isOptional?: boolean;
-  /** The folder of the built web page. Default: no page, only the API. */
-  readonly pageDirectory?: string;
-}
 
 export interface Runtime extends AsyncDisposable {
   /** A client in the same process, with the same interface as a remote one. */
@@ -115,7 +83,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
     const report = new NetworkReport(options);
     const transport = await openTransport(seed, new Inventory(inventory), {
       ...options,
-      onWarning: (text) => warnings.push(text),
+      onWarning: (warning) => warnings.push(warning),
       report,
     });
     opened.add(() => transport.close());
@@ -130,11 +98,11 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       onFlush: surface?.onFlush,
     });
     opened.add(() => node.close());
-    const { tracing, log } = options;
-    if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, log, signal)));
+    const { tracing, log, wording } = options;
+    if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, { log, wording }, signal)));
     if (tracing !== undefined) opened.add(inBackground((signal) => traceSyncs(node, tracing, signal)));
     let web: HttpServer | undefined;
-    const untraced = nodeHandlers(node, {
+    const services = nodeHandlers(node, {
       dataDirectory,
       version: VERSION,
       pid: process.pid,
@@ -143,15 +111,35 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       webLink: () => web?.link(),
       clusters: options.clusters,
     });
-    const handlers = tracing === undefined ? untraced : tracedHandlers(untraced, tracing);
+    const handlersFor = (wording?: Wording): LatticeHandlers => {
+      const handlers = {
+        node: { ...services.node, wording },
+        store: { ...services.store, wording },
+        dynamic: { ...services.dynamic, wording },
+      };
+      return tracing === undefined ? handlers : tracedHandlers(handlers, tracing);
+    };
     if (surface !== undefined) {
       const { port, pageDirectory, isOptional } = options.web!;
-      const parts = { port, pageDirectory, tokenPath: paths.token, node, handlers, types, tracing, log };
+      // The page and other programs use HTTP, so it keeps the neutral words.
+      const handlers = handlersFor();
+      const parts = {
+        port,
+        pageDirectory,
+        tokenPath: paths.token,
+        node,
+        handlers,
+        types,
+        tracing,
+        log,
+        wording,
+      };
       web = await orWarn(surface.serve(parts), { isOptional, warnings });
       opened.add(() => web?.close());
     }
     // Others can use the node from here on, so its files stay even if the start fails later.
     lock.keep();
+    const handlers = handlersFor(wording);
     if (options.serve !== false) {
       const server = await serveGrpc({ socketPath: paths.socket, handlers });
       opened.add(() => server.close());
@@ -160,8 +148,10 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
     opened.add(() => log?.("info", "node stops"));
     const client = inProcessClient(handlers);
     const close = () => opened.close();
-    return { client, node, dataDirectory, warnings, web, close, [Symbol.asyncDispose]: close };
+    const said = warnings.map((warning) => say(warning, wording));
+    return { client, node, dataDirectory, warnings: said, web, close, [Symbol.asyncDispose]: close };
   } catch (error) {
+    // The first error is the one that explains the failure.
     await opened.close().catch(() => undefined);
     throw error;
   }
@@ -186,7 +176,7 @@ class OpenedParts {
   }
 }
 
-const IN_USE_HINT = 'stop it, or reach it with "lattice" without --daemon and --embedded';
+const IN_USE_HINT = reason`stop it, or ${advice("use-running-node", "connect to its socket")}`;
 
 /** Returns the built-in types first. */
 async function storeTypes(options: RuntimeOptions, file: string): Promise<GatheredTypes> {
@@ -198,14 +188,13 @@ async function storeTypes(options: RuntimeOptions, file: string): Promise<Gather
 
 async function orWarn<T>(
   work: Promise<T>,
-  { isOptional = false, warnings }: { isOptional: boolean | undefined; warnings: string[] },
+  { isOptional = false, warnings }: { isOptional: boolean | undefined; warnings: Reason[] },
 ): Promise<T | undefined> {
   try {
     return await work;
   } catch (error) {
-    const { code, message } = LatticeError.from(error);
-    if (!isOptional || code !== "in-use") throw error;
-    warnings.push(`the web page is not available: ${message}`);
+    if (!isOptional || LatticeError.from(error).code !== "in-use") throw error;
+    warnings.push(reason`the web page is not available: ${reasonOf(error)}`);
     return undefined;
   }
 }
@@ -237,10 +226,11 @@ function startNode(
     clock: systemClock,
     random: systemRandom,
     version: VERSION,
+    log,
     relayQuotaBytes: options.relayQuotaBytes,
     opensChildrenLater: options.opensChildrenLater,
     openFiles: (host) =>
-      new Files(
+      new NodeFiles(
         host,
         (id) => new DirectoryStorage(join(options.dataDirectory, "stores", formatStoreId(id), "files")),
       ),

@@ -10,7 +10,7 @@
  *     else can write to it.
  */
 import { statSync } from "node:fs";
-import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
+import { advice, isOutOfRoom, LatticeError, reason, systemErrorName, type Reason } from "@lattice/model";
 import { replaceFile } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { loadTypeModules, locate, type LoadedModule, type TypeModule } from "./load-store-types.ts";
@@ -27,12 +27,12 @@ export interface GatherOptions {
 export interface GatheredTypes {
   readonly types: readonly StoreType[];
   /** One line each. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Reason[];
 }
 
 /** Loads the named and the remembered modules, and remembers the named ones. */
 export async function gatherStoreTypes({ file, named, known }: GatherOptions): Promise<GatheredTypes> {
-  const warnings: string[] = [];
+  const warnings: Reason[] = [];
   const remembered = readRemembered(file, warnings);
   const modules = named.map((name) => locate(name, process.cwd()));
   const loaded = await loadTypeModules(modules, known);
@@ -64,19 +64,21 @@ function toRow({ module, types }: LoadedModule): RememberedModule {
 
 async function typesOfRemembered(
   { types, ...module }: RememberedModule,
-  warnings: string[],
+  warnings: Reason[],
 ): Promise<readonly StoreType[]> {
   try {
     const [loaded] = await loadTypeModules([module], []);
     return loaded!.types;
   } catch (error) {
     const { message } = LatticeError.from(error);
-    warnings.push(`${types.join(", ")} is not available: ${message}; load its module with --types`);
+    warnings.push(
+      reason`${types.join(", ")} is not available: ${message}; ${advice("load-module", "load its module again")}`,
+    );
     return [];
   }
 }
 
-function readRemembered(file: string, warnings: string[]): readonly RememberedModule[] {
+function readRemembered(file: string, warnings: Reason[]): readonly RememberedModule[] {
   try {
     assertOwn(file);
     const { modules } = (readJson(file) ?? {}) as { modules?: unknown };
@@ -85,7 +87,9 @@ function readRemembered(file: string, warnings: string[]): readonly RememberedMo
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     const { message } = LatticeError.from(error);
-    warnings.push(`${file} is ignored: ${message}; load the modules again with --types`);
+    warnings.push(
+      reason`${file} is ignored: ${message}; ${advice("reload-modules", "load the modules again")}`,
+    );
     return [];
   }
 }

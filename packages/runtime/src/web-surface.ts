@@ -1,11 +1,11 @@
 /** Serves a node over HTTP. Loaded only if needed. */
 import type { LatticeHandlers, Tracing } from "@lattice/api";
 import { Histogram, serveHttp, type HttpServer } from "@lattice/http";
-import type { Log } from "@lattice/model";
+import type { Log, Wording } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
-import { nodeMetrics } from "./node-metrics.ts";
-import { nodeProblems } from "./node-problems.ts";
+import { nodeMetrics } from "./telemetry/node-metrics.ts";
+import { nodeProblems } from "./telemetry/node-problems.ts";
 import { VERSION } from "./version.ts";
 import { loadWebToken } from "./web-token.ts";
 
@@ -18,6 +18,8 @@ export interface WebSurfaceOptions {
   readonly types: readonly StoreType[];
   readonly tracing: Tracing | undefined;
   readonly log: Log | undefined;
+  /** Only for signing in: the link comes from the program that has started the node, so the text must name it. */
+  readonly wording: Wording | undefined;
 }
 
 export class WebSurface {

@@ -1,6 +1,6 @@
 import type { Log } from "@lattice/model";
 import { expect, it, vi } from "vitest";
-import { NetworkReport } from "../src/network-report.ts";
+import { NetworkReport } from "../src/network/network-report.ts";
 
 const router = "192.168.1.1";
 
@@ -23,7 +23,7 @@ it("a refusal is one warning with its code and a remedy, until the router forwar
       "port-mapping",
       {
         state: "refused",
-        text: "the router 192.168.1.1 refuses to forward the port (UPnP error 727); forward the node's port by hand and use --announce",
+        text: "the router 192.168.1.1 refuses to forward the port (UPnP error 727); forward the node's port by hand and announce its address",
       },
     ],
     ["info", "port-mapping", { state: "forwarded", text }],

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { methodsOfStore } from "@lattice/api";
 import { httpClient } from "@lattice/http-client";
-import { KvStoreClient, mapOf } from "@lattice/kvstore";
+import { kvstore, KvStoreClient, mapOf } from "@lattice/kvstore";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { openMap, openRuntime, type OpenMapOptions } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
@@ -39,6 +39,22 @@ describe("a shared map", () => {
       untilSet(alone, "written", "while the laptop was off"),
       untilSet(again, "also", "on the laptop"),
     ]);
+  });
+
+  test("is a handle too", async () => {
+    const first = await open(dataDirectory());
+    await first.rename("laptop");
+    await expect(first.invite({ page: "https://example.org/" })).rejects.toThrow("set the option browsers");
+    const joined = await open(dataDirectory(), { invite: await first.invite({ role: "admin" }) });
+    await using docs = await joined.child("docs", { type: kvstore, create: true });
+    await mapOf(docs.client).set("key", "value");
+    await joined.confirmed();
+    expect(await first.children()).toMatchObject([{ id: docs.id, name: "docs" }]);
+    expect((await joined.members()).find(({ isMe }) => !isMe)).toMatchObject({
+      name: "laptop",
+      role: "owner",
+      isConnected: true,
+    });
   });
 
   test("opens without its invite and without the other device", async () => {

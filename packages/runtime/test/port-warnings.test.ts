@@ -1,17 +1,18 @@
 import { createServer, type AddressInfo } from "node:net";
+import { say } from "@lattice/model";
 import { expect, onTestFinished, test } from "vitest";
 import { openRuntime } from "../src/index.ts";
-import { portWarnings } from "../src/port-warnings.ts";
+import { portWarnings } from "../src/network/port-warnings.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const ADDRESSES = ["/ip4/127.0.0.1/udp/4001/quic-v1", "/ip4/127.0.0.1/tcp/40012"];
 
 test("a chosen port that is not available gives a warning, with its protocols", () => {
   const [host, without] = ["127.0.0.1", "free it and restart the node"];
-  expect(portWarnings([{ host, port: 4001 }], ADDRESSES)).toEqual([
+  expect(portWarnings([{ host, port: 4001 }], ADDRESSES).map((each) => say(each))).toEqual([
     expect.stringContaining(`port 4001 is not available for TCP: ${without}`),
   ]);
-  expect(portWarnings([{ host, port: 400 }], ADDRESSES)).toEqual([
+  expect(portWarnings([{ host, port: 400 }], ADDRESSES).map((each) => say(each))).toEqual([
     expect.stringContaining(`port 400 is not available for UDP and TCP: ${without}`),
   ]);
 });

@@ -1,5 +1,6 @@
 import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { say } from "@lattice/model";
 import { expect, it } from "vitest";
 import { gatherStoreTypes } from "../src/remembered-modules.ts";
 import { shippedStoreTypes as known } from "../src/index.ts";
@@ -10,7 +11,7 @@ const { getuid } = process;
 /** Loads store types like a node that starts with this file and these modules. */
 async function start(file: string, ...named: string[]) {
   const { types, warnings } = await gatherStoreTypes({ file, named, known });
-  return { types: types.map(({ type }) => type).toSorted(), warnings };
+  return { types: types.map(({ type }) => type).toSorted(), warnings: warnings.map((each) => say(each)) };
 }
 
 function remembered(file: string): string[] {
@@ -62,7 +63,7 @@ it("a remembered module that is missing gives a warning, affects no other, and c
   const { types, warnings } = await start(file);
   expect(types).toEqual(["a:two"]);
   expect(warnings).toEqual([
-    `a:one is not available: cannot find the store types ${path("one.mjs")}: ${path("one.mjs")} does not exist; load its module with --types`,
+    `a:one is not available: cannot find the store types ${path("one.mjs")}: ${path("one.mjs")} does not exist; load its module again`,
   ]);
   renameSync(path("away"), path("one.mjs"));
   expect(await start(file)).toEqual({ types: ["a:one", "a:two"], warnings: [] });
@@ -99,7 +100,7 @@ it("the file can be edited by hand, with any line endings and a byte order mark"
   }
   writeFileSync(file, text, "utf16le");
   const [warning] = (await start(file)).warnings;
-  expect(warning).toBe(`${file} is ignored: it is not UTF-8 text; load the modules again with --types`);
+  expect(warning).toBe(`${file} is ignored: it is not UTF-8 text; load the modules again`);
 });
 
 it.each(["{", "[]", "null", `{"modules":[{"module":3,"types":["a:one"]}]}`, `{"modules":[{"module":"x"}]}`])(

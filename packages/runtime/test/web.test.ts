@@ -106,7 +106,7 @@ describe("a port that is in use", () => {
     const { port } = (await open()).web!;
     expect(await failureOf(open({ web: { port } }))).toMatchObject({
       code: "in-use",
-      message: `port ${port} is in use by another program: choose another port with --web PORT, or turn HTTP off with --no-web`,
+      message: `port ${port} is in use by another program: choose another port, or turn HTTP off`,
     });
   });
 
@@ -244,10 +244,15 @@ describe("monitoring", () => {
       .toString("hex")
       .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
     writeFileSync(join(directory, "stores", id, "intentions", "log.db"), "not a database");
-    const second = await open({ dataDirectory: directory });
+    // Whatever words the operator's program has for advice, they stay out of the answer.
+    const wording = new Proxy(
+      {},
+      { get: () => "a command", getOwnPropertyDescriptor: () => ({ configurable: true }) },
+    );
+    const second = await open({ dataDirectory: directory, wording });
     const health = await fetch(`${second.web!.url}/healthz`);
     expect(health.status).toBe(503);
-    expect(await health.text()).toBe('1 store is not open: see "lattice node status"\n');
+    expect(await health.text()).toBe("1 store is not open: see the status of the node\n");
     expect(await scrape(second)).toMatch(/^lattice_store_open\{.*\} 0$/m);
   });
 });

@@ -37,6 +37,7 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
     if (!options.admit(first.hello, { frames, first }))
       await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
   } catch {
+    // The peer is gone, or does not speak the protocol. It may be a stranger, so it learns nothing.
     cancel();
     channel.abort();
   }

@@ -4,31 +4,20 @@
  * Whatever makes a former member a member again starts with an op by somebody who is an admin in the refusing node's view. The
  * appeal therefore holds the latest such op of each author.
  */
-import {
-  bytesKey,
-  compareBytes,
-  decodeIntention,
-  equalBytes,
-  verifyIntention,
-  type Intention,
-  type IntentionId,
-} from "@lattice/model";
-import { toBatches, type Offered, type Store } from "@lattice/kernel";
+import { compareBytes, decodeIntention, equalBytes, verifyIntention, type Intention } from "@lattice/model";
+import type { Offered } from "@lattice/kernel";
+import { changesMembers, type SharedStore } from "@lattice/kernel/internal";
 import { decodeBounded, weaver, type sync } from "@lattice/proto";
 import { fromBatchFrame, toBatchMessage } from "./frames.ts";
 import { APPEAL_BYTES_MAX, APPEAL_OPS_MAX, FRAME_FIELD_COUNT_MAX } from "./limits.ts";
 
 /** The grants of this node, and the latest change of the members by each author, each with what proves it. */
-export function makeAppeal({ system, log, author: self }: Store): sync.Batch {
-  const latest = new Map<string, IntentionId>();
-  for (const { id, author, op } of system.ops())
-    if (changesMembers(op) && !equalBytes(author, self)) latest.set(bytesKey(author), id);
-  const grants = (system.standingOf(self)?.terms ?? []).map(({ id }) => id as IntentionId);
-  const ids = new Map([...latest.values(), ...grants].map((id) => [bytesKey(id), id]));
+export function makeAppeal({ roster, history }: SharedStore): sync.Batch {
+  const ids = roster.evidence().sort((a, b) => compareBytes(b, a));
   const items: Offered[] = [];
   let bytes = 0;
-  for (const id of [...ids.values()].sort((a, b) => compareBytes(b, a)).slice(0, APPEAL_OPS_MAX)) {
-    const proof = [...toBatches(log, [log.get(id)!])].flatMap((batch) => batch.items);
+  for (const id of ids.slice(0, APPEAL_OPS_MAX)) {
+    const proof = [...history.batchesOf([id])].flatMap((batch) => batch.items);
     const proofBytes = proof.reduce((sum, { body }) => sum + body.length, 0);
     if (bytes + proofBytes > APPEAL_BYTES_MAX) continue;
     bytes += proofBytes;
@@ -38,10 +27,10 @@ export function makeAppeal({ system, log, author: self }: Store): sync.Batch {
 }
 
 /** Whether an appeal holds a change of the members that an admin has signed and this node lacks. */
-export function verifyAppeal({ system, log, id: storeId }: Store, appeal: sync.Batch): boolean {
+export function verifyAppeal({ roster, history, id: storeId }: SharedStore, appeal: sync.Batch): boolean {
   for (const intention of authentic(fromBatchFrame(appeal))) {
-    if (!equalBytes(intention.storeId, storeId) || log.has(intention.id)) continue;
-    if (system.roleNow(intention.author) >= weaver.Role.ADMIN && isChangeOfMembers(intention)) return true;
+    if (!equalBytes(intention.storeId, storeId) || history.has(intention.id)) continue;
+    if (roster.can(intention.author, "admin") && isChangeOfMembers(intention)) return true;
   }
   return false;
 }
@@ -69,10 +58,7 @@ function isChangeOfMembers({ ops }: Intention): boolean {
     const { op } = decodeBounded(weaver.Ops, ops, FRAME_FIELD_COUNT_MAX);
     return op.oneofKind === "system" && changesMembers(op.system);
   } catch {
+    // An op that cannot be decoded changes nothing.
     return false;
   }
-}
-
-function changesMembers({ op: { oneofKind: kind } }: weaver.SystemOp): boolean {
-  return kind === "admit" || kind === "revoke" || kind === "stepDown";
 }

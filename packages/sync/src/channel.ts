@@ -1,4 +1,4 @@
-import type { PubKey } from "@lattice/model";
+import { LatticeError, type PubKey } from "@lattice/model";
 
 /** A connection to an authenticated peer. Frames arrive in order, and both directions have back-pressure. */
 export interface SyncChannel {
@@ -12,3 +12,7 @@ export interface SyncChannel {
 
 export const SYNC_PROTOCOL = "/lattice/sync/1";
 export const JOIN_PROTOCOL = "/lattice/join/1";
+
+export function goneError(): LatticeError {
+  return new LatticeError("unavailable", "the connection to the peer is gone");
+}

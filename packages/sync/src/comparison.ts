@@ -6,10 +6,11 @@
  * Both sides reconcile at the same time: each finds out what the other lacks and sends it.
  */
 import { type Clock, equalBytes, LatticeError, SetSum, steadyNow } from "@lattice/model";
-import type { Store } from "@lattice/kernel";
+import type { SharedHistory } from "@lattice/kernel/internal";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
 import {
+  COMPARE_EVERY_MS,
   DEFERRED_COUNT_MAX,
   LAG_WAIT_MS,
   LAG_WAITS_MAX,
@@ -46,12 +47,11 @@ interface Reconciling {
 }
 
 export interface ComparisonOptions {
-  readonly store: Store;
+  readonly history: SharedHistory;
   readonly clock: Clock;
-  readonly everyMs: number;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
-  /** Whether new intentions take other ways than this session. */
+  /** Whether this session is outside the spanning tree, so that new intentions arrive through others. */
   readonly isLazy: () => boolean;
   /** Both sides hold the same set, or they differ although each has sent all that the other lacked. */
   readonly onResult: (isSame: boolean) => void;
@@ -65,7 +65,7 @@ export class Comparison {
   readonly #known = new KnownDifference();
   /** How many periodic comparisons in a row, up to the present one, have ignored a difference. */
   #deferredCount = 0;
-  /** Somebody waits for the result. */
+  /** Whether a caller waits for the result. */
   #isRequested = false;
   #cancelWait: (() => void) | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -108,10 +108,10 @@ export class Comparison {
    * question, and the answer follows everything the peer had to send, so nothing is in transit in this session.
    */
   async receiveFingerprint(peer: Uint8Array, { isAnswer }: { isAnswer: boolean }): Promise<void> {
-    const own = this.#options.store.replica.offered.setSum.encode();
+    const own = this.#options.history.fingerprint();
     if (equalBytes(own, peer)) {
       if (this.#state.kind === "comparing") this.#state = { kind: "comparing", hasDiffered: false };
-      // The question that crossed this one may still get an answer that differs.
+      // If both sides have asked at the same time, the answer to this side's question may still differ.
       this.#deferredCount = Math.min(this.#deferredCount, 1);
       this.#report(true);
     } else if (isAnswer && this.#state.kind === "comparing" && this.#deferredCount === 0) {
@@ -138,14 +138,14 @@ export class Comparison {
 
   /** All sessions compare at the same moments, so that an idle node wakes once and not once for each. */
   #schedule(): void {
-    const { store, clock, everyMs, isLazy } = this.#options;
+    const { history, clock, isLazy } = this.#options;
     // A timer may fire slightly early, which must not cause a second comparison.
-    const slackMs = everyMs / 100;
-    const delayMs = Math.ceil(everyMs + slackMs - ((steadyNow(clock) + slackMs) % everyMs));
-    const { durableWseq } = store;
+    const slackMs = COMPARE_EVERY_MS / 100;
+    const delayMs = Math.ceil(COMPARE_EVERY_MS + slackMs - ((steadyNow(clock) + slackMs) % COMPARE_EVERY_MS));
+    const { durableEnd } = history;
     this.#cancelTimer = clock.after(delayMs, () => {
       // While the store is being written, the two ends of a lazy session differ most of the time.
-      const mayDefer = isLazy() && store.durableWseq !== durableWseq && !this.#isRequested;
+      const mayDefer = isLazy() && history.durableEnd !== durableEnd && !this.#isRequested;
       this.#deferredCount = mayDefer ? (this.#deferredCount + 1) % (DEFERRED_COUNT_MAX + 1) : 0;
       this.#repeat();
       this.#schedule();
@@ -204,7 +204,7 @@ export class Comparison {
     };
     this.#state = state;
     this.#passesLeft = 0;
-    const question = await this.#options.store.readOfferedIds((ids) => new Initiator(ids, OPTIONS).start());
+    const question = await this.#options.history.readIds((ids) => new Initiator(ids, OPTIONS).start());
     this.#options.send(reconcileFrame(question, { reply: false }));
     return state;
   }
@@ -213,7 +213,7 @@ export class Comparison {
     if (this.#state.kind === "reconciling" && this.#state.peerRounds >= RECONCILE_ROUNDS_MAX) {
       throw new LatticeError("invalid-argument", "the peer's reconciliation does not end");
     }
-    const answer = await this.#options.store.readOfferedIds((ids) => respond(ids, message, OPTIONS));
+    const answer = await this.#options.history.readIds((ids) => respond(ids, message, OPTIONS));
     this.#options.send(reconcileFrame(answer, { reply: true }));
     const state = this.#state.kind === "reconciling" ? this.#state : await this.#joinReconciliation();
     state.peerRounds += 1;
@@ -222,13 +222,13 @@ export class Comparison {
   async #receiveReply(message: Uint8Array): Promise<void> {
     const state = this.#state;
     if (state.kind !== "reconciling" || !state.isAsking) return;
-    const { reply, have } = await this.#options.store.readOfferedIds((ids) => {
+    const { reply, have } = await this.#options.history.readIds((ids) => {
       return new Initiator(ids, OPTIONS).receive(message);
     });
     state.ownRounds += 1;
     const { outbox } = this.#options;
     if (reply !== undefined && state.ownRounds < RECONCILE_ROUNDS_MAX) {
-      // The next question follows what was found, so no more is found than can be sent.
+      // The next message waits behind the intentions that the peer lacks, so the search cannot run ahead of the transfer.
       outbox.serve(have, reconcileFrame(reply, { reply: false }));
       return;
     }

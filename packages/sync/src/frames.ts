@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the frames of a session. This is the only place that checks the shape of a peer's
- * frames.
+ * Encodes and decodes the frames of a session, and checks the shape of those that all releases know. An extension that adds
+ * a frame checks it itself.
  */
 import {
   HASH_BYTES,
@@ -12,23 +12,14 @@ import {
 } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { encodeMessage, type Offered } from "@lattice/kernel";
-import {
-  ADDRESS_CHARS_FIRST_RELEASE,
-  ADDRESS_CHARS_MAX,
-  ADDRESSES_COUNT_MAX,
-  FETCH_COUNT_MAX,
-  FRAME_FIELD_COUNT_MAX,
-  HAVE_COUNT_MAX,
-  PRESENCE_COUNT_MAX,
-  PRESENCE_NOTE_BYTES_MAX,
-  REACH_MEMBERS_MAX,
-  REACH_RECORDS_MAX,
-  RECEIPTS_COUNT_MAX,
-  RECEIPTS_WANTED_MAX,
-  VIEW_BYTES,
-} from "./limits.ts";
+import { ADDRESS_CHARS_MAX, ADDRESSES_COUNT_MAX, FETCH_COUNT_MAX, FRAME_FIELD_COUNT_MAX } from "./limits.ts";
 
 export type Frame = sync.Frame["frame"];
+
+/** The message of each kind of frame. */
+export type Messages = {
+  [Each in Frame as NonNullable<Each["oneofKind"]>]: Each[Exclude<keyof Each, "oneofKind">];
+};
 
 export function encodeFrame(frame: Frame): Uint8Array {
   return encodeMessage(sync.Frame, { frame });
@@ -42,9 +33,13 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   } catch (cause) {
     throw new LatticeError("invalid-argument", "the peer sent bytes that are no frame", { cause });
   }
-  if (!isWellFormed(frame))
-    throw new LatticeError("invalid-argument", `the peer sent a malformed ${frame.oneofKind}`);
+  checkShape(frame.oneofKind, isWellFormed(frame));
   return frame;
+}
+
+/** Throws `invalid-argument`, which ends the session as the peer's fault. */
+export function checkShape(kind: Frame["oneofKind"], isValid: boolean): void {
+  if (!isValid) throw new LatticeError("invalid-argument", `the peer sent a malformed ${kind}`);
 }
 
 function isWellFormed(frame: Frame): boolean {
@@ -58,19 +53,6 @@ function isWellFormed(frame: Frame): boolean {
       );
     case "frontier":
       return frame.frontier.tips.every(isTip);
-    case "graft":
-      return frame.graft.tips.every(isTip);
-    case "prune":
-      return frame.prune.view.length === VIEW_BYTES;
-    case "have":
-      return isList(frame.have.ids, HAVE_COUNT_MAX, ID_BYTES);
-    case "reach":
-      return (
-        isList(frame.reach.wanted, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
-        isList(frame.reach.connected, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
-        frame.reach.records.length <= REACH_RECORDS_MAX &&
-        frame.reach.observed.length <= ADDRESS_CHARS_MAX
-      );
     case "batch":
       return isBatch(frame.batch);
     case "fingerprint":
@@ -85,24 +67,8 @@ function isWellFormed(frame: Frame): boolean {
       return (
         frame.digest.fingerprint.length === SET_SUM_BYTES && frame.digest.stateDigest.length === HASH_BYTES
       );
-    case "receipts":
-      return (
-        frame.receipts.receipts.length <= RECEIPTS_COUNT_MAX &&
-        isList(frame.receipts.wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES)
-      );
-    case "presence":
-      return frame.presence.notes.length <= PRESENCE_COUNT_MAX && frame.presence.notes.every(isPresence);
-    case "leave":
-      return frame.leave.signature.length === SIGNATURE_BYTES;
-    case "claim":
-    case "drained":
-    case "reconcile":
-    case "reconciled":
-    case "digestRequest":
-    case "refused":
-      return true;
-    case undefined:
-      return false;
+    default:
+      return frame.oneofKind !== undefined;
   }
 }
 
@@ -113,15 +79,11 @@ function isBatch({ bodies, signatures }: sync.Batch): boolean {
   );
 }
 
-function isPresence({ body, signature }: sync.SignedPresence): boolean {
-  return body.length <= PRESENCE_NOTE_BYTES_MAX && signature.length === SIGNATURE_BYTES;
-}
-
-function isTip({ author, id, seq }: sync.Tip): boolean {
+export function isTip({ author, id, seq }: sync.Tip): boolean {
   return author.length === PUBKEY_BYTES && id.length === ID_BYTES && Number.isSafeInteger(seq);
 }
 
-function isList(items: readonly Uint8Array[], countMax: number, itemBytes: number): boolean {
+export function isList(items: readonly Uint8Array[], countMax: number, itemBytes: number): boolean {
   return items.length <= countMax && items.every(({ length }) => length === itemBytes);
 }
 
@@ -131,21 +93,6 @@ export function isAddressBook({ peer, addresses }: sync.PeerAddresses): boolean 
     addresses.length <= ADDRESSES_COUNT_MAX &&
     addresses.every(({ length }) => length <= ADDRESS_CHARS_MAX)
   );
-}
-
-/**
- * Removes the addresses that a peer of this level cannot read. The first release sends no level, which reads
- * as 0.
- */
-export function readableAddresses(peers: readonly sync.PeerAddresses[], level: number): sync.PeerAddresses[] {
-  if (level > 0) return [...peers];
-  return peers
-    .map(({ peer, addresses }) => ({ peer, addresses: shortAddresses(addresses) }))
-    .filter(({ addresses }) => addresses.length > 0);
-}
-
-export function shortAddresses(addresses: readonly string[]): string[] {
-  return addresses.filter(({ length }) => length <= ADDRESS_CHARS_FIRST_RELEASE);
 }
 
 const NONE = new Uint8Array(0);

@@ -1,18 +1,24 @@
 export { makeAppeal, verifyAppeal } from "./appeal.ts";
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
-export { decodeFrame, encodeFrame, isAddressBook, toBatchFrame, type Frame } from "./frames.ts";
+export type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
+export { addresses } from "./extensions/addresses.ts";
+export { digests, peerDigest, type PeerDigest } from "./extensions/digests.ts";
+export { PresenceExtension } from "./extensions/presence.ts";
+export {
+  checkShape,
+  decodeFrame,
+  encodeFrame,
+  isAddressBook,
+  isList,
+  toBatchFrame,
+  type Frame,
+} from "./frames.ts";
 export { acceptSession, REMOVED, type AcceptOptions } from "./accept.ts";
+export { INVITE_WITHDRAWN } from "./compat/withdrawn-invite.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
-export { REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
+export { ADDRESS_CHARS_MAX, REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
 export { probeMembership } from "./probe.ts";
 export { decodeReceipt, fitTips, isWithdrawal, mayOmitTips, type Receipt } from "./receipts/receipt.ts";
 export { ReceiptExchange } from "./receipts/receipt-exchange.ts";
-export {
-  SyncSession,
-  type PeerDigest,
-  type PeerSoftware,
-  type SessionEnd,
-  type SessionOptions,
-  type SyncResult,
-} from "./session.ts";
+export { SyncSession, type SessionEnd, type SessionOptions, type SyncResult } from "./session.ts";
 export { PushTree } from "./tree/push-tree.ts";

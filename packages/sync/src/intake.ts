@@ -1,13 +1,12 @@
 /** Takes in the intentions that a peer sends, fetches their missing parents, and counts the invalid ones. */
-import { bytesKey, LatticeError, sha256 } from "@lattice/model";
-import type { IngestReport, Offered, Store } from "@lattice/kernel";
+import { LatticeError } from "@lattice/model";
+import type { IngestReport, Offered } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
 import { fromBatchFrame, type Frame } from "./frames.ts";
 import { FETCH_COUNT_MAX, REJECTS_MAX, UNSAVED_BATCHES_MAX, UNSAVED_BYTES_MAX } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
 export interface IntakeOptions {
-  readonly store: Store;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
   /** Called if received intentions cannot be stored. */
@@ -41,15 +40,9 @@ export class Intake {
    * many invalid intentions.
    */
   receive(batch: sync.Batch): Promise<void> {
-    const { store, outbox } = this.#options;
     const offered = fromBatchFrame(batch);
-    const isFloating = store.replica.floating.count > 0;
-    const fromWseq = store.log.head.wseq + 1;
-    const { report, durable } = store.beginIngest(offered);
+    const { report, durable } = this.#options.outbox.feed.ingest(offered);
     this.#track(durable, { newCount: report.witnessed.length, bytes: bytesOf(offered) });
-    // Before they are durable, since the outbox would then send them back.
-    if (isFloating) this.#noteRuns(offered, fromWseq);
-    else outbox.noteRun({ fromWseq, toWseq: store.log.head.wseq });
     this.#fetchMissing(report);
     this.#countRejected(report);
     return this.#room();
@@ -70,17 +63,6 @@ export class Intake {
     for (const oldest of this.#unsaved) {
       if (this.#unsavedBytes < UNSAVED_BYTES_MAX && this.#unsaved.size < UNSAVED_BATCHES_MAX) return;
       await oldest;
-    }
-  }
-
-  /** A batch can release floating intentions that came from other peers. This peer may lack those. */
-  #noteRuns(offered: readonly Offered[], fromWseq: number): void {
-    const { log } = this.#options.store;
-    if (log.head.wseq < fromWseq) return;
-    const hashes = new Set(offered.map(({ body }) => bytesKey(sha256(body))));
-    for (let wseq = fromWseq; wseq <= log.head.wseq; wseq++) {
-      const isFromPeer = hashes.has(bytesKey(log.at(wseq).intention.hash));
-      if (isFromPeer) this.#options.outbox.noteRun({ fromWseq: wseq, toWseq: wseq });
     }
   }
 

@@ -2,11 +2,14 @@
  * How a new member joins a store (weaver.md §7): one request to the inviter and one reply. The channel
  * authenticates the newcomer, and the secret proves that it was invited.
  */
-import { isErrorCode, LatticeError, type Clock, type Hash } from "@lattice/model";
+import { isErrorCode, LatticeError, reasonOf, say, type Clock, type Hash } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { STORE_LEVEL, verifyGenesis, type Offered } from "@lattice/kernel";
 import type { SyncChannel } from "./channel.ts";
-import { isAddressBook, readableAddresses, shortAddresses } from "./frames.ts";
+import { REFUSAL_WORDING } from "./compat/refusal-wording.ts";
+import { readableAddresses, shortAddresses } from "./compat/short-addresses.ts";
+import { isInviteWithdrawn } from "./compat/withdrawn-invite.ts";
+import { isAddressBook } from "./frames.ts";
 import {
   ADDRESS_CHARS_MAX,
   ADDRESSES_COUNT_MAX,
@@ -20,7 +23,7 @@ import { PeerClock } from "./peer-clock.ts";
 export interface JoinGrant {
   readonly genesis: Offered;
   readonly peers: readonly sync.PeerAddresses[];
-  /** The newcomer was a member already. The first release does not tell. */
+  /** Whether the newcomer was a member already. Release 0.1 does not report it. */
   readonly wasMember?: boolean | undefined;
   /**
    * How far the inviter's clock is ahead of the newcomer's; negative if it is behind. undefined if the
@@ -44,7 +47,7 @@ export interface JoinRequestOptions {
 
 /**
  * Asks the inviter to admit this node. The returned genesis is verified against `genesisHash`. Rejects with
- * the inviter's reason, or with `unavailable`.
+ * the inviter's reason, or with `unavailable`. For a withdrawn invite, the error has `details.invite` set to `withdrawn`.
  */
 export async function requestJoin(channel: SyncChannel, options: JoinRequestOptions): Promise<JoinGrant> {
   const { genesisHash, secret, proof, nodeName, addresses, signal } = options;
@@ -60,7 +63,7 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
       ...(proof === undefined ? { secret } : { secret: new Uint8Array(0), proof }),
       ...(options.sparesInvite === true && { sparesInvite: true }),
       nodeName,
-      // The inviter may run the first release.
+      // The inviter may run release 0.1.
       addresses: shortAddresses(addresses),
       timeMs: clock.ownMs,
       level: STORE_LEVEL,
@@ -80,6 +83,7 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
   } finally {
     cancel();
     signal?.removeEventListener("abort", abort);
+    // The outcome is known already.
     await channel.close().catch(() => undefined);
   }
 }
@@ -96,7 +100,8 @@ async function readReply(channel: SyncChannel): Promise<sync.JoinReply> {
 }
 
 function refusal({ code, message }: sync.Refused): LatticeError {
-  return new LatticeError(isErrorCode(code) ? code : "permission-denied", message.slice(0, 500));
+  const options = isInviteWithdrawn(message) ? { details: { invite: "withdrawn" } } : {};
+  return new LatticeError(isErrorCode(code) ? code : "permission-denied", message.slice(0, 500), options);
 }
 
 /** Answers one join request. `grant` decides; if it throws, the newcomer is told why. Never rejects. */
@@ -111,6 +116,7 @@ export async function serveJoin(
     await channel.send(sync.JoinReply.toBinary({ reply, timeMs: new PeerClock(options.clock).ownMs }));
     await channel.close();
   } catch {
+    // The newcomer is gone, or does not speak the protocol. Its side reports the broken channel.
     channel.abort();
   } finally {
     cancel();
@@ -120,11 +126,11 @@ export async function serveJoin(
 async function readRequest(channel: SyncChannel): Promise<sync.JoinRequest> {
   for await (const frame of channel.frames) {
     const request = decodeBounded(sync.JoinRequest, frame, FRAME_FIELD_COUNT_MAX);
-    const isSane =
+    const isValid =
       request.version === PROTOCOL_VERSION &&
       request.addresses.length <= ADDRESSES_COUNT_MAX &&
       request.addresses.every(({ length }) => length <= ADDRESS_CHARS_MAX);
-    if (isSane) return request;
+    if (isValid) return request;
     break;
   }
   throw new LatticeError("invalid-argument", "the newcomer sent no request");
@@ -144,12 +150,12 @@ async function answer(
     };
     return { oneofKind: "accepted", accepted };
   } catch (error) {
-    const { code, message } = LatticeError.from(error);
+    const { code } = LatticeError.from(error);
     // Internal errors are not revealed to the newcomer.
     const isTheirs =
       code.startsWith("invite-") || code === "permission-denied" || code === "resource-exhausted";
     const refused = isTheirs
-      ? { code, message }
+      ? { code, message: say(reasonOf(error), REFUSAL_WORDING) }
       : { code: "unavailable", message: "the inviter cannot admit you now" };
     return { oneofKind: "refused", refused };
   }

@@ -5,7 +5,7 @@
  */
 import { equalBytes } from "@lattice/model";
 
-/** In comparisons. */
+/** The longest pause before a known difference is examined again, as a number of comparisons. */
 const PAUSE_MAX = 8;
 
 export class KnownDifference {

@@ -14,11 +14,6 @@ export const FRONTIER_COUNT_MAX = 1 << 17;
  * again.
  */
 export const SERVE_COUNT_MAX = 1 << 16;
-/** How many of these ids are looked up at a time. */
-export const SERVE_STEP_COUNT = 1024;
-/** Positions looked up at a time while sending owed chains: per author, and for all authors together. */
-export const DEBT_STEP_COUNT = 64;
-export const DEBT_PLACES_MAX = 1 << 16;
 /** How far a session takes in batches ahead of the disk. */
 export const UNSAVED_BYTES_MAX = 1536 << 10;
 export const UNSAVED_BATCHES_MAX = 64;
@@ -50,8 +45,6 @@ export const REJECTS_MAX = 64;
 export const REASON_CHARS_MAX = 500;
 export const ADDRESSES_COUNT_MAX = 64;
 export const ADDRESS_CHARS_MAX = 1024;
-/** The first release treats a longer address as a protocol violation. */
-export const ADDRESS_CHARS_FIRST_RELEASE = 256;
 export const PROTOCOL_VERSION = 1;
 /** How long to wait for a peer's first frame. */
 export const HELLO_WAIT_MS = 10_000;
@@ -69,7 +62,7 @@ export const OWN_CHAIN_WAIT_MS = 30_000;
 export const CLOCK_SET_MS = 60_000;
 /** Changes within this time share one receipt. */
 export const RECEIPT_DELAY_MS = 1_000;
-/** How long a node skips that delay on request, and how many sessions the request crosses. */
+/** How long a node skips that delay when a peer asks it to, and through how many sessions that request is passed on. */
 export const HURRY_MS = 2_000;
 export const HURRY_HOPS_MAX = 3;
 /** Tips in one receipt: per author, and in total. Each takes at most 87 bytes. */
@@ -95,11 +88,14 @@ export const TREE_TICK_MS = 1_000;
 export const REPAIRS_MAX = 2;
 export const REPAIR_TICKS = 60;
 /** How long something announced may be missing while other writes arrive. */
-export const BUSY_PATIENCE_TICKS = 4;
+export const BUSY_WAIT_TICKS = 4;
 /** Ids in one announcement. */
 export const HAVE_COUNT_MAX = 8;
 export const VIEW_BYTES = 8;
-/** Periodic comparisons in a row whose difference a session outside the tree may put down to writes on their way. */
+/**
+ * Periodic comparisons in a row whose difference a session outside the tree may ignore, because writes in transit can
+ * explain it.
+ */
 export const DEFERRED_COUNT_MAX = 9;
 /** How long, and how often, such a session waits for the tree before it reconciles. */
 export const LAG_WAIT_MS = 500;

@@ -5,18 +5,19 @@
  *
  * If both hellos have the same fingerprint, nobody sends a frontier, and the opening is done at once.
  */
-import { equalBytes, LatticeError, type Clock, type Hash, type PubKey } from "@lattice/model";
-import { STORE_LEVEL, type Store, type Tip } from "@lattice/kernel";
+import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { STORE_LEVEL, type Tip } from "@lattice/kernel";
+import type { Greeting, SharedStore } from "@lattice/kernel/internal";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
-import { appendTips, owedTo, toFrontierFrames } from "./frontier.ts";
+import { appendTips, toFrontierFrames } from "./frontier.ts";
 import { HELLO_WAIT_MS, OWN_CHAIN_WAIT_MS, PROTOCOL_VERSION } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
 type Phase =
   | { readonly kind: "new" }
   /** This node waits for the peer's hello. */
-  | { readonly kind: "greeting"; readonly said: OwnHello }
+  | { readonly kind: "greeting"; readonly ownGreeting: Greeting }
   /** The sets differ. The peer's frontier may come in several parts. */
   | { readonly kind: "frontiers"; readonly tips: Tip[] }
   | CatchingUp
@@ -29,22 +30,14 @@ interface CatchingUp {
   readonly isPeerDone: boolean;
 }
 
-/** The log as this node's hello described it. The log may have grown since. */
-interface OwnHello {
-  readonly wseq: number;
-  readonly fingerprint: Uint8Array;
-  readonly frontierDigest: Hash;
-  /** Sequence number of the first of this node's own writes that it withholds. */
-  readonly unofferedSeq: number | undefined;
-}
-
 export interface OpeningOptions {
-  readonly store: Store;
+  readonly store: SharedStore;
   readonly peer: PubKey;
   readonly clock: Clock;
   readonly outbox: Outbox;
   readonly send: (frame: Frame) => void;
-  readonly features: Pick<sync.Hello, "receipts" | "reach" | "tree" | "software" | "appeal" | "presence">;
+  /** The optional fields of the hello. */
+  readonly features: Partial<sync.Hello>;
   /** See `SessionOptions`. */
   readonly onlyReceives: boolean;
   /** This node's time, for the hello. */
@@ -76,15 +69,15 @@ export class Opening {
   }
 
   start(): void {
-    const { store, ownMs, send, onSilence } = this.#options;
-    const said = describe(store);
-    this.#enter({ kind: "greeting", said });
+    const { store, outbox, ownMs, send, onSilence } = this.#options;
+    const ownGreeting = outbox.feed.greet();
+    this.#enter({ kind: "greeting", ownGreeting });
     this.#startTimer(HELLO_WAIT_MS, onSilence);
     const hello = {
       version: PROTOCOL_VERSION,
       genesisHash: store.genesisHash,
-      fingerprint: said.fingerprint,
-      frontierDigest: said.frontierDigest,
+      fingerprint: ownGreeting.fingerprint,
+      frontierDigest: ownGreeting.frontierDigest,
       timeMs: ownMs(),
       level: STORE_LEVEL,
       schema: store.type.schema,
@@ -94,22 +87,20 @@ export class Opening {
   }
 
   async receiveHello(hello: sync.Hello): Promise<void> {
-    const { store, outbox, send, onHello } = this.#options;
+    const { store, send, onHello } = this.#options;
     if (this.#phase.kind !== "greeting") {
       throw new LatticeError("invalid-argument", "the peer sent a second hello");
     }
-    const { said } = this.#phase;
+    const { ownGreeting } = this.#phase;
     checkHello(hello, store);
     this.#enter({ kind: "frontiers", tips: [] });
     onHello(hello);
     // Both sides compare the same two hellos, so both reach the same decision.
-    if (!equalBytes(hello.fingerprint, said.fingerprint)) {
-      for (const frame of toFrontierFrames(store.replica.offered.tips())) send(frame);
+    if (!equalBytes(hello.fingerprint, ownGreeting.fingerprint)) {
+      for (const frame of toFrontierFrames(store.history.tips())) send(frame);
       return;
     }
-    await this.#catchUp();
-    outbox.goLive(said.wseq);
-    if (said.unofferedSeq !== undefined) outbox.sendLate(said.unofferedSeq);
+    await ownGreeting.follow();
     this.#finish();
   }
 
@@ -120,22 +111,17 @@ export class Opening {
     const { tips } = this.#phase;
     appendTips(tips, part);
     if (!last) return;
-    const { store, peer, outbox, onlyReceives } = this.#options;
-    if (onlyReceives) {
-      await this.#catchUp();
-      return outbox.payDebt([], store.durableWseq);
-    }
-    const { log, offered, self } = store.replica;
-    const own = tips.filter(({ author }) => equalBytes(author, self));
-    // This is an older copy of the log: another copy has already sent writes that this one still withholds. Writes
-    // that are missing here come with the batches, and may be the same ones with other times.
-    if (own.some(({ id }) => log.has(id) && !offered.has(id))) await store.releaseAll();
+    const { store, peer, onlyReceives } = this.#options;
+    if (onlyReceives) return this.#catchUp(undefined);
+    const own = tips.filter(({ author }) => equalBytes(author, store.author));
+    // Only the frontier shows whether another copy of this store has sent what is unsent here, so the feed starts later.
+    const releasing = store.history.noteHeldElsewhere(own);
+    if (releasing !== undefined) await releasing;
     // If this node forked, the peer holds several tips of it.
     const ownSeq = own.reduce((greatest, { seq }) => Math.max(greatest, seq), 0);
-    if (own.length > 0) store.replica.noteOwnSeqElsewhere(peer, ownSeq);
-    await this.#catchUp();
-    if (own.length > 0 && store.replica.isBehindItself) this.#limitWaitForOwnChain();
-    outbox.payDebt(owedTo(tips, offered), store.durableWseq);
+    if (own.length > 0) store.ownChain.claim(peer, ownSeq);
+    await this.#catchUp(tips);
+    if (own.length > 0 && store.gate.find("missing-own-writes")) this.#limitWaitForOwnChain();
   }
 
   /** The peer has sent everything that follows this node's frontier. */
@@ -143,7 +129,7 @@ export class Opening {
     if (this.#phase.kind !== "catching-up" || this.#phase.isPeerDone) {
       throw new LatticeError("invalid-argument", "the peer sent drained out of its turn");
     }
-    this.#options.store.replica.forgetPeer(this.#options.peer);
+    this.#options.store.ownChain.dropClaim(this.#options.peer);
     this.#noteCaughtUp({ ...this.#phase, isPeerDone: true });
   }
 
@@ -155,15 +141,12 @@ export class Opening {
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer?.();
-    const { kind } = this.#phase;
-    if (kind === "catching-up" || kind === "done") this.#options.store.endSession();
   }
 
-  /** Not earlier: only the frontier shows whether another copy of this log has sent what is withheld here. */
-  async #catchUp(): Promise<void> {
+  async #catchUp(tips: readonly Tip[] | undefined): Promise<void> {
     if (this.#isClosed) return;
     this.#enter({ kind: "catching-up", isOwnDone: false, isPeerDone: false });
-    await this.#options.store.beginSession();
+    await this.#options.outbox.feed.catchUp(tips);
   }
 
   /**
@@ -174,7 +157,7 @@ export class Opening {
     const { store, peer, newCount } = this.#options;
     const before = newCount();
     this.#startTimer(OWN_CHAIN_WAIT_MS, () => {
-      if (newCount() === before) store.replica.forgetPeer(peer);
+      if (newCount() === before) store.ownChain.dropClaim(peer);
       else this.#limitWaitForOwnChain();
     });
   }
@@ -200,20 +183,11 @@ export class Opening {
   }
 }
 
-function checkHello({ version, genesisHash }: sync.Hello, store: Store): void {
+function checkHello({ version, genesisHash }: sync.Hello, store: SharedStore): void {
   if (version !== PROTOCOL_VERSION) {
     throw new LatticeError("invalid-argument", `the peer speaks version ${version} of the protocol`);
   }
   if (!equalBytes(genesisHash, store.genesisHash)) {
     throw new LatticeError("invalid-argument", "the peer's hello is about another store");
   }
-}
-
-function describe({ durableWseq, replica: { offered } }: Store): OwnHello {
-  return {
-    wseq: durableWseq,
-    fingerprint: offered.setSum.encode(),
-    frontierDigest: offered.frontierDigest(),
-    unofferedSeq: offered.unoffered?.seq,
-  };
 }

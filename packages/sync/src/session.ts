@@ -3,7 +3,7 @@
  *
  * `Opening` exchanges what the frontiers show. From then on the session is live: new intentions are sent as they are
  * witnessed, and `Comparison` finds what the frontiers did not show. A session may end at any byte: what was witnessed
- * stays, and the next session continues from there.
+ * stays, and the next session continues from there. All other frames belong to a `SessionExtension`.
  *
  * Invariants
  *  1. Non-members neither receive nor add anything.
@@ -13,39 +13,35 @@
 import {
   equalBytes,
   LatticeError,
+  reasonOf,
+  reason,
   type Clock,
-  type Hash,
   type IntentionId,
   type PubKey,
+  type Reason,
 } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
-import type { SyncChannel } from "./channel.ts";
+import type { SharedStore } from "@lattice/kernel/internal";
+import { goneError, type SyncChannel } from "./channel.ts";
 import { Comparison } from "./comparison.ts";
-import { decodeFrame, encodeFrame, readableAddresses, type Frame } from "./frames.ts";
+import type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
+import { decodeFrame, encodeFrame, type Frame } from "./frames.ts";
 import { Intake } from "./intake.ts";
-import { COMPARE_EVERY_MS, REASON_CHARS_MAX } from "./limits.ts";
+import { REASON_CHARS_MAX } from "./limits.ts";
 import { Opening } from "./opening.ts";
-import { Outbox } from "./outbox.ts";
+import { Outbox, type Outgoing } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
-import { PresenceLink } from "./presence-link.ts";
-import type { ReceiptExchange } from "./receipts/receipt-exchange.ts";
-import type { ReceiptLink } from "./receipts/receipt-link.ts";
-import type { PushTree } from "./tree/push-tree.ts";
-import { TreeLink } from "./tree/tree-link.ts";
 
 const VERSION = /^\d[\w.+-]{0,31}$/;
-/** Other frames rely on the batches before them, and wait until those are saved. These interrupt every long transfer. */
-const INDEPENDENT: ReadonlySet<Frame["oneofKind"]> = new Set(["batch", "receipts", "presence"]);
 const OPENING: ReadonlySet<Frame["oneofKind"]> = new Set(["hello", "frontier", "batch", "drained"]);
 
-export interface SessionOptions {
-  readonly store: Store;
+export interface SessionOptions<Given extends SharedStore = Store> {
+  readonly store: Given;
   readonly channel: SyncChannel;
   readonly clock: Clock;
-  /** Addresses of all members, including this node, to send to the peer. */
-  readonly addressBook: () => sync.PeerAddresses[];
-  readonly onAddresses?: (peers: readonly sync.PeerAddresses[]) => void;
+  /** Makes the extensions of the session. Their order is the order of their first frames. */
+  extend?(session: SessionPort<Given>): readonly SessionExtension[];
   /** The version of this software, which the peer shows to people. */
   readonly version?: string | undefined;
   readonly onHello?: (software: PeerSoftware) => void;
@@ -59,15 +55,6 @@ export interface SessionOptions {
   readonly onlyReceives?: boolean;
   /** For a peer that has refused this node as removed. See `makeAppeal`. */
   readonly appeal?: sync.Batch | undefined;
-  /** The peer is a reader that wants to leave. */
-  readonly onLeave?: (notice: sync.Leave) => void;
-  readonly compareEveryMs?: number;
-  /** Shared by all sessions of the store. Without it, this node neither sends nor gets receipts. */
-  readonly receipts?: ReceiptExchange | undefined;
-  /** Shared by all sessions of the store. Without it, both sides send all new intentions. */
-  readonly tree?: PushTree | undefined;
-  /** Called if the peer also exchanges frames about reach. Gets the function that sends one; returns the one that receives. */
-  readonly onReach?: ((send: (reach: sync.Reach) => void) => (reach: sync.Reach) => void) | undefined;
 }
 
 export interface SyncResult {
@@ -76,80 +63,51 @@ export interface SyncResult {
   readonly sent: number;
 }
 
-/** The versions that the peer's software supports. */
-export interface PeerSoftware {
-  /** See `STORE_LEVEL`. 0 for the first release. */
-  readonly level: number;
-  /** The highest schema of the store's type that it can read. 0 if unknown, as for the first release. */
-  readonly schema: number;
-  /** Such as "1.2.0". Absent if it does not tell. */
-  readonly version?: string;
-}
-
-export interface PeerDigest {
-  readonly sameSet: boolean;
-  readonly stateDigest: Hash;
-  /** The peer's state does not reflect its whole set yet. */
-  readonly isPartial: boolean;
-  /** The peer has lost its disk, and still waits for its log. */
-  readonly isReturning?: boolean | undefined;
-}
-
 /** Why a session ended. */
 export type SessionEnd =
   /** `message` describes an error on this side, if there was one. */
-  | { readonly kind: "closed"; readonly message?: string }
+  | { readonly kind: "closed"; readonly message?: Reason; readonly isDiskFull?: true }
   | { readonly kind: "refused"; readonly code: string; readonly message: string }
   /** The peer broke the protocol or sent too many invalid intentions. */
-  | { readonly kind: "fault"; readonly message: string };
+  | { readonly kind: "fault"; readonly message: Reason };
 
-interface Waiter<T> {
-  resolve(value: T): void;
-  reject(error: LatticeError): void;
-}
-
-export class SyncSession {
-  readonly #options: SessionOptions;
+export class SyncSession<Given extends SharedStore = Store> implements SessionPort<Given> {
+  readonly #options: SessionOptions<Given>;
   readonly #outbox: Outbox;
   readonly #opening: Opening;
   readonly #intake: Intake;
   readonly #comparison: Comparison;
   readonly #peerClock: PeerClock;
-  readonly #stopListening: () => void;
+  readonly #extensions: readonly SessionExtension[];
+  /** The extensions without a flag, and those whose flag the peer has shown. */
+  readonly #active: SessionExtension[];
+  readonly #syncWaiters: PromiseWithResolvers<SyncResult>[] = [];
   #end: SessionEnd | undefined;
-  /** Each of these is set if both sides have the feature. */
-  #receiptLink: ReceiptLink | undefined;
-  #treeLink: TreeLink | undefined;
-  #presenceLink: PresenceLink | undefined;
-  #receiveReach: ((reach: sync.Reach) => void) | undefined;
-  #syncWaiters: Waiter<SyncResult>[] = [];
-  #digestWaiters: Waiter<PeerDigest>[] = [];
-  #peerLevel = 0;
+  #software: PeerSoftware | undefined;
   #lastHeardMs: number;
   #lastSame: { readonly atMs: number; readonly fingerprint: Uint8Array } | undefined;
 
-  constructor(options: SessionOptions) {
+  constructor(options: SessionOptions<Given>) {
     const { store, clock } = options;
     this.#options = options;
     this.#lastHeardMs = clock.now();
     this.#peerClock = new PeerClock(clock);
-    this.#outbox = new Outbox(store);
-    const parts = { store, clock, outbox: this.#outbox, send: (frame: Frame) => this.#send(frame) };
+    this.#outbox = new Outbox(store.history);
+    this.#extensions = options.extend?.(this) ?? [];
+    this.#active = this.#extensions.filter(({ flag }) => flag === undefined);
+    const parts = { store, clock, outbox: this.#outbox, send: (frame: Frame) => this.send(frame) };
     this.#intake = new Intake({ ...parts, onError: (error) => this.#fail(error) });
     this.#comparison = new Comparison({
       ...parts,
-      everyMs: options.compareEveryMs ?? COMPARE_EVERY_MS,
-      isLazy: () => this.#treeLink?.isLazy ?? false,
+      history: store.history,
+      isLazy: () => this.isLazy,
       onResult: (isSame) => this.#onCompared(isSame),
     });
     this.#opening = new Opening({
       ...parts,
       peer: options.channel.peer,
       features: {
-        ...(options.onlyReceives !== true && { presence: true }),
-        ...(options.receipts && { receipts: true }),
-        ...(options.onReach && { reach: true }),
-        ...(options.tree && { tree: true }),
+        ...Object.fromEntries(this.#extensions.flatMap(({ flag }) => (flag ? [[flag, true]] : []))),
         ...(options.appeal && { appeal: options.appeal }),
         ...(options.version !== undefined && { software: options.version }),
       },
@@ -160,13 +118,9 @@ export class SyncSession {
       onSilence: () => this.#finish({ kind: "closed", message: "the peer said nothing" }),
       onDone: () => {
         if (options.onlyReceives === true) return this.close();
-        if (this.#treeLink !== undefined) options.tree?.add(this.#treeLink);
+        for (const extension of this.#active) extension.onLive?.();
         this.#comparison.start({ isRequested: this.#syncWaiters.length > 0 });
       },
-    });
-    this.#stopListening = store.listen({
-      witnessed: () => this.#outbox.wake(),
-      released: (fromSeq) => this.#outbox.sendLate(fromSeq),
     });
   }
 
@@ -174,13 +128,25 @@ export class SyncSession {
     return this.#options.channel.peer;
   }
 
-  get store(): Store {
+  get store(): Given {
     return this.#options.store;
   }
 
   /** Whether this node opened the connection. */
   get outbound(): boolean {
     return this.#options.channel.outbound;
+  }
+
+  get software(): PeerSoftware | undefined {
+    return this.#software;
+  }
+
+  get feed(): SessionPort["feed"] {
+    return this.#outbox.feed;
+  }
+
+  get isLazy(): boolean {
+    return this.#active.some(({ isLazy }) => isLazy);
   }
 
   get isClosed(): boolean {
@@ -222,7 +188,7 @@ export class SyncSession {
 
   /** Number of intentions that this node has yet to send, unless the peer turns out to have them. */
   get unsentCount(): number {
-    return this.#outbox.unsentCount;
+    return this.#outbox.feed.pendingCount;
   }
 
   /**
@@ -241,31 +207,27 @@ export class SyncSession {
     await this.#intake.saved;
     const end = this.#finish({ kind: "closed" });
     await writing;
+    // The channel is aborted already, and `end` says why.
     await this.#options.channel.close().catch(() => undefined);
     return end;
   }
 
   /** Compares both sets and exchanges what differs. Resolves with the result, or rejects if the session ends first. */
   syncNow(): Promise<SyncResult> {
-    return new Promise((resolve, reject) => {
-      if (this.isClosed) return reject(goneError());
-      this.#syncWaiters.push({ resolve, reject });
-      if (this.isLive) this.#comparison.restart();
-    });
+    if (this.isClosed) return Promise.reject(goneError());
+    const waiter = Promise.withResolvers<SyncResult>();
+    this.#syncWaiters.push(waiter);
+    if (this.isLive) this.#comparison.restart();
+    return waiter.promise;
   }
 
-  /** The answer comes after the peer has handled all earlier requests. */
-  peerDigest(): Promise<PeerDigest> {
-    return new Promise((resolve, reject) => {
-      if (this.isClosed) return reject(goneError());
-      this.#digestWaiters.push({ resolve, reject });
-      this.#send({ oneofKind: "digestRequest", digestRequest: {} });
-    });
+  mayRead(): boolean {
+    return this.#options.onlyReceives !== true && this.#options.mayRead?.() !== false;
   }
 
-  /** Does nothing if the peer's software does not know this frame, or has not said so yet. */
-  sendLeave(leave: sync.Leave): void {
-    if (this.#peerLevel > 0) this.#send({ oneofKind: "leave", leave });
+  send(frame: Outgoing): void {
+    if (this.#outbox.say(frame)) return;
+    this.#finish({ kind: "fault", message: "the peer sends requests but does not read the answers" });
   }
 
   /** Ends the session; `run` then resolves. */
@@ -275,31 +237,36 @@ export class SyncSession {
 
   #fail(error: unknown): void {
     // Other codes are this node's own trouble, such as a full disk or a store that was closed.
-    const { code, message } = LatticeError.from(error);
-    this.#finish({ kind: code === "invalid-argument" ? "fault" : "closed", message });
+    const [{ code }, message] = [LatticeError.from(error), reasonOf(error)];
+    if (code === "disk-full")
+      this.#finish({
+        kind: "closed",
+        message: reason`this node cannot save what it receives: ${message}`,
+        isDiskFull: true,
+      });
+    else this.#finish({ kind: code === "invalid-argument" ? "fault" : "closed", message });
   }
 
   /** The first reason is the one that counts, and is returned. */
   #finish(end: SessionEnd): SessionEnd {
     if (this.#end !== undefined) return this.#end;
     this.#end = end;
-    this.#stopListening();
     this.#outbox.close();
     this.#opening.close();
     this.#comparison.close();
-    this.#presenceLink?.close();
-    if (this.#receiptLink !== undefined) this.#options.receipts?.disconnect(this.#receiptLink);
-    if (this.#treeLink !== undefined) this.#options.tree?.remove(this.#treeLink);
+    for (const extension of this.#active) extension.close?.();
     this.#forgetClaims();
     this.#options.channel.abort();
-    for (const waiter of [...this.#syncWaiters, ...this.#digestWaiters]) waiter.reject(goneError());
+    const isOwn = end.kind === "closed" && end.isDiskFull;
+    for (const waiter of this.#syncWaiters)
+      waiter.reject(isOwn ? new LatticeError("disk-full", end.message!) : goneError());
     return end;
   }
 
   /** Drops what the peer claimed about this node's own chain. The store may be closed by now. */
   #forgetClaims(): void {
     try {
-      this.#options.store.replica.forgetPeer(this.peer);
+      this.#options.store.ownChain.dropClaim(this.peer);
     } catch (error) {
       if (LatticeError.from(error).code !== "closed") throw error;
     }
@@ -307,16 +274,15 @@ export class SyncSession {
 
   async #write(): Promise<void> {
     try {
-      for (let frame = await this.#outbox.next(); frame !== undefined; frame = await this.#outbox.next()) {
-        if (frame.oneofKind === "presence") frame.presence = this.#presenceLink!.take();
-        if (this.#mustWithhold(frame)) {
+      for (let next = await this.#outbox.next(); next !== undefined; next = await this.#outbox.next()) {
+        const frame = typeof next === "function" ? next() : next;
+        if (frame === undefined || (frame.oneofKind === "batch" && !this.mayRead())) {
           // Sending would let other work run.
           await this.store.turn();
           continue;
         }
         if (frame.oneofKind === "reconciled") this.#comparison.noteReconciled("own");
         if (frame.oneofKind === "fingerprint") this.#stamp(frame.fingerprint);
-        if (frame.oneofKind === "receipts") frame.receipts = this.#receiptLink!.take();
         await this.#options.channel.send(encodeFrame(frame));
         if (frame.oneofKind === "drained") this.#opening.noteDrained();
       }
@@ -324,11 +290,6 @@ export class SyncSession {
       const { code, message } = LatticeError.from(error);
       this.#finish(code === "closed" ? { kind: "closed" } : { kind: "closed", message });
     }
-  }
-
-  #mustWithhold({ oneofKind: kind }: Frame): boolean {
-    const { mayRead, onlyReceives } = this.#options;
-    return (kind === "batch" || kind === "presence") && (onlyReceives === true || mayRead?.() === false);
   }
 
   /** Sets the time just before the frame is sent, since it may have waited. */
@@ -341,7 +302,9 @@ export class SyncSession {
     for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
       this.#lastHeardMs = this.#options.clock.now();
       const frame = decodeFrame(next.value);
-      const saved = INDEPENDENT.has(frame.oneofKind) ? undefined : this.#intake.saved;
+      // Most frames rely on the batches before them. Waiting for the disk would slow a long transfer, though.
+      const isIndependent = frame.oneofKind === "batch" || this.#ownerOf(frame)?.isIndependent === true;
+      const saved = isIndependent ? undefined : this.#intake.saved;
       if (saved !== undefined) await saved;
       if (!this.isClosed) await this.#receive(frame);
       if (this.isClosed) return;
@@ -370,57 +333,35 @@ export class SyncSession {
         return this.#comparison.noteReconciled("peer");
       case "fetch":
         return this.#outbox.serve(frame.fetch.ids as IntentionId[]);
-      case "addresses":
-        return this.#options.onAddresses?.(frame.addresses.peers);
-      case "digestRequest":
-        return this.#onDigestRequest();
-      case "digest":
-        return this.#onDigest(frame.digest);
-      case "receipts":
-        return this.#receiptLink && this.#options.receipts?.receive(this.#receiptLink, frame.receipts);
-      case "reach":
-        return this.#receiveReach?.(frame.reach);
-      case "prune":
-      case "graft":
-      case "have":
-      case "claim":
-        this.#treeLink?.receive(frame);
-        return this.#options.tree?.wake();
-      case "presence":
-        return this.#presenceLink?.receive(frame.presence);
-      case "leave":
-        return this.#options.onLeave?.(frame.leave);
       case "refused":
         return this.#onRefused(frame.refused);
-      case undefined:
+      default:
+        return this.#pass(frame);
     }
   }
 
-  #onHello({ level, schema, timeMs, software: version = "", ...features }: sync.Hello): void {
-    this.#peerLevel = level;
+  /** Ignores a frame that no active extension takes. */
+  #pass(frame: Frame): void {
+    const kind = frame.oneofKind!;
+    // The compiler cannot see that the handler and the message are of the same kind.
+    this.#ownerOf(frame)?.receive[kind]?.(frame[kind as never]);
+  }
+
+  #ownerOf({ oneofKind: kind }: Frame): SessionExtension | undefined {
+    return this.#active.find(({ receive }) => kind! in receive);
+  }
+
+  #onHello(hello: sync.Hello): void {
+    const { level, schema, timeMs, software: version = "" } = hello;
+    this.#software = { level, schema, ...(VERSION.test(version) && { version }) };
     this.#hearTime(timeMs);
-    this.#options.onHello?.({ level, schema, ...(VERSION.test(version) && { version }) });
-    const peers = readableAddresses(this.#options.addressBook(), level);
-    this.#send({ oneofKind: "addresses", addresses: { peers } });
-    if (this.isClosed) return;
-    const { store, tree, onReach } = this.#options;
-    const send = (frame: Frame): void => this.#send(frame);
-    if (features.tree === true)
-      this.#treeLink = tree && new TreeLink({ store, peer: this.peer, outbox: this.#outbox, send });
-    if (features.presence === true && this.#options.onlyReceives !== true)
-      this.#presenceLink = new PresenceLink({
-        board: store.presence,
-        peer: this.peer,
-        isLazy: () => this.#treeLink?.isLazy ?? false,
-        request: () => send({ oneofKind: "presence", presence: { notes: [] } }),
-      });
-    if (features.reach === true)
-      this.#receiveReach = onReach?.((reach) => send({ oneofKind: "reach", reach }));
-    if (features.receipts !== true) return;
-    this.#receiptLink = this.#options.receipts?.connect(this.peer, () =>
-      // The writer fills the frame.
-      this.#send({ oneofKind: "receipts", receipts: { receipts: [], wanted: [], hurryHops: 0 } }),
-    );
+    this.#options.onHello?.(this.#software);
+    for (const extension of this.#extensions) {
+      const { flag } = extension;
+      if (this.isClosed || (flag !== undefined && hello[flag] !== true)) continue;
+      if (flag !== undefined) this.#active.push(extension);
+      extension.open?.();
+    }
   }
 
   async #onFingerprint({ fingerprint, reply: isQuestion, timeMs }: sync.Fingerprint): Promise<void> {
@@ -432,32 +373,15 @@ export class SyncSession {
   }
 
   #onCompared(isSame: boolean): void {
-    if (this.#receiptLink !== undefined) this.#options.receipts?.noteCompared(this.#receiptLink, isSame);
+    for (const extension of this.#active) extension.onCompared?.(isSame);
     if (isSame) {
-      const fingerprint = this.#options.store.replica.offered.setSum.encode();
+      const fingerprint = this.#options.store.history.fingerprint();
       this.#lastSame = { atMs: this.#options.clock.now(), fingerprint };
       this.#options.onSame?.();
     }
-    this.#options.store.indexInBackground();
+    this.#options.store.history.indexInBackground();
     const result = { same: isSame, received: this.received, sent: this.sent };
     for (const waiter of this.#syncWaiters.splice(0)) waiter.resolve(result);
-  }
-
-  #onDigestRequest(): void {
-    const { store } = this.#options;
-    const digest = {
-      fingerprint: store.log.head.setSum.encode(),
-      stateDigest: store.digest(),
-      partial: store.isRebuilding || store.replica.projection.paused !== "",
-      ...(store.replica.whyWritesPause && { returning: true }),
-    };
-    this.#send({ oneofKind: "digest", digest });
-  }
-
-  #onDigest({ fingerprint, stateDigest, partial, returning }: sync.Digest): void {
-    const sameSet = equalBytes(fingerprint, this.#options.store.log.head.setSum.encode());
-    const digest = { sameSet, stateDigest: stateDigest as Hash, isPartial: partial, isReturning: returning };
-    this.#digestWaiters.shift()?.resolve(digest);
   }
 
   #onRefused({ code, message }: sync.Refused): void {
@@ -469,15 +393,6 @@ export class SyncSession {
   }
 
   #hasFingerprint(fingerprint: Uint8Array): boolean {
-    return equalBytes(fingerprint, this.#options.store.replica.offered.setSum.encode());
+    return equalBytes(fingerprint, this.#options.store.history.fingerprint());
   }
-
-  #send(frame: Frame): void {
-    if (this.#outbox.say(frame)) return;
-    this.#finish({ kind: "fault", message: "the peer sends requests but does not read the answers" });
-  }
-}
-
-function goneError(): LatticeError {
-  return new LatticeError("unavailable", "the connection to the peer is gone");
 }

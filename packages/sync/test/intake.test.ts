@@ -17,8 +17,7 @@ async function stalledReceiver() {
   const [store, sender] = [await club.store(0, { disk: () => flush }), await club.store(1)];
   const errors: unknown[] = [];
   const intake = new Intake({
-    store,
-    outbox: new Outbox(store),
+    outbox: new Outbox(store.history),
     send: () => {},
     onError: (error) => errors.push(error),
   });

@@ -6,18 +6,17 @@ import { atRest } from "./wire.ts";
 it("an outbox counts what a peer may still lack, during the opening and afterwards", async () => {
   const club = await Club.of(2);
   const store = await club.store(0);
-  await store.beginSession();
-  const outbox = new Outbox(store);
-  expect(outbox.unsentCount).toBe(store.durableWseq);
-  outbox.payDebt([], store.durableWseq);
-  expect(outbox.unsentCount).toBe(store.durableWseq);
-  expect((await outbox.next())?.oneofKind).toBe("drained");
-  expect(outbox.unsentCount).toBe(0);
+  const outbox = new Outbox(store.history);
+  expect(outbox.feed.pendingCount).toBe(store.durableWseq);
+  await outbox.feed.catchUp();
+  expect(outbox.feed.pendingCount).toBe(store.durableWseq);
+  expect(await outbox.next()).toMatchObject({ oneofKind: "drained" });
+  expect(outbox.feed.pendingCount).toBe(0);
   await put(store, "a", "1");
   await put(store, "b", "2");
-  expect(outbox.unsentCount).toBe(2);
-  expect((await outbox.next())?.oneofKind).toBe("batch");
-  expect(outbox.unsentCount).toBe(0);
+  expect(outbox.feed.pendingCount).toBe(2);
+  expect(await outbox.next()).toMatchObject({ oneofKind: "batch" });
+  expect(outbox.feed.pendingCount).toBe(0);
 });
 
 it("a session knows when both sets were last equal", async () => {

@@ -2,7 +2,7 @@ import type { Store } from "@lattice/kernel";
 import { toHex, utf8 } from "@lattice/model";
 import { PRESENCE_KEYS_MAX, PRESENCE_LIFE_MS, PRESENCE_VALUE_BYTES_MAX } from "@lattice/store";
 import { describe, expect, it } from "vitest";
-import { PresenceLink } from "../src/presence-link.ts";
+import { FakePeer } from "./fake-peer.ts";
 import { Club, connect, setOf } from "./stores.ts";
 import { atRest } from "./wire.ts";
 
@@ -136,17 +136,18 @@ describe("presence", () => {
   });
 
   it("does not pile up for a peer that reads nothing", async () => {
-    const { a, b } = await three();
-    const link = new PresenceLink({
-      board: a.presence,
-      peer: b.author,
-      isLazy: () => false,
-      request: () => {},
-    });
+    const { club, a, b } = await three();
+    const peer = new FakePeer(a, club.clock, b.author);
+    await peer.hello({ presence: true });
+    await peer.rest();
+    // The session gets no turn to send during this loop.
     for (let at = 0; at < 2_000; at++)
       for (const value of [utf8(""), undefined]) a.presence.set(`${at}`, value);
-    let count = 0;
-    for (let { notes } = link.take(); notes.length > 0; { notes } = link.take()) count += notes.length;
+    await peer.rest();
+    const count = peer.heard.flatMap((frame) =>
+      frame.oneofKind === "presence" ? frame.presence.notes : [],
+    ).length;
+    expect(count).toBeGreaterThan(0);
     expect(count).toBeLessThan(3 * PRESENCE_KEYS_MAX);
   });
 

@@ -5,12 +5,14 @@ import { ReceiptExchange, type Frame, type Receipt } from "../src/index.ts";
 import { RECEIPT_BRANCHES_MAX, RECEIPT_DELAY_MS } from "../src/limits.ts";
 import { equalTips, signReceipt, type Statement } from "../src/receipts/receipt.ts";
 import { FakePeer } from "./fake-peer.ts";
-import { Club, connect, put, signerOf, type Talk } from "./stores.ts";
+import { Club, connect, put, signerOf, type Talk, usual } from "./stores.ts";
 import { atRest } from "./wire.ts";
+import type { SessionOptions } from "../src/session.ts";
 
 interface Member {
   readonly store: Store;
   readonly receipts: ReceiptExchange;
+  readonly extend: SessionOptions["extend"];
 }
 
 async function memberOf(
@@ -27,7 +29,7 @@ async function memberOf(
     members: () => club.signers.toSpliced(index, 1).map(({ publicKey }) => publicKey),
     onReceipt: () => undefined,
   });
-  return { store, receipts };
+  return { store, receipts, extend: (session) => [...usual(session), receipts.extend(session)] };
 }
 
 function link(club: Club, a: Member, b: Member): Talk {

@@ -11,11 +11,11 @@ import { sync } from "@lattice/proto";
 import fc from "fast-check";
 import { fuzzRuns } from "@lattice/testkit";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { acceptSession } from "../src/index.ts";
+import { acceptSession, PresenceExtension, PushTree } from "../src/index.ts";
 import { decodeFrame, encodeFrame, toBatchFrame, type Frame } from "../src/frames.ts";
-import { owedTo } from "../src/frontier.ts";
 import { CONTROL_COUNT_MAX, FRONTIER_COUNT_MAX, RECONCILE_ROUNDS_MAX } from "../src/limits.ts";
-import { Initiator, SortedItems } from "../src/negentropy/index.ts";
+import { Initiator } from "../src/negentropy/index.ts";
+import { SortedItems } from "./negentropy/sorted-items.ts";
 import { Outbox } from "../src/outbox.ts";
 import { codeOf, Club, connect, craft, put, setOf, signerOf, stateOf, type Crafted } from "./stores.ts";
 import { FakePeer, helloOf } from "./fake-peer.ts";
@@ -287,8 +287,7 @@ describe("a peer that sends requests but does not read", () => {
   });
 
   it("(unknown ids) gets no answer", async () => {
-    const outbox = new Outbox(store);
-    outbox.goLive(store.durableWseq);
+    const outbox = new Outbox(store.history);
     for (let at = 0; at < 100; at++) outbox.serve([]);
     expect(outbox.isIdle).toBe(true);
     const fake = await afterLive();
@@ -306,14 +305,14 @@ describe("a peer that sends requests but does not read", () => {
       craft(store, { signer: club.signers[1]!, key: `${at}`, value }),
     );
     await store.ingest(crafted);
-    const outbox = new Outbox(store);
+    const outbox = new Outbox(store.history);
     const reads = countReads(store);
     outbox.serve(crafted.map(({ id }) => id));
-    expect((await outbox.next())?.oneofKind).toBe("batch");
+    expect(await outbox.next()).toHaveProperty("oneofKind", "batch");
     // A batch of about a thousand, and one step of lookahead.
     expect(reads.count).toBeLessThan(2500);
     reads.stop();
-    while (outbox.sentCount < 3000) expect((await outbox.next())?.oneofKind).toBe("batch");
+    while (outbox.sentCount < 3000) expect(await outbox.next()).toHaveProperty("oneofKind", "batch");
   });
 });
 
@@ -435,22 +434,6 @@ describe("a frontier", () => {
     expect(codes[0]).toBe("unavailable");
     expect(codes.at(-1)).toBe("none");
     await expectAlive(fake);
-  });
-
-  it("with many branches of a fork is compared in linear time", () => {
-    let reads = 0;
-    const author = signerOf(7).publicKey;
-    const branches = Array.from({ length: 4000 }, (_, at) => ({
-      author,
-      seq: 1,
-      get id() {
-        reads += 1;
-        return idOf(at);
-      },
-    }));
-    const log = { tips: () => branches, has: () => true } as unknown as Store["log"];
-    expect(owedTo(branches.toReversed(), log)).toEqual([]);
-    expect(reads).toBeLessThan(5 * branches.length);
   });
 
   it("with both branches of this node's own fork makes it wait for the longer one", async () => {
@@ -585,10 +568,12 @@ describe("a full disk", () => {
     await put(store, "k", "1");
     isFull = true;
     const first = connect(store, full, club.clock);
+    const message = "this node cannot save what it receives: the disk is full";
+    await expect(first.sides[1].session.syncNow()).rejects.toMatchObject({ code: "disk-full", message });
     await atRest(first.wire);
     const ends = await first.end();
     expect(ends.map(({ kind }) => kind)).toEqual(["closed", "closed"]);
-    expect(ends[1].kind === "closed" && ends[1].message).toContain("full");
+    expect(ends[1]).toEqual({ kind: "closed", message, isDiskFull: true });
     expect(full.isDiskFull).toBe(true);
     isFull = false;
     const second = connect(store, full, club.clock);
@@ -661,3 +646,27 @@ function countReads({ log }: Store): { count: number; stop: () => void } {
   };
   return reads;
 }
+
+describe("a peer that sends a malformed frame of an extension", () => {
+  const short = new Uint8Array(1);
+  it.each<Frame>([
+    { oneofKind: "prune", prune: { view: short } },
+    { oneofKind: "graft", graft: { tips: [{ author: short, id: short, seq: 1 }] } },
+    { oneofKind: "have", have: { ids: [short] } },
+    { oneofKind: "presence", presence: { notes: [{ body: short, signature: short, lifeMs: 1 }] } },
+  ])("($oneofKind) loses its session, unless the extension is not active", async (frame) => {
+    for (const isShown of [true, false]) {
+      const tree = new PushTree({ store, clock: club.clock });
+      const fake = new FakePeer(store, club.clock, club.signers[1]!.publicKey, {
+        extend: (session) => [new PresenceExtension(session), tree.extend(session)],
+      });
+      await fake.hello({ tree: isShown, presence: isShown });
+      await fake.say(frame);
+      await fake.rest();
+      const fault = { kind: "fault", message: `the peer sent a malformed ${frame.oneofKind}` };
+      expect(fake.session.end).toEqual(isShown ? fault : undefined);
+      fake.session.close();
+      await fake.ended;
+    }
+  });
+});

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { peerDigest } from "../src/index.ts";
 import { Club, codeOf, connect, craft, setOf } from "./stores.ts";
 
 it("a session that only receives takes the peer's writes, tells only its frontier, and ends", async () => {
@@ -9,7 +10,7 @@ it("a session that only receives takes the peer's writes, tells only its frontie
   a.presence.set("tab", new Uint8Array(1));
   const before = setOf(b);
   const { wire, sides, end } = connect(a, b, club.clock, [{ onlyReceives: true }, {}]);
-  const asking = codeOf(sides[1].session.peerDigest());
+  const asking = codeOf(peerDigest(sides[1].session));
   await sides[0].ended;
   await end();
   expect(await asking).toBe("unavailable");

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { addresses } from "../src/index.ts";
 import { FakePeer } from "./fake-peer.ts";
 import { Club } from "./stores.ts";
 
@@ -11,11 +12,12 @@ async function greet(hello: { level: number; schema: number }) {
   const heard: unknown[] = [];
   const owner = store.replica.self;
   const other = club.signers[1]!.publicKey;
+  const list = [
+    { peer: owner, addresses: [short, long] },
+    { peer: other, addresses: [long] },
+  ];
   const fake = new FakePeer(store, club.clock, other, {
-    addressBook: () => [
-      { peer: owner, addresses: [short, long] },
-      { peer: other, addresses: [long] },
-    ],
+    extend: (session) => [addresses(session, { list: () => list, learn: () => {} })],
     onHello: (software) => heard.push(software),
   });
   await fake.hello(hello);

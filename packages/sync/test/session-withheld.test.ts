@@ -1,6 +1,7 @@
 /** Tests writes that a node made while its clock was ahead. Peers would hold these back. */
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { peerDigest } from "../src/index.ts";
 import { Club, connect, put, setOf, stateOf } from "./stores.ts";
 import { atRest } from "./wire.ts";
 
@@ -24,7 +25,7 @@ describe("a write that is too far ahead of the peers' clocks", () => {
     expect(his.replica.floating.count).toBe(0);
     expect(his.log.head.wseq).toBe(hers.log.head.wseq - 1);
     expect((await sides[0].session.syncNow()).same).toBe(true);
-    expect(await sides[1].session.peerDigest()).toMatchObject({ sameSet: false });
+    expect(await peerDigest(sides[1].session)).toMatchObject({ sameSet: false });
     expect(wire.count("reconcile")).toBe(0);
     await put(hers, "k", "still ahead");
     await put(his, "k", "his");

@@ -20,7 +20,16 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { MemoryStorage, type Storage } from "@lattice/storage";
-import { SyncSession, type SessionEnd, type SessionOptions } from "../src/index.ts";
+import {
+  addresses,
+  digests,
+  PresenceExtension,
+  SyncSession,
+  type SessionEnd,
+  type SessionExtension,
+  type SessionPort,
+  type SessionOptions,
+} from "../src/index.ts";
 import { FakeClock } from "@lattice/testkit";
 import { atRest, Wire, type End } from "./wire.ts";
 
@@ -164,12 +173,21 @@ export interface Side {
   readonly ended: Promise<SessionEnd>;
 }
 
+/** The extensions that need nothing but a store. */
+export function usual(session: SessionPort): SessionExtension[] {
+  return [
+    addresses(session, { list: () => [], learn: () => {} }),
+    digests(session),
+    new PresenceExtension(session),
+  ];
+}
+
 export function start(
   store: Store,
   channel: End,
   options: Partial<SessionOptions> & { clock: SessionOptions["clock"] },
 ): Side {
-  const session = new SyncSession({ store, channel, addressBook: () => [], ...options });
+  const session = new SyncSession({ store, channel, extend: usual, ...options });
   const ended = session.run(channel.frames[Symbol.asyncIterator]());
   return { session, ended };
 }

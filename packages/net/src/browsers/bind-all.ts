@@ -8,6 +8,7 @@ export async function bindAll(
 ): Promise<{ hosts: string[]; port: number }> {
   const port = await bind(first!, wanted).catch(() => bind(first!, 0));
   const hosts = [first!];
+  // The result leaves out a host on which the port is taken.
   for (const host of others) if ((await bind(host, port).catch(() => 0)) === port) hosts.push(host);
   return { hosts, port };
 }

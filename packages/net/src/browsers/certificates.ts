@@ -30,7 +30,7 @@ const ECDSA_WITH_SHA256 = der("sequence", der("oid", Buffer.from("2a8648ce3d0403
 const COMMON_NAME = der("oid", Buffer.from("550403", "hex"));
 const NAME = der("sequence", der("set", der("sequence", COMMON_NAME, der("text", Buffer.from("gateway")))));
 const BASIC_CONSTRAINTS = der("oid", Buffer.from("551d13", "hex"));
-/** Chromium refuses a certificate without any. This one says that it is no authority. */
+/** Chromium refuses a certificate without extensions. This one says that it is not an authority. */
 const EXTENSIONS = der(
   "extensions",
   der("sequence", der("sequence", BASIC_CONSTRAINTS, der("octets", der("sequence")))),

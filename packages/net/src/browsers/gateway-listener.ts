@@ -5,13 +5,13 @@
 import type { Clock } from "@lattice/model";
 import { CERTIFICATE_CHECK_MS, GATEWAY_PAUSE_MS_MAX, GATEWAY_PAUSE_MS_MIN } from "../limits.ts";
 import { periodAt, webRtcCertificate, webTransportCertificate, type Certificate } from "./certificates.ts";
-import type { Bound, GatewayOrder } from "./gateway-order.ts";
+import type { Bound, GatewayConfig } from "./gateway-config.ts";
 import { GatewayProcess } from "./gateway-process.ts";
 import { acceptHandOvers } from "./hand-over.ts";
 import type { PageListener, PageListenerOptions } from "./page-listener.ts";
 
 interface GatewayOptions extends PageListenerOptions {
-  readonly carrier: GatewayOrder["carrier"];
+  readonly carrier: GatewayConfig["carrier"];
   readonly seed: Uint8Array;
   readonly clock: Clock;
   /** Called when the addresses may have changed. */
@@ -95,7 +95,10 @@ export class GatewayListener implements PageListener {
     this.#pauseMs = Math.min(2 * this.#pauseMs, GATEWAY_PAUSE_MS_MAX);
   }
 
-  /** The next run has the next certificate. This polls, because timers stand still while the machine sleeps. */
+  /**
+   * Ends the gateway when its certificate period is over, so that it restarts with the next certificate. This polls,
+   * because timers stand still while the machine sleeps.
+   */
   #endAfter(period: number): void {
     const { clock } = this.#options;
     this.#cancelCheck?.();
@@ -105,9 +108,9 @@ export class GatewayListener implements PageListener {
   }
 }
 
-/** The first announced one is in use. */
+/** Returns the certificates whose hashes go into the addresses. The gateway uses the first. */
 function certificatesOf(
-  carrier: GatewayOrder["carrier"],
+  carrier: GatewayConfig["carrier"],
   seed: Uint8Array,
   period: number,
 ): { previous: Certificate[]; announced: Certificate[] } {

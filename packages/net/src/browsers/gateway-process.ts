@@ -1,7 +1,7 @@
-/** One run of a gateway. */
+/** The child process of a gateway, from its start to its end. */
 import { fork, type ChildProcess } from "node:child_process";
 import { GATEWAY_START_TIMEOUT_MS } from "../limits.ts";
-import type { Bound, GatewayAnswer, GatewayOrder } from "./gateway-order.ts";
+import type { Bound, GatewayAnswer, GatewayConfig } from "./gateway-config.ts";
 
 const isSource = import.meta.url.endsWith(".ts");
 
@@ -11,13 +11,13 @@ export class GatewayProcess {
   readonly ended: Promise<unknown>;
   readonly #child: ChildProcess;
 
-  constructor(order: GatewayOrder) {
+  constructor(config: GatewayConfig) {
     const program = new URL(`./browser-gateway.${isSource ? "ts" : "js"}`, import.meta.url);
     // The flags of a program that embeds a node, such as its loaders, are not meant for this process.
     const { NODE_OPTIONS: _options, ...env } = process.env;
     const execArgv = isSource ? ["--conditions=@lattice/source"] : [];
     // The argument is for people who list processes.
-    const child = fork(program, [order.carrier], {
+    const child = fork(program, [config.carrier], {
       execArgv,
       env,
       stdio: ["ignore", "ignore", "ignore", "ipc"],
@@ -30,11 +30,11 @@ export class GatewayProcess {
         "error" in answer ? reject(new Error(answer.error)) : resolve(answer),
       );
       void this.ended.then(() => reject(new Error("its process has ended during the start")));
-      child.send(order, () => undefined);
+      child.send(config, () => undefined);
     }).finally(() => clearTimeout(timer));
   }
 
-  /** A gateway has no state. */
+  /** Kills the process at once, which is safe because a gateway has no state. */
   async kill(): Promise<void> {
     this.#child.kill("SIGKILL");
     await this.ended;

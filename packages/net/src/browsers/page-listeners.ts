@@ -1,10 +1,10 @@
 /** The listeners of a node for pages, and their addresses. */
-import { systemClock } from "@lattice/model";
+import { advice, reason, systemClock } from "@lattice/model";
 import { isLoopback, isWildcard, scopeOfHost } from "../address.ts";
 import { BROWSER_CARRIERS, formatBrowserEndpoint, type BrowserCarrier } from "../browser-address.ts";
 import { ipVersion } from "../ip.ts";
 import type { Libp2pNode } from "../libp2p/libp2p-node.ts";
-import type { BrowserListening } from "../libp2p/open-libp2p-transport.ts";
+import type { BrowserListening } from "../transport-options.ts";
 import { BROWSER_HOSTS_COUNT_MAX } from "../limits.ts";
 import { acceptPage } from "./accept-page.ts";
 import { GatewayListener } from "./gateway-listener.ts";
@@ -20,7 +20,7 @@ interface PageListenersOptions extends BrowserListening {
   readonly onChange: () => void;
 }
 
-/** A list that is cut keeps WebRTC, which works from every page and does not expire. */
+/** WebRTC comes first, so that a shortened list keeps it: it works from every page and does not expire. */
 const ADDRESS_ORDER: readonly BrowserCarrier[] = ["webrtc", "websocket", "webtransport"];
 
 export class PageListeners {
@@ -45,7 +45,7 @@ export class PageListeners {
         this.#listeners.set(carrier, listener);
         if (port !== 0 && listener.port !== port)
           onWarning?.(
-            `port ${port} is taken, so pages must use port ${listener.port} for ${carrier}: free it, or choose another with --browser-port`,
+            reason`port ${port} is taken, so pages must use port ${listener.port} for ${carrier}: free it, or ${advice("other-browser-port", "choose another port for pages")}`,
           );
       } catch (error) {
         onWarning?.(`pages cannot connect by ${carrier}: ${(error as Error).message}`);

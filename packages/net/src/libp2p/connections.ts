@@ -9,7 +9,7 @@ import { equalBytes, type PubKey } from "@lattice/model";
 import { formatEndpoint, isLoopback, parseEndpoint, scopeOfHost, type Scope } from "../address.ts";
 import { parseBrowserEndpoint } from "../browser-address.ts";
 import { UNUSED_MS } from "../limits.ts";
-import type { Route } from "../transport.ts";
+import type { Route } from "../channel.ts";
 import { unref } from "../unref.ts";
 import type { Host } from "./host.ts";
 import { relayOf } from "./tunnel.ts";
@@ -90,7 +90,8 @@ export class Connections {
   #routeOf(connection: Connection, dialled: string | undefined): Route {
     const relay = relayOf(connection);
     if (relay !== undefined) return { kind: "relayed", relay };
-    // A reverse proxy makes every page seem near, and a page has no addresses of its own that need trust.
+    // A page gets no near scope: behind a reverse proxy every page would seem to be on this machine, and a page has no
+    // addresses that need such trust.
     const page = PAGE_ADDRESS.exec(connection.remoteAddr.toString())?.[0];
     if (page !== undefined && connection.direction === "inbound")
       return { kind: "direct", address: page, scope: "public" };

@@ -32,7 +32,7 @@ export async function dialAddress(
 ): Promise<Connection> {
   const { peer, signal } = options;
   const connection = await staggeredRace({
-    ways: await resolveAddress(address, options),
+    routes: await resolveAddress(address, options),
     attempt: (endpoint, lost) => connect(node, endpoint, { ...options, signal: lost }),
     discard: closeIfUnused,
     signal,

@@ -6,7 +6,7 @@ export interface Dialling {
   canDial(address: string): boolean;
   /** Returns those to try, best first. */
   choose(addresses: readonly string[]): readonly string[];
-  /** The head start of each of so many addresses. */
+  /** The delay between the dials of two addresses, if there are `count` in all. */
   staggerMs(count: number): number;
   /** Rejects with an `UnreachableError`. */
   dial(address: string, options: DialOptions): Promise<Connection>;

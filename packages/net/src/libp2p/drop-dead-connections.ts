@@ -24,10 +24,10 @@ export function dropDeadConnections(
   }
 }
 
-/** Anything counts as an answer, even other data or the refusal of an older node. */
 async function abortIfSilent(connections: Connections, connection: Connection): Promise<void> {
   const before = connections.heardCount(connection);
   using call = new Cancellation({ timeoutMs: OBSERVE_TIMEOUT_MS });
+  // Anything counts as an answer, even other data or the refusal of an older node.
   await observe(connection, call.signal).catch(() => undefined);
   if (call.signal.aborted && connections.heardCount(connection) === before) abortConnection(connection);
 }

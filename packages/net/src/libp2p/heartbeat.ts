@@ -40,6 +40,7 @@ export function startHeartbeat(
   let missedCount = 0;
   const beat = (): void => {
     if (missedCount++ < MISSED_BEATS_MAX) {
+      // A ping that fails stays counted as missed.
       ping().then(
         () => (missedCount = 0),
         () => undefined,

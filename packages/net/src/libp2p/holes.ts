@@ -34,7 +34,10 @@ export class Holes {
     this.#closed = closed;
   }
 
-  /** All QUIC dials leave from one socket, so a new connection shows its present mapping. */
+  /**
+   * Asks an observer where this node's QUIC dials come from. They all leave from one socket, so a new connection shows
+   * the router's present mapping.
+   */
   async outsideAddress({ peer, address }: PeerAddress): Promise<string> {
     using call = new Cancellation({ parents: [this.#closed], timeoutMs: OBSERVE_TIMEOUT_MS });
     const { signal } = call;
@@ -45,7 +48,8 @@ export class Holes {
     });
     try {
       const outside = await observe(connection, signal);
-      // The observer closes it, and so has room for the next one.
+      // Wait until the observer has closed the connection, because it limits the connections of each peer.
+      // If it does not in time, the connection is aborted below.
       if (connection.status === "open") await once(connection, "close", { signal }).catch(() => undefined);
       return outside;
     } finally {
@@ -62,6 +66,7 @@ export class Holes {
   }
 
   async close(): Promise<void> {
+    // One listener that fails to close must not keep the transport open.
     await Promise.allSettled([...this.#listeners].map((listener) => listener.close()));
   }
 
@@ -95,6 +100,7 @@ export class Holes {
     const { transports, upgrader } = this.#node;
     const accepted = new Set<MultiaddrConnection>();
     const closeIfUnused = (): void => {
+      // The listener is unused, so a failure affects no connection.
       if (accepted.size === 0 && this.#listeners.delete(listener)) listener.close().catch(() => undefined);
     };
     const upgradeInbound: Upgrader["upgradeInbound"] = (connection, options) => {

@@ -75,7 +75,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     // See heartbeat.ts.
     connectionMonitor: { enabled: false },
     services: {
-      // Only services get at these parts.
+      // libp2p gives these parts only to its services, so a service passes them on.
       parts: (all: { transportManager: TransportManager; upgrader: Upgrader }) => ({
         transports: all.transportManager,
         upgrader: all.upgrader,

@@ -10,6 +10,7 @@ import { setMaxListeners } from "main-event";
 import { LatticeError, type PubKey } from "@lattice/model";
 import { acceptChannel, type Accept } from "../accept.ts";
 import { Cancellation } from "../cancellation.ts";
+import type { Channel } from "../channel.ts";
 import {
   CHANNELS_PER_PROTOCOL_COUNT_MAX,
   CLOSE_GRACE_MS,
@@ -19,8 +20,8 @@ import {
   STOP_TIMEOUT_MS,
 } from "../limits.ts";
 import { raceSignal } from "../race-signal.ts";
-import type { Channel, OpenOptions, Transport } from "../transport.ts";
-import { ChannelPlaces } from "./channel-places.ts";
+import type { OpenOptions, Transport } from "../transport.ts";
+import { ChannelSlots } from "./channel-slots.ts";
 import { abortConnection, Connections } from "./connections.ts";
 import type { Dialling } from "./dialling.ts";
 import type { Host } from "./host.ts";
@@ -50,7 +51,7 @@ export class Libp2pTransport implements Transport {
   readonly #connections: Connections;
   readonly #dialler: PeerDialler;
   readonly #channels = new Set<StreamChannel>();
-  readonly #places = new ChannelPlaces();
+  readonly #slots = new ChannelSlots();
   readonly #shutdown = new AbortController();
   #closing: Promise<void> | undefined;
 
@@ -166,11 +167,11 @@ export class Libp2pTransport implements Transport {
   }
 
   /** Uses an existing connection that has room, otherwise a new one. An existing one can turn out to be dead. */
-  async #open(wanted: WantedStream, ways: OpenOptions): Promise<Channel> {
-    const canDial = (ways.addresses?.length ?? 0) + (ways.tunnels?.length ?? 0) > 0;
+  async #open(wanted: WantedStream, routes: OpenOptions): Promise<Channel> {
+    const canDial = (routes.addresses?.length ?? 0) + (routes.tunnels?.length ?? 0) > 0;
     if (!canDial && !this.#connections.hasAny(wanted.peer)) throw new UnreachableError([]);
-    const open = this.#connections.to(peerIdOf(wanted.peer), ways);
-    const existing = open.find((connection) => this.#places.hasFree(connection, wanted.protocol));
+    const open = this.#connections.to(peerIdOf(wanted.peer), routes);
+    const existing = open.find((connection) => this.#slots.hasFree(connection, wanted.protocol));
     if (existing !== undefined) {
       try {
         return await this.#negotiate(existing, wanted, canDial ? REUSE_TIMEOUT_MS : NEGOTIATION_TIMEOUT_MS);
@@ -180,14 +181,14 @@ export class Libp2pTransport implements Transport {
     } else if (open.length > 0 && !canDial) {
       throw new LatticeError("unavailable", "too many channels to the peer are open");
     }
-    return await this.#openOnNewConnection(wanted, ways);
+    return await this.#openOnNewConnection(wanted, routes);
   }
 
   /** Retries, because other callers that waited for the same connection may have filled it. */
-  async #openOnNewConnection(wanted: WantedStream, ways: OpenOptions): Promise<Channel> {
+  async #openOnNewConnection(wanted: WantedStream, routes: OpenOptions): Promise<Channel> {
     for (;;) {
-      const connection = await this.#dialler.connect(peerIdOf(wanted.peer), ways, wanted.signal);
-      if (this.#places.hasFree(connection, wanted.protocol)) return await this.#negotiate(connection, wanted);
+      const connection = await this.#dialler.connect(peerIdOf(wanted.peer), routes, wanted.signal);
+      if (this.#slots.hasFree(connection, wanted.protocol)) return await this.#negotiate(connection, wanted);
     }
   }
 
@@ -196,7 +197,7 @@ export class Libp2pTransport implements Transport {
     wanted: WantedStream,
     timeoutMs = NEGOTIATION_TIMEOUT_MS,
   ): Promise<Channel> {
-    const release = this.#places.take(connection, wanted.protocol);
+    const release = this.#slots.take(connection, wanted.protocol);
     try {
       const stream = await negotiate(connection, wanted, timeoutMs);
       if (stream.status === "open") stream.addEventListener("close", release, { once: true });

@@ -8,7 +8,7 @@ import { subnets } from "../ip.ts";
 import type { Interface } from "../lan/interfaces.ts";
 import type { LocalNetwork } from "../lan/local-network.ts";
 import type { Libp2pNode } from "./libp2p-node.ts";
-import type { ListenAddress } from "./open-libp2p-transport.ts";
+import type { ListenAddress } from "../transport-options.ts";
 
 /**
  * Listens on both carriers, with the same port everywhere if possible. If a port is taken, uses a free one. One carrier is
@@ -62,7 +62,7 @@ export function expandWildcards(bound: readonly Endpoint[], interfaces: readonly
   });
 }
 
-/** A deprecated address will soon end, so it counts only if no other one reaches as far. */
+/** A deprecated address will soon end, so it counts only if no other address has as wide a scope. */
 function worthDialling(interfaces: readonly Interface[]): Interface[] {
   const usable = interfaces.filter(({ state }) => state !== "tentative");
   const hasSuccessor = ({ family, host }: Interface): boolean =>

@@ -2,54 +2,9 @@
  * The transport over libp2p: QUIC, or TCP with noise and yamux if UDP is blocked. libp2p is loaded on the
  * first call, so importing this package is cheap.
  */
-import type { Clock } from "@lattice/model";
-import type { BrowserCarrier } from "../browser-address.ts";
 import { checkSeed } from "../check-seed.ts";
-import type { DiscoveryOutcome } from "../lan/discovery.ts";
-import type { PortMappingOutcome } from "../port-mapping/outcome.ts";
+import type { Libp2pTransportOptions } from "../transport-options.ts";
 import type { Transport } from "../transport.ts";
-
-export interface ListenAddress {
-  /** An IP address of this machine or a name that resolves to one. `0.0.0.0` and `::` mean all addresses. */
-  readonly host: string;
-  /** For UDP and TCP. Default: a free port. If it is taken, a free one is used; see `addresses()`. */
-  readonly port?: number;
-  /** Whether to go on without this address if the machine lacks it. */
-  readonly isOptional?: boolean;
-}
-
-/** How a node listens for pages, on the same hosts as for nodes. */
-export interface BrowserListening {
-  /** Default: all. */
-  readonly carriers?: readonly BrowserCarrier[] | undefined;
-  /** TCP for WebSocket, UDP for the others. Default, and if one is taken: a free port. */
-  readonly ports?: Readonly<Partial<Record<BrowserCarrier, number>>>;
-  /** Decides which certificates are current. Default: the system's. */
-  readonly clock?: Clock;
-  /** Called during the start, if a carrier or its port is not available. */
-  readonly onWarning?: (text: string) => void;
-}
-
-export interface Libp2pTransportOptions {
-  /** The Ed25519 seed of this node's identity, 32 bytes. */
-  readonly seed: Uint8Array;
-  /** Empty for a node that only dials. */
-  readonly listen: readonly ListenAddress[];
-  /** Outside addresses that lead to this node, as `HOST[:PORT]`, multiaddrs or `wss://` URLs. The default port is its own. */
-  readonly announce?: readonly string[];
-  /** Default: pages cannot connect. */
-  readonly browsers?: BrowserListening | undefined;
-  /** Allows multicast in the networks where it listens. Default: false. */
-  readonly discovery?: boolean;
-  /** Called when multicast fails in a network, and when it works again. */
-  readonly onDiscovery?: (outcome: DiscoveryOutcome) => void;
-  /** Allows asking the router to forward its port. Default: false. */
-  readonly portMapping?: boolean;
-  /** Called after the first attempt, and whenever the outcome changes. */
-  readonly onPortMapping?: (outcome: PortMappingOutcome) => void;
-  /** Timeout for dialling a peer over all its addresses. */
-  readonly dialTimeoutMs?: number;
-}
 
 /**
  * Opens the transport. Rejects with `invalid-argument` for an invalid seed or an unknown host, and with

@@ -30,7 +30,7 @@ type Attempt = (signal: AbortSignal) => Promise<{ connection: Connection; addres
 
 export class PeerDialler {
   readonly #options: PeerDiallerOptions;
-  /** Dials in progress, by peer and ways. Identical requests share one. */
+  /** Dials in progress, by peer and routes. Identical requests share one. */
   readonly #dials = new Map<string, SharedDial>();
 
   constructor(options: PeerDiallerOptions) {
@@ -38,12 +38,14 @@ export class PeerDialler {
   }
 
   /** Without `peer`, accepts any node. Rejects with an `UnreachableError`, or with the signal's reason. */
-  async connect(peer: PeerId | undefined, ways: OpenOptions, signal: AbortSignal): Promise<Connection> {
-    const name = [peer?.toString(), ways.addresses, ways.tunnels?.map(({ relay }) => toHex(relay))].join(" ");
+  async connect(peer: PeerId | undefined, routes: OpenOptions, signal: AbortSignal): Promise<Connection> {
+    const name = [peer?.toString(), routes.addresses, routes.tunnels?.map(({ relay }) => toHex(relay))].join(
+      " ",
+    );
     let dial = this.#dials.get(name);
     if (dial === undefined || dial.callers.values().every(({ aborted }) => aborted)) {
       const unwanted = new AbortController();
-      const connection = this.#dial(peer, ways, unwanted.signal).finally(() => {
+      const connection = this.#dial(peer, routes, unwanted.signal).finally(() => {
         if (this.#dials.get(name) === dial) this.#dials.delete(name);
       });
       dial = { connection, unwanted, callers: new Set() };
@@ -58,9 +60,9 @@ export class PeerDialler {
     }
   }
 
-  async #dial(peer: PeerId | undefined, ways: OpenOptions, unwanted: AbortSignal): Promise<Connection> {
+  async #dial(peer: PeerId | undefined, routes: OpenOptions, unwanted: AbortSignal): Promise<Connection> {
     const { dialling, connections, timeoutMs } = this.#options;
-    const { addresses = [], tunnels = [], nameScope, headStartMs = DIAL_STAGGER_MS } = ways;
+    const { addresses = [], tunnels = [], nameScope, headStartMs = DIAL_STAGGER_MS } = routes;
     using call = new Cancellation({ parents: [unwanted], timeoutMs });
     const dueMs = performance.now() + timeoutMs;
     const answering = new Set<string>();
@@ -105,7 +107,7 @@ export class PeerDialler {
         isExplained
           ? {
               ...attempt,
-              failure: "refused",
+              failure: error.details["limit"] === "quota" ? "relay-quota" : "refused",
               text: error instanceof UnreachableError ? "the relay is unreachable" : error.message,
             }
           : attempt,
@@ -117,7 +119,7 @@ export class PeerDialler {
 function firstOf(attempts: readonly Attempt[], staggerMs: number): Attempt {
   return (signal) =>
     staggeredRace({
-      ways: attempts,
+      routes: attempts,
       attempt: (attempt, lost) => attempt(lost),
       discard: ({ connection }) => closeIfUnused(connection),
       signal,

@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { LatticeError } from "@lattice/model";
 import { DIAL_STAGGER_MS } from "../limits.ts";
 
-/** Nobody can answer. Other errors are local problems and prove nothing. */
+/** These errors prove that nobody can answer. Others are local problems and prove nothing. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set(["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"]);
 /** Too short for a QUIC packet, so a listening peer ignores it. */
 const PROBE = Uint8Array.of(0);
@@ -26,7 +26,7 @@ export function rejectIfPortRefuses(
     };
     const ask = (): void => {
       socket.send(PROBE);
-      // A report can get lost.
+      // The probe is repeated, because the ICMP error that answers it can get lost.
       waitMs *= 2;
       askLater();
     };

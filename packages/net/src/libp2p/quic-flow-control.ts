@@ -157,10 +157,12 @@ class GatedStream implements NativeStream {
   }
 
   async resetWrite(): Promise<void> {
+    // The stream may have ended already.
     await this.#native.resetWrite().catch(() => undefined);
   }
 
   async stopRead(): Promise<void> {
+    // The stream may have ended already.
     await this.#native.stopRead().catch(() => undefined);
   }
 

@@ -1,15 +1,15 @@
 /**
- * Tries several ways to reach a goal, best first, like Happy Eyeballs (RFC 8305). The next attempt starts
+ * Tries several routes, best first, like Happy Eyeballs (RFC 8305). The next attempt starts
  * when the previous one fails or its head start is over. The first success wins.
  */
 import { setMaxListeners } from "main-event";
 import { Cancellation } from "../cancellation.ts";
 import { DIAL_STAGGER_MS } from "../limits.ts";
 
-interface StaggeredRace<Way, T> {
-  readonly ways: readonly Way[];
+interface StaggeredRace<Route, T> {
+  readonly routes: readonly Route[];
   /** `signal` aborts when another attempt has won. */
-  readonly attempt: (way: Way, signal: AbortSignal) => Promise<T>;
+  readonly attempt: (route: Route, signal: AbortSignal) => Promise<T>;
   /** Receives results that came too late. */
   readonly discard: (late: T) => void;
   readonly signal: AbortSignal;
@@ -17,8 +17,8 @@ interface StaggeredRace<Way, T> {
 }
 
 /** Rejects with an `AggregateError` if no attempt succeeds. */
-export async function staggeredRace<Way, T>(race: StaggeredRace<Way, T>): Promise<T> {
-  const { ways, attempt, discard, staggerMs = DIAL_STAGGER_MS } = race;
+export async function staggeredRace<Route, T>(race: StaggeredRace<Route, T>): Promise<T> {
+  const { routes, attempt, discard, staggerMs = DIAL_STAGGER_MS } = race;
   using call = new Cancellation({ parents: [race.signal] });
   // Each attempt listens to it.
   setMaxListeners(0, call.signal);
@@ -30,10 +30,10 @@ export async function staggeredRace<Way, T>(race: StaggeredRace<Way, T>): Promis
 
   const startNext = (): void => {
     clearTimeout(timer);
-    const way = ways[started];
-    if (way === undefined || call.signal.aborted) return;
+    const route = routes[started];
+    if (route === undefined || call.signal.aborted) return;
     started++;
-    attempt(way, call.signal).then(succeed, fail);
+    attempt(route, call.signal).then(succeed, fail);
     timer = setTimeout(startNext, staggerMs);
   };
   const succeed = (result: T): void => {

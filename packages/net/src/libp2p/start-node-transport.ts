@@ -7,7 +7,7 @@ import { dialAddress } from "./dial-address.ts";
 import { startLibp2pNode } from "./libp2p-node.ts";
 import { Libp2pTransport } from "./libp2p-transport.ts";
 import { Libp2pTraversal } from "./libp2p-traversal.ts";
-import type { Libp2pTransportOptions } from "./open-libp2p-transport.ts";
+import type { Libp2pTransportOptions } from "../transport-options.ts";
 
 export async function startNodeTransport(options: Libp2pTransportOptions): Promise<Transport> {
   const node = await startLibp2pNode(options.seed);

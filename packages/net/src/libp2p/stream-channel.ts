@@ -17,7 +17,7 @@ import { FrameInbox, type Reader } from "../frame-inbox.ts";
 import { checkFrameLength, encodeFrame, FrameDecoder } from "../frames.ts";
 import { FLUSH_TIMEOUT_MS, LINGER_MS, SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "../limits.ts";
 import { Room } from "../room.ts";
-import type { Channel, Route } from "../transport.ts";
+import type { Channel, Route } from "../channel.ts";
 import { unref } from "../unref.ts";
 import { letOthersRun, withPauses } from "./let-others-run.ts";
 
@@ -55,7 +55,7 @@ export class StreamChannel implements Channel {
     this.route = options.route;
     this.ended = this.#end.promise;
     this.#inbox = new FrameInbox({
-      onTaken: () => this.#steer(),
+      onTaken: () => this.#pauseOrResume(),
       onReader: (reader) => this.#onReader(reader),
     });
     this.#listen();
@@ -120,7 +120,7 @@ export class StreamChannel implements Channel {
       for (const chunk of chunks) this.#decoder.push(chunk);
       for (let frame = this.#decoder.next(); frame !== undefined; frame = this.#decoder.next())
         this.#inbox.push(frame);
-      if (this.#decoder.violation === undefined) this.#steer();
+      if (this.#decoder.violation === undefined) this.#pauseOrResume();
       else this.abort();
     } catch {
       this.abort();
@@ -138,8 +138,8 @@ export class StreamChannel implements Channel {
     this.#end.resolve();
   }
 
-  /** Invariant 2. */
-  #steer(): void {
+  /** Pauses the stream while too much is unread, and resumes it otherwise (invariant 2). */
+  #pauseOrResume(): void {
     // `resume` delivers buffered messages before it notifies the muxer, which would undo a `pause` in
     // between.
     if (this.#steering) return;
@@ -164,7 +164,7 @@ export class StreamChannel implements Channel {
 
   #onReader(reader: Reader): void {
     if (reader === "reading") clearTimeout(this.#linger);
-    this.#steer();
+    this.#pauseOrResume();
     if (reader === "left" && this.#closing !== undefined) this.#startLinger();
   }
 
@@ -176,7 +176,7 @@ export class StreamChannel implements Channel {
       this.abort();
       return;
     }
-    this.#steer();
+    this.#pauseOrResume();
     if (this.#inbox.reader !== "reading") this.#startLinger();
   }
 

@@ -7,7 +7,7 @@ import type { PubKey } from "@lattice/model";
 import { Cancellation } from "../cancellation.ts";
 import { HANDSHAKE_TIMEOUT_MS } from "../limits.ts";
 import { Room } from "../room.ts";
-import type { Channel } from "../transport.ts";
+import type { Channel } from "../channel.ts";
 import type { Host } from "./host.ts";
 import type { Libp2pNode } from "./libp2p-node.ts";
 import { peerIdOf, pubKeyOf } from "./peer-key.ts";

@@ -5,11 +5,11 @@
  * inbox. Each direction has at most one scheduled pump, so frames stay in order.
  */
 import { LatticeError, type PubKey } from "@lattice/model";
+import type { Channel } from "../channel.ts";
 import { FrameInbox } from "../frame-inbox.ts";
 import { checkFrameLength } from "../frames.ts";
 import { SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "../limits.ts";
 import { Room } from "../room.ts";
-import type { Channel } from "../transport.ts";
 
 export type Schedule = (task: () => void) => void;
 

@@ -28,7 +28,7 @@ export class MemoryNetwork {
     }
     const transport = new MemoryTransport(self, {
       schedule: this.#schedule,
-      find: (from, to) => (this.#cuts.has(link(from, to)) ? undefined : this.#find(from, to)),
+      find: (from, to) => (this.#cuts.has(pairKey(from, to)) ? undefined : this.#find(from, to)),
       leave: (leaving) => void this.#transports.delete(bytesKey(leaving.self)),
     });
     this.#transports.set(bytesKey(self), transport);
@@ -37,13 +37,13 @@ export class MemoryNetwork {
 
   /** Breaks all channels between two nodes and prevents new ones until `heal`. */
   cut(a: PubKey, b: PubKey): void {
-    this.#cuts.add(link(a, b));
+    this.#cuts.add(pairKey(a, b));
     this.#transports.get(bytesKey(a))?.breakWith(b);
     this.#transports.get(bytesKey(b))?.breakWith(a);
   }
 
   heal(a: PubKey, b: PubKey): void {
-    this.#cuts.delete(link(a, b));
+    this.#cuts.delete(pairKey(a, b));
   }
 
   #find(from: PubKey, to: PubKey): MemoryTransport | undefined {
@@ -52,6 +52,6 @@ export class MemoryNetwork {
 }
 
 /** The same name for both directions. */
-function link(a: PubKey, b: PubKey): string {
+function pairKey(a: PubKey, b: PubKey): string {
   return [bytesKey(a), bytesKey(b)].toSorted().join("|");
 }

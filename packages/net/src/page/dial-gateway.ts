@@ -2,18 +2,13 @@
  * Dials a gateway of a node, and opens the one stream that it passes on. The node's own handshake follows inside it, so
  * all carriers have the same flow control and heartbeat, and the gateway needs no key of the node.
  */
-import type {
-  MessageStream,
-  MultiaddrConnection,
-  StreamMuxerFactory,
-  Transport,
-  Upgrader,
-} from "@libp2p/interface";
-import type { Multiaddr } from "@multiformats/multiaddr";
+import type { MessageStream, MultiaddrConnection, StreamMuxerFactory, Transport } from "@libp2p/interface";
+import { multiaddr } from "@multiformats/multiaddr";
+import { standIn } from "../stand-in.ts";
 
 export async function dialGateway(
   transport: Transport,
-  address: Multiaddr,
+  address: string,
   signal: AbortSignal,
 ): Promise<MessageStream> {
   let stream: MessageStream | undefined;
@@ -27,6 +22,6 @@ export async function dialGateway(
     stream.addEventListener("close", () => session.abort(new Error("the stream has ended")));
     stream.addEventListener("end", () => stream!.abort(new Error("the gateway has closed the stream")));
   };
-  await transport.dial(address, { signal, upgrader: { upgradeOutbound } as unknown as Upgrader });
+  await transport.dial(multiaddr(address), { signal, upgrader: standIn({ upgradeOutbound }) });
   return stream!;
 }

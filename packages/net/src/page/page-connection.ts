@@ -10,6 +10,7 @@ import type {
 import { handle, select } from "@libp2p/multistream-select";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { Cancellation } from "../cancellation.ts";
+import { standIn } from "../stand-in.ts";
 import { NEGOTIATION_TIMEOUT_MS } from "../limits.ts";
 
 interface PageConnectionParts {
@@ -42,7 +43,7 @@ export class PageConnection {
   }
 
   asConnection(): Connection {
-    return this as unknown as Connection;
+    return standIn(this);
   }
 
   async newStream(protocol: string, { signal }: { signal: AbortSignal }): Promise<Stream> {

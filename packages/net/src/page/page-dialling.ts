@@ -1,9 +1,8 @@
 /** Chooses and dials the addresses of a node from a page. */
 import type { Connection, MessageStream } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
-import { covers, isLoopback } from "../address.ts";
+import { covers } from "../address.ts";
 import {
-  BROWSER_CARRIERS,
   parseBrowserEndpoint,
   webSocketUrl,
   type BrowserCarrier,
@@ -13,30 +12,30 @@ import type { Dialling, DialOptions } from "../libp2p/dialling.ts";
 import { DIAL_STAGGER_MS, PAGE_DIAL_SPREAD_MS } from "../limits.ts";
 import { raceSignal } from "../race-signal.ts";
 import { failedAttempt, UnreachableError, type DialFailure } from "../unreachable-error.ts";
+import type { BorrowWebRtc } from "./byte-port.ts";
 import { lacksPermissionFor } from "./local-permission.ts";
+import { canDialWith } from "./page-carriers.ts";
 import type { PageHost } from "./page-host.ts";
+import { openPortStream } from "./port-stream.ts";
+import { retryableImport } from "./retryable-import.ts";
 import { openWebSocket } from "./web-socket-stream.ts";
 
-const CLASSES: Readonly<Record<BrowserCarrier, string>> = {
-  webtransport: "WebTransport",
-  webrtc: "RTCPeerConnection",
-  websocket: "WebSocket",
-};
+const loadWebRtc = retryableImport(() => import("./webrtc.ts"));
+const loadWebTransport = retryableImport(() => import("./webtransport.ts"));
 
 export class PageDialling implements Dialling {
   readonly #host: PageHost;
   readonly #carriers: readonly BrowserCarrier[];
+  readonly #borrowWebRtc: BorrowWebRtc | undefined;
 
-  constructor(host: PageHost, carriers: readonly BrowserCarrier[]) {
+  constructor(host: PageHost, carriers: readonly BrowserCarrier[], borrowWebRtc: BorrowWebRtc | undefined) {
+    this.#borrowWebRtc = borrowWebRtc;
     this.#host = host;
-    this.#carriers = BROWSER_CARRIERS.filter(
-      (each) => carriers.includes(each) && CLASSES[each] in globalThis,
-    );
+    this.#carriers = carriers;
   }
 
   canDial(address: string): boolean {
-    const endpoint = parseBrowserEndpoint(address);
-    return endpoint !== undefined && this.#carriers.includes(endpoint.carrier) && !isMixedContent(endpoint);
+    return canDialWith(this.#carriers, address);
   }
 
   /** If there is no usable address, returns another one, whose dial says why. */
@@ -70,6 +69,7 @@ export class PageDialling implements Dialling {
       },
     );
     onAnswer?.();
+    // A handshake that fails is reported below as a broken connection.
     const connection = await this.#host.secure(bytes, multiaddr(address), signal).catch(() => undefined);
     if (connection !== undefined && (peer?.equals(connection.remotePeer) ?? true)) return connection;
     abort(bytes);
@@ -77,24 +77,13 @@ export class PageDialling implements Dialling {
   }
 
   async #open(address: string, endpoint: BrowserEndpoint, signal: AbortSignal): Promise<MessageStream> {
-    if (endpoint.carrier === "websocket")
-      return await openWebSocket(webSocketUrl(endpoint), { log: this.#host.logger.forComponent(""), signal });
-    const { dial } = await (endpoint.carrier === "webrtc"
-      ? import("./webrtc.ts")
-      : import("./webtransport.ts"));
-    return await dial(this.#host, multiaddr(address), signal);
+    const [borrow, log] = [this.#borrowWebRtc, this.#host.logger.forComponent("")];
+    if (endpoint.carrier === "websocket") return await openWebSocket(webSocketUrl(endpoint), { log, signal });
+    if (endpoint.carrier === "webrtc" && borrow !== undefined)
+      return await openPortStream((port) => borrow(address, port), { log, signal });
+    const { dial } = await (endpoint.carrier === "webrtc" ? loadWebRtc() : loadWebTransport());
+    return await dial(this.#host, address, signal);
   }
-}
-
-/** An https page may use `ws://` only on its own machine. */
-function isMixedContent({ carrier, host, isTls }: BrowserEndpoint): boolean {
-  const { location } = globalThis as { location?: { origin: string } };
-  return (
-    carrier === "websocket" &&
-    isTls !== true &&
-    !isLoopback(host) &&
-    location?.origin.startsWith("https:") === true
-  );
 }
 
 function abort(bytes: MessageStream): void {

@@ -21,6 +21,7 @@ import { concatBytes, signerFromSeed } from "@lattice/model";
 import { limitedYamux } from "../libp2p/heartbeat.ts";
 import { pubKeyOf } from "../libp2p/peer-key.ts";
 import { SILENT_LOGGER } from "../libp2p/silent-logger.ts";
+import { standIn } from "../stand-in.ts";
 import { PageConnection } from "./page-connection.ts";
 
 export class PageHost {
@@ -57,7 +58,7 @@ export class PageHost {
   /** Runs the handshake. The caller checks who has answered, and aborts `bytes` after a failure. */
   async secure(bytes: MessageStream, remoteAddr: Multiaddr, signal: AbortSignal): Promise<Connection> {
     const yamux = limitedYamux()();
-    const upgrader = { getStreamMuxers: () => new Map([[yamux.protocol, yamux]]) } as unknown as Upgrader;
+    const upgrader = standIn<Upgrader>({ getStreamMuxers: () => new Map([[yamux.protocol, yamux]]) });
     const { privateKey, peerId, logger } = this;
     const encrypter = noise()({ privateKey, peerId, logger, upgrader });
     await select(bytes, encrypter.protocol, { signal });

@@ -7,8 +7,11 @@ const ANSWER = 128;
 /** The epoch counts whole seconds, and packets can be late. */
 const SLACK_MS = 3_000;
 
-/** Calls `onNews` once for each event, although a router repeats its announcement. */
-export function watchAnnouncements(onNews: (router: string) => void, group: UdpAddress = GROUP): Disposable {
+/** Calls `onAnnouncement` once for each event, although a router repeats its announcement. */
+export function watchAnnouncements(
+  onAnnouncement: (router: string) => void,
+  group: UdpAddress = GROUP,
+): Disposable {
   // A router may announce in both protocols by turns.
   const latest = new Map<boolean, { startedMs: number; about: string }>();
   // Without announcements, the next renewal repairs the mapping.
@@ -19,7 +22,7 @@ export function watchAnnouncements(onNews: (router: string) => void, group: UdpA
     const startedMs = Date.now() - 1000 * packet.readUInt32BE(isPcp ? 8 : 4);
     const about = isPcp ? address : `${address} ${packet.readUInt32BE(8)}`;
     const last = latest.get(isPcp);
-    if (about !== last?.about || Math.abs(startedMs - last.startedMs) > SLACK_MS) onNews(address);
+    if (about !== last?.about || Math.abs(startedMs - last.startedMs) > SLACK_MS) onAnnouncement(address);
     latest.set(isPcp, { startedMs, about });
   });
   socket.bind(group.port, group.host).unref();

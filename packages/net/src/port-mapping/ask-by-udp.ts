@@ -37,14 +37,14 @@ export async function* askByUdp({ from, datagrams, signal }: Question): AsyncGen
   }
 }
 
-export interface RouterLink {
+export interface RouterRoute {
   readonly from: string;
   readonly to: UdpAddress;
 }
 
 /** Returns the first packet from the router that is an answer to the message. */
 export async function askRouter(
-  { from, to }: RouterLink,
+  { from, to }: RouterRoute,
   { message, isAnswer }: { readonly message: Uint8Array; readonly isAnswer: (packet: Buffer) => boolean },
   signal: AbortSignal,
 ): Promise<Buffer> {

@@ -48,10 +48,10 @@ export async function findGateways(
   ): Promise<void> => found.then(onFound, (error: unknown) => onFound(obstacleOf(error, source)));
   await Promise.all([
     ...routers.flatMap((router) => {
-      const link = { from: network.host, to: { host: router, port } };
+      const route = { from: network.host, to: { host: router, port } };
       return [
-        report(findPcp(link, secret, call.signal), { router, protocol: "PCP" }),
-        report(findNatPmp(link, call.signal), { router, protocol: "NAT-PMP" }),
+        report(findPcp(route, secret, call.signal), { router, protocol: "PCP" }),
+        report(findNatPmp(route, call.signal), { router, protocol: "NAT-PMP" }),
       ];
     }),
     findUpnp(search, group, call.signal),

@@ -7,18 +7,18 @@ export interface Gateway {
   readonly router: string;
   readonly protocol: MappingProtocol;
   /** Creates or renews a mapping. The router may choose another port and lifetime. */
-  map(inside: Endpoint, wanted: Wish, signal: AbortSignal): Promise<Lease>;
+  map(inside: Endpoint, wanted: MappingRequest, signal: AbortSignal): Promise<Lease>;
   unmap(inside: Endpoint, outsidePort: number, signal: AbortSignal): Promise<void>;
 }
 
-export interface Wish {
+export interface MappingRequest {
   readonly outsidePort: number;
   readonly seconds: number;
 }
 
-export interface Lease extends Wish {
+export interface Lease extends MappingRequest {
   readonly outsideHost: string;
-  /** The last two do not expire. A manual mapping is the user's, so the node never removes it. */
+  /** Only a timed mapping expires. A manual mapping is the user's, so the node never removes it. */
   readonly kind: "timed" | "permanent" | "manual";
 }
 

@@ -1,7 +1,7 @@
 /** A client for the NAT Port Mapping Protocol (RFC 6886). */
 import type { Endpoint } from "../address.ts";
-import { askRouter, type RouterLink } from "./ask-by-udp.ts";
-import { checkOutsideHost, type Gateway, type Wish } from "./gateway.ts";
+import { askRouter, type RouterRoute } from "./ask-by-udp.ts";
+import { checkOutsideHost, type Gateway, type MappingRequest } from "./gateway.ts";
 import { MappingError, type NotForwarded } from "./outcome.ts";
 
 const OPCODES = { address: 0, quic: 1, tcp: 2 } as const;
@@ -15,15 +15,15 @@ const REFUSALS: Readonly<Record<number, NotForwarded["state"]>> = {
 };
 
 /** Rejects if the router refuses or does not answer. */
-export async function findNatPmp(link: RouterLink, signal: AbortSignal): Promise<Gateway> {
+export async function findNatPmp(route: RouterRoute, signal: AbortSignal): Promise<Gateway> {
   const message = Buffer.of(0, OPCODES.address);
-  const address = await ask(link, { message, isWhole: ({ length }) => length >= 12 }, signal);
+  const address = await ask(route, { message, isWhole: ({ length }) => length >= 12 }, signal);
   const outsideHost = checkOutsideHost(address.subarray(8, 12).join("."));
   return {
-    router: link.to.host,
+    router: route.to.host,
     protocol: "NAT-PMP",
     async map(inside, wanted, until) {
-      const answer = await ask(link, mapRequest(inside, wanted), until);
+      const answer = await ask(route, mapRequest(inside, wanted), until);
       return {
         outsideHost,
         outsidePort: answer.readUInt16BE(10),
@@ -32,7 +32,7 @@ export async function findNatPmp(link: RouterLink, signal: AbortSignal): Promise
       };
     },
     unmap: async (inside, _, until) =>
-      void (await ask(link, mapRequest(inside, { outsidePort: 0, seconds: 0 }), until)),
+      void (await ask(route, mapRequest(inside, { outsidePort: 0, seconds: 0 }), until)),
   };
 }
 
@@ -42,7 +42,7 @@ interface Request {
   readonly isWhole: (packet: Buffer) => boolean;
 }
 
-function mapRequest({ carrier, port }: Endpoint, { outsidePort, seconds }: Wish): Request {
+function mapRequest({ carrier, port }: Endpoint, { outsidePort, seconds }: MappingRequest): Request {
   const message = Buffer.alloc(12);
   message.writeUInt8(OPCODES[carrier], 1);
   message.writeUInt16BE(port, 4);
@@ -51,12 +51,12 @@ function mapRequest({ carrier, port }: Endpoint, { outsidePort, seconds }: Wish)
   return { message, isWhole: (packet) => packet.length >= 16 && packet.readUInt16BE(8) === port };
 }
 
-async function ask(link: RouterLink, { message, isWhole }: Request, signal: AbortSignal): Promise<Buffer> {
+async function ask(route: RouterRoute, { message, isWhole }: Request, signal: AbortSignal): Promise<Buffer> {
   const isAnswer = (packet: Buffer): boolean =>
     packet.length >= 4 &&
     packet[1] === ANSWER + message[1]! &&
     (packet.readUInt16BE(2) !== 0 || isWhole(packet));
-  const answer = await askRouter(link, { message, isAnswer }, signal);
+  const answer = await askRouter(route, { message, isAnswer }, signal);
   const code = answer.readUInt16BE(2);
   if (code !== 0) throw new MappingError({ state: REFUSALS[code] ?? "refused", code });
   return answer;

@@ -1,8 +1,8 @@
 /** A client for the Port Control Protocol (RFC 6887), for IPv4. */
 import { hkdfSync } from "node:crypto";
 import { formatEndpoint, type Endpoint } from "../address.ts";
-import { askRouter, type RouterLink } from "./ask-by-udp.ts";
-import { checkOutsideHost, type Gateway, type Lease, type Wish } from "./gateway.ts";
+import { askRouter, type RouterRoute } from "./ask-by-udp.ts";
+import { checkOutsideHost, type Gateway, type Lease, type MappingRequest } from "./gateway.ts";
 import { MappingError, type NotForwarded } from "./outcome.ts";
 
 const VERSION = 2;
@@ -24,26 +24,26 @@ const REFUSALS: Readonly<Record<number, NotForwarded["state"]>> = {
 };
 
 /** Rejects if the router does not speak PCP. `secret` must stay the same when the node restarts. */
-export async function findPcp(link: RouterLink, secret: Uint8Array, signal: AbortSignal): Promise<Gateway> {
-  const message = header(link, { opcode: OPCODES.announce, seconds: 0 });
-  const answer = await askRouter(link, { message, isAnswer: ({ length }) => length >= 4 }, signal);
+export async function findPcp(route: RouterRoute, secret: Uint8Array, signal: AbortSignal): Promise<Gateway> {
+  const message = header(route, { opcode: OPCODES.announce, seconds: 0 });
+  const answer = await askRouter(route, { message, isAnswer: ({ length }) => length >= 4 }, signal);
   if (answer[0] !== VERSION || answer[3] === UNSUPPORTED_VERSION) throw new MappingError({ state: "silent" });
-  return new PcpGateway(link, secret);
+  return new PcpGateway(route, secret);
 }
 
 class PcpGateway implements Gateway {
   readonly protocol = "PCP";
   readonly router: string;
-  readonly #link: RouterLink;
+  readonly #route: RouterRoute;
   readonly #secret: Uint8Array;
 
-  constructor(link: RouterLink, secret: Uint8Array) {
-    this.router = link.to.host;
-    this.#link = link;
+  constructor(route: RouterRoute, secret: Uint8Array) {
+    this.router = route.to.host;
+    this.#route = route;
     this.#secret = secret;
   }
 
-  async map(inside: Endpoint, wanted: Wish, signal: AbortSignal): Promise<Lease> {
+  async map(inside: Endpoint, wanted: MappingRequest, signal: AbortSignal): Promise<Lease> {
     const answer = await this.#request(inside, wanted, signal);
     const isIpv4 = answer.subarray(44, 56).equals(mapped("0.0.0.0").subarray(0, 12));
     try {
@@ -65,7 +65,11 @@ class PcpGateway implements Gateway {
     await this.#request(inside, { outsidePort: 0, seconds: 0 }, signal);
   }
 
-  async #request(inside: Endpoint, { outsidePort, seconds }: Wish, signal: AbortSignal): Promise<Buffer> {
+  async #request(
+    inside: Endpoint,
+    { outsidePort, seconds }: MappingRequest,
+    signal: AbortSignal,
+  ): Promise<Buffer> {
     // Only the same nonce can renew or remove a mapping, also after a crash.
     const purpose = `lattice/pcp/1 ${this.router} ${formatEndpoint(inside)}`;
     const nonce = Buffer.from(hkdfSync("sha256", this.#secret, "", purpose, NONCE_BYTES));
@@ -75,19 +79,19 @@ class PcpGateway implements Gateway {
     map.writeUInt16BE(inside.port, 16);
     map.writeUInt16BE(outsidePort, 18);
     map.set(mapped("0.0.0.0"), 20);
-    const message = Buffer.concat([header(this.#link, { opcode: OPCODES.map, seconds }), map]);
+    const message = Buffer.concat([header(this.#route, { opcode: OPCODES.map, seconds }), map]);
     const isAnswer = (packet: Buffer): boolean =>
       packet.length >= HEADER_BYTES &&
       packet[1] === ANSWER + OPCODES.map &&
       (packet[3] !== 0 || (packet.length >= message.length && packet.indexOf(nonce) === HEADER_BYTES));
-    const answer = await askRouter(this.#link, { message, isAnswer }, signal);
+    const answer = await askRouter(this.#route, { message, isAnswer }, signal);
     const code = answer[3]!;
     if (code !== 0) throw new MappingError({ state: REFUSALS[code] ?? "refused", code });
     return answer;
   }
 }
 
-function header({ from }: RouterLink, { opcode, seconds }: { opcode: number; seconds: number }): Buffer {
+function header({ from }: RouterRoute, { opcode, seconds }: { opcode: number; seconds: number }): Buffer {
   const start = Buffer.of(VERSION, opcode, 0, 0, 0, 0, 0, 0);
   start.writeUInt32BE(seconds, 4);
   return Buffer.concat([start, mapped(from)]);

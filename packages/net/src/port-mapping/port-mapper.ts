@@ -1,4 +1,10 @@
-/** Keeps this node's port forwarded by the router, and removes the mapping when the node stops. */
+/**
+ * Keeps this node's port forwarded by the router, so that peers outside can dial it.
+ *
+ * Home routers accept such requests in one of three protocols: PCP, NAT-PMP or UPnP. This asks in all of them and uses
+ * the first that works. A mapping expires, and a router forgets it when it restarts, so it is renewed regularly. It is
+ * removed when the node stops.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { formatEndpoint } from "../address.ts";
 import { Cancellation } from "../cancellation.ts";
@@ -10,12 +16,12 @@ import { REQUEST_TIMEOUT_MS, requestMappings, type Mapping, type Search } from "
 const RENEW_MS_MAX = 600_000;
 const RENEW_MS_MIN = 10_000;
 /** All machines hear an announcement at once, so each waits for a random part of this (RFC 6886 §3.7). */
-const NEWS_DELAY_MS_MAX = 5_000;
+const ANNOUNCEMENT_DELAY_MS_MAX = 5_000;
 
 interface PortMapperOptions {
   readonly networks: () => readonly LocalNetwork[];
   readonly search: Search;
-  readonly watchAnnouncements: (onNews: (router: string) => void) => Disposable;
+  readonly watchAnnouncements: (onAnnouncement: (router: string) => void) => Disposable;
   /** Called only if the outcome differs from the last one. */
   readonly onChange: (outcome: PortMappingOutcome) => void;
 }
@@ -30,7 +36,7 @@ export class PortMapper {
   #attempt: Promise<void> | undefined;
   #isRenewalWaiting = false;
   #timer: NodeJS.Timeout | undefined;
-  #newsTimer: NodeJS.Timeout | undefined;
+  #announcementTimer: NodeJS.Timeout | undefined;
   #announcements: Disposable | undefined;
   #retryMs = RENEW_MS_MIN;
 
@@ -56,7 +62,7 @@ export class PortMapper {
     this.#closed.abort();
     await this.#attempt;
     clearTimeout(this.#timer);
-    clearTimeout(this.#newsTimer);
+    clearTimeout(this.#announcementTimer);
     this.#announcements?.[Symbol.dispose]();
     this.#announcements = undefined;
     const mappings = this.#mappings;
@@ -96,11 +102,11 @@ export class PortMapper {
   async #replace(fresh: readonly Mapping[]): Promise<void> {
     const [stale, kept]: [Mapping[], Mapping[]] = [[], []];
     for (const old of this.#mappings) {
-      const heir = fresh.find(({ inside }) => inside.carrier === old.inside.carrier);
-      if (heir === undefined || !replaces(heir, old)) {
+      const successor = fresh.find(({ inside }) => inside.carrier === old.inside.carrier);
+      if (successor === undefined || !replaces(successor, old)) {
         if (old.kind === "permanent" || this.#holds(old)) kept.push(old);
-      } else if (old.kind === "permanent" && heir.outsidePort !== old.outsidePort)
-        stale.push({ ...old, gateway: heir.gateway });
+      } else if (old.kind === "permanent" && successor.outsidePort !== old.outsidePort)
+        stale.push({ ...old, gateway: successor.gateway });
     }
     this.#mappings = [...kept, ...fresh];
     await remove(stale);
@@ -142,33 +148,37 @@ export class PortMapper {
 
   #report(outcome: PortMappingOutcome): void {
     if (outcome.router !== undefined)
-      this.#announcements ??= this.#options.watchAnnouncements((router) => this.#onNews(router));
+      this.#announcements ??= this.#options.watchAnnouncements((router) => this.#onAnnouncement(router));
     if (isDeepStrictEqual(outcome, this.#outcome)) return;
     this.#outcome = outcome;
     this.#options.onChange(outcome);
   }
 
-  #onNews(router: string): void {
+  #onAnnouncement(router: string): void {
     if (router !== this.#outcome?.router) return;
-    this.#newsTimer ??= setTimeout(() => {
-      this.#newsTimer = undefined;
+    this.#announcementTimer ??= setTimeout(() => {
+      this.#announcementTimer = undefined;
       this.noteNetworkChanged();
-    }, Math.random() * NEWS_DELAY_MS_MAX).unref();
+    }, Math.random() * ANNOUNCEMENT_DELAY_MS_MAX).unref();
   }
 }
 
-/** Many routers have the same inside address, so one more address must match. */
-function replaces(heir: Mapping, old: Mapping): boolean {
+/**
+ * Whether both mappings are on the same router. Many routers have the same inside address, so one more address must
+ * match.
+ */
+function replaces(successor: Mapping, old: Mapping): boolean {
   return (
-    heir.gateway.router === old.gateway.router &&
-    heir.gateway.protocol === old.gateway.protocol &&
-    (heir.inside.host === old.inside.host || heir.outsideHost === old.outsideHost)
+    successor.gateway.router === old.gateway.router &&
+    successor.gateway.protocol === old.gateway.protocol &&
+    (successor.inside.host === old.inside.host || successor.outsideHost === old.outsideHost)
   );
 }
 
 async function remove(mappings: readonly Mapping[]): Promise<void> {
   using call = new Cancellation({ timeoutMs: REQUEST_TIMEOUT_MS });
   // Small routers serve one request at a time. The newest mappings are the most likely to exist.
+  // A mapping that the router does not remove leads to a closed port.
   for (const { gateway, inside, outsidePort, kind } of mappings.toReversed())
     if (kind !== "manual") await gateway.unmap(inside, outsidePort, call.signal).catch(() => undefined);
 }

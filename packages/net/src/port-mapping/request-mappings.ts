@@ -73,7 +73,7 @@ async function* inOrder({ networks, search, earlier, signal }: Attempt): AsyncGe
   yield* later;
 }
 
-/** It has no signal, so that the node knows of each mapping that it must remove. */
+/** A request cannot be cancelled, because the node must learn of each mapping that it must remove. */
 async function request(gateway: Gateway, inside: Endpoint, earlier: readonly Mapping[]): Promise<Mapping> {
   using call = new Cancellation({ timeoutMs: REQUEST_TIMEOUT_MS });
   const before = earlier.findLast((each) => formatEndpoint(each.inside) === formatEndpoint(inside));

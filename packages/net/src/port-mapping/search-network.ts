@@ -12,8 +12,8 @@ export async function searchNetwork(search: Omit<GatewaySearch, "routers">): Pro
     await findGateways({ ...search, routers: routers ?? [] });
 }
 
-/** Undefined except on Linux. */
 async function defaultRouters(): Promise<string[] | undefined> {
+  // Only Linux has this file.
   const table = await readFile("/proc/net/route", "utf8").catch(() => undefined);
   if (table === undefined) return undefined;
   const routers = [...table.matchAll(/^\S+\s+0{8}\s+([\dA-F]{8})/gm)].map(([, hex]) =>

@@ -1,10 +1,10 @@
 import { createSocket } from "node:dgram";
-import { once } from "node:events";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { watchAnnouncements } from "../../src/port-mapping/announcements.ts";
 import type { Gateway } from "../../src/port-mapping/gateway.ts";
 import type { NotForwarded } from "../../src/port-mapping/outcome.ts";
 import { PortMapper } from "../../src/port-mapping/port-mapper.ts";
+import { freePort } from "../free-port.ts";
 
 const [host, router] = ["127.0.0.1", "127.0.0.2"];
 const SILENT: NotForwarded = { state: "silent", router };
@@ -96,10 +96,7 @@ describe("a mapping", () => {
 
 it("an announcement is news if the router's epoch or address has changed", async () => {
   await using sender = createSocket("udp4");
-  const probe = createSocket("udp4");
-  await once(probe.bind(0, host), "listening");
-  const { port } = probe.address();
-  await probe[Symbol.asyncDispose]();
+  const port = await freePort(host);
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
   const [first, restarted, moved, pcp] = [

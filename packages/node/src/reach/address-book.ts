@@ -3,8 +3,8 @@
  *
  * Invariants
  *  1. A private address is accepted only from a source in a private network, and a loopback address only from this machine.
- *     So no single member outside can make this node probe its own network. The exceptions are the user's word, and a
- *     third member that sees both nodes behind one router.
+ *     So no single member outside can make this node probe its own network. The exceptions are addresses that the user
+ *     gives, and a third member that sees both nodes behind one router.
  *  2. Only a peer itself can replace its addresses, directly or by a signed record.
  *  3. However often a peer changes its addresses, only a bounded number of unproven ones is dialled.
  */
@@ -18,7 +18,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { covers, groupedByHost, type Route, type Scope, scopeOf, SCOPES, type Transport } from "@lattice/net";
-import type { Inventory } from "../inventory.ts";
+import type { Inventory } from "../stores/inventory.ts";
 import { isNewer, verifyAddresses, type AddressRecord } from "./address-record.ts";
 import { decodeContact, encodeContact, type Contact } from "./contact.ts";
 import {
@@ -40,16 +40,19 @@ export interface AddressBookOptions {
   readonly onNews: (peer: PubKey) => void;
 }
 
-/** Who says where a peer is, and how near they are. */
+/**
+ * The member that reported a peer's address, and how near that member is: on this machine, in a private network, or
+ * outside.
+ */
 export interface Source {
-  readonly teller: PubKey;
+  readonly reporter: PubKey;
   readonly scope: Scope;
-  /** The teller sees the peer behind this node's router. */
+  /** The reporter sees the peer behind this node's router. */
   readonly isSameRouter?: boolean;
 }
 
 export function sourceOf({ peer, route }: { peer: PubKey; route?: Route | undefined }): Source {
-  return { teller: peer, scope: route?.kind === "relayed" ? "public" : (route?.scope ?? "machine") };
+  return { reporter: peer, scope: route?.kind === "relayed" ? "public" : (route?.scope ?? "machine") };
 }
 
 export class AddressBook {
@@ -98,27 +101,27 @@ export class AddressBook {
     return heard !== undefined && this.#ageMs(heard) < NEARBY_MS ? heard.addresses : [];
   }
 
-  /** The addresses to dial, best first. A dial must `ration` them. */
+  /** The addresses to dial, best first. A dial must pass them through `withinBudget`. */
   candidates(peer: PubKey): string[] {
     if (this.isPage(peer)) return [];
     const { proven } = this.contact(peer);
     const all = this.addresses(peer);
     const usable = all.filter((address) => this.#options.transport?.canDial?.(address) ?? true);
     // The transport says why it cannot dial the others.
-    const told = usable.length > 0 ? usable : all.slice(0, 1);
-    const local = told.filter((address) => scopeOf(address) !== "public");
+    const listed = usable.length > 0 ? usable : all.slice(0, 1);
+    const local = listed.filter((address) => scopeOf(address) !== "public");
     const best = new Set([
       ...this.nearby(peer),
-      ...proven.filter((address) => told.includes(address)),
+      ...proven.filter((address) => listed.includes(address)),
       ...local.slice(0, LOCAL_ADDRESSES_MAX),
-      ...told.filter((address) => !local.includes(address)).slice(0, PUBLIC_ADDRESSES_MAX),
+      ...listed.filter((address) => !local.includes(address)).slice(0, PUBLIC_ADDRESSES_MAX),
       ...proven,
     ]);
     return [...best];
   }
 
-  /** Leaves out the unproven addresses beyond a peer's budget. */
-  ration(peer: PubKey, addresses: readonly string[]): string[] {
+  /** Leaves out addresses that have never worked, once too many of those were tried for this peer (invariant 3). */
+  withinBudget(peer: PubKey, addresses: readonly string[]): string[] {
     const free = [...this.contact(peer).proven, ...this.nearby(peer)];
     return addresses.filter((address) => free.includes(address) || this.#mayTry(peer, address));
   }
@@ -129,27 +132,27 @@ export class AddressBook {
   }
 
   /** Takes addresses without a signature. Those from a third party count only if nothing is known. */
-  learn(peer: PubKey, addresses: readonly string[], { teller, scope }: Source): void {
+  learn(peer: PubKey, addresses: readonly string[], { reporter, scope }: Source): void {
     const isUnknown = (): boolean =>
       this.contact(peer).record === undefined && this.addresses(peer).length === 0;
-    if (equalBytes(peer, teller) || isUnknown()) this.#accept(peer, addresses, scope);
-    if (equalBytes(peer, teller)) this.#noteScope(peer, scope);
+    if (equalBytes(peer, reporter) || isUnknown()) this.#accept(peer, addresses, scope);
+    if (equalBytes(peer, reporter)) this.#noteScope(peer, scope);
   }
 
   /** Throws `invalid-argument` if the record is forged. */
-  learnRecord(record: AddressRecord, { teller, scope, isSameRouter }: Source): void {
+  learnRecord(record: AddressRecord, { reporter, scope, isSameRouter }: Source): void {
     const { member } = record;
     const kept = this.contact(member).record;
     const isKnown = kept !== undefined && equalBytes(kept.body, record.body);
     if (!isKnown) {
-      if (!equalBytes(member, teller) && !isNewer(record, kept, this.#options.clock.now())) return;
+      if (!equalBytes(member, reporter) && !isNewer(record, kept, this.#options.clock.now())) return;
       if (!verifyAddresses(record))
         throw new LatticeError("invalid-argument", "the peer sent addresses with an invalid signature");
       this.#update(member, { record });
     }
     // The member may have told newer addresses since, without a record.
     const addresses = new Set([
-      ...(isKnown && !equalBytes(member, teller) ? this.addresses(member) : []),
+      ...(isKnown && !equalBytes(member, reporter) ? this.addresses(member) : []),
       ...record.addresses,
     ]);
     this.#noteScope(member, scope);
@@ -167,7 +170,7 @@ export class AddressBook {
     this.#nearby.clear();
   }
 
-  /** Remembers the way of a channel that this node has opened with these addresses. */
+  /** Remembers the route of a channel that this node has opened with these addresses. */
   noteReached(
     { peer, route }: { peer: PubKey; route?: Route | undefined },
     dialled: readonly string[],
@@ -216,6 +219,7 @@ export class AddressBook {
     this.#contacts.set(bytesKey(peer), contact);
     const text = encodeContact(contact);
     if (text !== encodeContact(before))
+      // The contact stays in memory, and peers send their addresses again after a restart.
       this.#options.inventory.putSetting(settingOf(peer), text).catch(() => undefined);
   }
 

@@ -46,6 +46,7 @@ export function decodeAddresses(signed: Signed): AddressRecord | undefined {
       ? { member: member as PubKey, timeMs, addresses, isPage, body, signature }
       : undefined;
   } catch {
+    // The bytes are not a record. The caller blames the peer.
     return undefined;
   }
 }

@@ -34,6 +34,7 @@ function parseObject(text: string): Record<string, unknown> {
   try {
     return { ...(JSON.parse(text) as object) };
   } catch {
+    // A damaged contact counts as none, because peers send their addresses again.
     return {};
   }
 }

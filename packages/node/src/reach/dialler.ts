@@ -1,4 +1,7 @@
-/** Opens a channel to a peer by every way that this node knows: first its addresses, then relays. */
+/**
+ * Opens a channel to a peer by every route that this node knows. The peer's addresses get a head start, then relays join
+ * the race, and the first route that answers wins.
+ */
 import {
   bytesKey,
   equalBytes,
@@ -11,6 +14,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import {
+  awaitCode,
   type Channel,
   failedAttempt,
   type OpenOptions,
@@ -21,6 +25,7 @@ import {
   UnreachableError,
 } from "@lattice/net";
 import { sync } from "@lattice/proto";
+import { loadSessionCode } from "#session-code";
 import type { AddressBook } from "./address-book.ts";
 import type { Directory } from "./directory.ts";
 import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
@@ -38,7 +43,7 @@ export interface DiallerOptions {
 export interface Named {
   readonly peer: PubKey;
   readonly addresses: readonly string[];
-  /** Default: public, since the inviter has only passed these addresses on. */
+  /** How near the host names in these addresses may lead. Default: public, since the inviter has only passed them on. */
   readonly nameScope?: Scope;
 }
 
@@ -53,16 +58,16 @@ export class Dialler {
     this.#startedMs = steadyNow(options.clock);
   }
 
-  /** If the signal aborts, all ways count as silent. */
+  /** If the signal aborts, the error reports every route as unanswered. */
   async open(
     peer: PubKey,
     protocol: string,
     { signal, isDirect = false }: { signal: AbortSignal; isDirect?: boolean },
   ): Promise<Channel> {
     if (this.#options.book.isPage(peer)) return await this.#openToPage(peer, protocol, signal);
-    const known = this.#knownWays(peer);
+    const known = this.#knownRoutes(peer);
     const tunnels = (isDirect ? [] : this.#relaysTo(peer)).map((relay) =>
-      this.#tunnel(relay, this.#knownWays(relay), { target: peer }),
+      this.#tunnel(relay, this.#knownRoutes(relay), { target: peer }),
     );
     const isNear =
       this.#options.book.nearby(peer).length > 0 ||
@@ -91,15 +96,15 @@ export class Dialler {
     invite: { relays: readonly Named[]; secretHash?: Hash; signal: AbortSignal },
   ): Promise<Channel> {
     const { relays, signal, ...proof } = invite;
-    const waysTo = ({ peer, addresses, nameScope = "public" }: Named): OpenOptions => ({
+    const routesTo = ({ peer, addresses, nameScope = "public" }: Named): OpenOptions => ({
       nameScope,
       addresses: [...new Set([...addresses, ...this.#options.book.contact(peer).proven])],
     });
     const tunnels = relays.map((relay) =>
-      this.#tunnel(relay.peer, waysTo(relay), { target: admin.peer, ...proof }),
+      this.#tunnel(relay.peer, routesTo(relay), { target: admin.peer, ...proof }),
     );
     return this.#open(admin.peer, protocol, {
-      ...waysTo(admin),
+      ...routesTo(admin),
       tunnels,
       headStartMs: 3 * HEAD_START_MS,
       signal,
@@ -111,12 +116,14 @@ export class Dialler {
   }
 
   async #open(peer: PubKey, protocol: string, ways: OpenOptions): Promise<Channel> {
+    const loading = loadSessionCode();
+    if (loading !== undefined) await awaitCode(loading, ways);
     const channel = await this.#options.transport.open(peer, protocol, ways);
     this.#options.book.noteReached(channel, ways.addresses ?? []);
     return channel;
   }
 
-  /** Only a connection that the page has dialled leads there. */
+  /** A page cannot be dialled, so this works only over a connection that the page has opened. */
   async #openToPage(peer: PubKey, protocol: string, signal: AbortSignal): Promise<Channel> {
     try {
       return await this.#options.transport.open(peer, protocol, { signal });
@@ -126,7 +133,10 @@ export class Dialler {
     }
   }
 
-  /** A node that runs for one command would otherwise give up just before it learns of a way. That aborts the signal. */
+  /**
+   * Delays the failure of a dial shortly after the start. Otherwise a node that runs for one command would give up just
+   * before a beacon or a relay offers a new route. A new route aborts the signal, and starts a new dial.
+   */
   async #graceAfterStart(signal: AbortSignal): Promise<void> {
     const { transport, clock } = this.#options;
     const timeoutMs = START_GRACE_MS - Math.abs(steadyNow(clock) - this.#startedMs);
@@ -137,10 +147,10 @@ export class Dialler {
       await withTimeout({ clock, timeoutMs, signal }, (over) => nextAbort(over));
   }
 
-  #knownWays(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
+  #knownRoutes(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
     const { book } = this.#options;
     return {
-      addresses: book.ration(peer, book.candidates(peer)),
+      addresses: book.withinBudget(peer, book.candidates(peer)),
       nameScope: book.contact(peer).isLocal ? "private" : "public",
     };
   }
@@ -151,7 +161,8 @@ export class Dialler {
       .neighbours(peer)
       .filter(({ relays }) => relays)
       .map((neighbour) => neighbour.peer);
-    // A newcomer has no session with its relay yet, so it gets no offer.
+    // A node that has just joined has no session with its relay yet, so no neighbour offers one. It uses the last relay
+    // that worked.
     const { relay: last } = book.contact(peer);
     if (last !== undefined && offered.length === 0)
       return directory.neighbours().some((each) => equalBytes(each.peer, last)) ? [] : [last];

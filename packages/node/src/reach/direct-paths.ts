@@ -10,8 +10,8 @@ import {
 } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { SYNC_PROTOCOL } from "@lattice/sync";
-import { backOffMs } from "../back-off.ts";
-import type { Connector } from "../connector.ts";
+import { backOffMs } from "../sessions/back-off.ts";
+import type { Connector } from "../sessions/connector.ts";
 import { DIAL_WAIT_MS } from "../limits.ts";
 import type { Dialler } from "./dialler.ts";
 import type { HolePuncher } from "./hole-puncher.ts";
@@ -23,7 +23,8 @@ export interface DirectPathsOptions {
   readonly random: Random;
   readonly connector: Connector;
   readonly dialler: Dialler;
-  readonly puncher: HolePuncher;
+  /** Undefined if the transport cannot open holes, as in a page. */
+  readonly puncher: HolePuncher | undefined;
 }
 
 interface Search {
@@ -32,7 +33,7 @@ interface Search {
   roundCount: number;
   /** Set while it waits for the next round. */
   cancelTimer: (() => void) | undefined;
-  /** The next round follows without the usual pause. */
+  /** Whether a route has changed, so that the next round follows without the usual pause. */
   hasNews: boolean;
   /** Why the last hole failed. */
   obstacle: string;
@@ -68,7 +69,7 @@ export class DirectPaths {
   }
 
   /** Tries one peer, or all, again soon. */
-  hasten(peer?: PubKey): void {
+  retrySoon(peer?: PubKey): void {
     for (const [key, search] of this.#searches) {
       if (search.hasNews || (peer !== undefined && key !== bytesKey(peer))) continue;
       search.hasNews = true;
@@ -108,8 +109,9 @@ export class DirectPaths {
     const noteObstacle = (error: unknown): void =>
       void (search.obstacle = signal.aborted ? "no answer" : LatticeError.from(error).message);
     const attempts = [dialler.open(peer, SYNC_PROTOCOL, { signal, isDirect: true }).then(move)];
-    if (compareBytes(self, peer) < 0 === (roundCount % 2 === 0))
+    if (puncher !== undefined && compareBytes(self, peer) < 0 === (roundCount % 2 === 0))
       attempts.push(puncher.open(peer, SYNC_PROTOCOL, signal).then(move, noteObstacle));
+    // The relayed session goes on, and the next round tries again.
     await Promise.allSettled(attempts);
   }
 }

@@ -4,20 +4,28 @@
  * Each node names the members that it has no direct session with. Its peers answer with their latest addresses, and say which
  * of them they are connected to. They do so again after each change, so nobody polls. In a complete mesh there is nothing to say.
  */
-import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, PUBKEY_BYTES, type Clock, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { covers, parseEndpoint, SCOPES, type Route } from "@lattice/net";
 import type { sync } from "@lattice/proto";
-import { REACH_MEMBERS_MAX, REACH_RECORDS_MAX, type SyncSession } from "@lattice/sync";
+import {
+  ADDRESS_CHARS_MAX,
+  checkShape,
+  isList,
+  REACH_MEMBERS_MAX,
+  REACH_RECORDS_MAX,
+  type SessionExtension,
+  type SessionPort,
+} from "@lattice/sync";
 import { sourceOf, type AddressBook, type Source } from "./address-book.ts";
 import { decodeAddresses } from "./address-record.ts";
 import { NEWS_DELAY_MS, NEWS_DELAY_MS_MAX, NEWS_DELAY_PER_SESSION_MS } from "./limits.ts";
 import type { OwnAddresses } from "./own-addresses.ts";
-import type { Roster } from "./roster.ts";
+import type { RootStores } from "./root-stores.ts";
 
 export interface DirectoryOptions {
   readonly clock: Clock;
-  readonly roster: Roster;
+  readonly rootStores: RootStores;
   readonly book: AddressBook;
   readonly own: OwnAddresses;
   /** Whether this node relays. */
@@ -33,7 +41,7 @@ export interface Neighbour {
   readonly relays: boolean;
 }
 
-interface Link extends Neighbour {
+interface NeighbourState extends Neighbour {
   readonly store: Store;
   readonly send: (reach: sync.Reach) => void;
   /** From the peer's last frame; members by `bytesKey`. */
@@ -41,49 +49,53 @@ interface Link extends Neighbour {
   wanted: readonly string[];
   connected: ReadonlySet<string>;
   /** What the peer has been told, by member and under "" for the rest. */
-  readonly told: Map<string, string>;
+  readonly sent: Map<string, string>;
 }
 
 /** The members of one store, by `bytesKey`. */
 interface Mesh {
   readonly members: ReadonlyMap<string, PubKey>;
-  readonly direct: ReadonlyMap<string, Link>;
+  readonly direct: ReadonlyMap<string, NeighbourState>;
   readonly wanted: PubKey[];
   readonly recordOf: (member: PubKey) => sync.AddressRecord | undefined;
 }
 
 export class Directory {
   readonly #options: DirectoryOptions;
-  readonly #links = new Map<SyncSession, Link>();
+  readonly #neighbours = new Map<SessionPort, NeighbourState>();
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: DirectoryOptions) {
     this.#options = options;
   }
 
-  /** Adds a session. Returns the function that takes its frames, which throws `invalid-argument` for a forged record. */
-  add(session: SyncSession, route: Route | undefined, send: Link["send"]): (reach: sync.Reach) => void {
+  extend(session: SessionPort, route: Route | undefined): SessionExtension {
     const { store, peer } = session;
-    const link: Link = {
+    const neighbour: NeighbourState = {
       store,
       peer,
       route,
-      send,
+      send: (reach) => session.send({ oneofKind: "reach", reach }),
       relays: false,
       wanted: [],
       connected: new Set(),
-      told: new Map(),
+      sent: new Map(),
     };
-    this.#links.set(session, link);
-    this.noteChange();
-    return (reach) => this.#receive(link, reach);
+    return {
+      flag: "reach",
+      receive: { reach: (reach) => this.#receive(neighbour, reach) },
+      open: () => {
+        this.#neighbours.set(session, neighbour);
+        this.noteChange();
+      },
+    };
   }
 
-  remove(session: SyncSession): void {
-    if (!this.#links.delete(session)) return;
+  remove(session: SessionPort): void {
+    if (!this.#neighbours.delete(session)) return;
     if (!this.neighbours().some(({ peer }) => equalBytes(peer, session.peer)))
       this.#options.own.notePeerGone(session.peer);
-    if (this.#links.size > 0) return this.noteChange();
+    if (this.#neighbours.size > 0) return this.noteChange();
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
   }
@@ -91,16 +103,19 @@ export class Directory {
   /** The directly connected peers; with `member`, only those that are connected to it too. */
   neighbours(member?: PubKey): Neighbour[] {
     const key = member && bytesKey(member);
-    const links = this.#links
+    const neighbours = this.#neighbours
       .values()
-      .filter((link) => isDirect(link) && (key === undefined || link.connected.has(key)));
-    return [...new Map(links.map((link) => [bytesKey(link.peer), link])).values()];
+      .filter((neighbour) => isDirect(neighbour) && (key === undefined || neighbour.connected.has(key)));
+    return [...new Map(neighbours.map((neighbour) => [bytesKey(neighbour.peer), neighbour])).values()];
   }
 
   /** Call this after members or this node's addresses have changed. */
   noteChange(): void {
-    if (this.#links.size === 0) return;
-    const delayMs = Math.min(NEWS_DELAY_MS_MAX, NEWS_DELAY_MS + NEWS_DELAY_PER_SESSION_MS * this.#links.size);
+    if (this.#neighbours.size === 0) return;
+    const delayMs = Math.min(
+      NEWS_DELAY_MS_MAX,
+      NEWS_DELAY_MS + NEWS_DELAY_PER_SESSION_MS * this.#neighbours.size,
+    );
     this.#cancelTimer ??= this.#options.clock.after(delayMs, () => {
       this.#cancelTimer = undefined;
       try {
@@ -112,26 +127,28 @@ export class Directory {
     });
   }
 
-  #receive(link: Link, reach: sync.Reach): void {
+  /** Throws `invalid-argument` for a malformed frame or a forged record. */
+  #receive(neighbour: NeighbourState, reach: sync.Reach): void {
+    checkShape("reach", isReach(reach));
     const { book, own, onOnline } = this.#options;
-    const members = this.#membersOf(link.store);
+    const members = this.#membersOf(neighbour.store);
     const arrived = reach.connected
       .map(bytesKey)
-      .filter((key) => isDirect(link) && !link.connected.has(key))
+      .filter((key) => isDirect(neighbour) && !neighbour.connected.has(key))
       .flatMap((key) => members.get(key) ?? []);
     const unrelayed = new Set(
       arrived.filter((member) => !this.neighbours(member).some(({ relays }) => relays)),
     );
-    link.relays = reach.relays;
-    link.wanted = [...new Set(reach.wanted.map(bytesKey))];
-    link.connected = new Set(reach.connected.map(bytesKey));
-    if (isDirect(link)) own.noteObserved(link.peer, reach);
+    neighbour.relays = reach.relays;
+    neighbour.wanted = [...new Set(reach.wanted.map(bytesKey))];
+    neighbour.connected = new Set(reach.connected.map(bytesKey));
+    if (isDirect(neighbour)) own.noteObserved(neighbour.peer, reach);
     for (const signed of reach.records) {
       const record = decodeAddresses(signed);
       if (record === undefined)
         throw new LatticeError("invalid-argument", "the peer sent malformed addresses");
       if (members.has(bytesKey(record.member)))
-        book.learnRecord(record, sourceOfRecord(link, record.member, signed));
+        book.learnRecord(record, sourceOfRecord(neighbour, record.member, signed));
     }
     for (const member of arrived) onOnline(member, { isFirstRelay: reach.relays && unrelayed.has(member) });
     this.noteChange();
@@ -140,43 +157,51 @@ export class Directory {
   #tellAll(): void {
     const { body, signature } = this.#options.own.record();
     const own = { body, signature, scope: SCOPES.indexOf("machine"), sameRouter: false };
-    const open = this.#links
+    const open = this.#neighbours
       .entries()
       .filter(([session]) => !session.isClosed)
-      .map(([, link]) => link);
-    for (const [store, links] of Map.groupBy(open, (link) => link.store)) {
-      const mesh = this.#meshOf(store, links);
-      for (const link of links) this.#tell(link, mesh, own);
+      .map(([, neighbour]) => neighbour);
+    for (const [store, neighbours] of Map.groupBy(open, (neighbour) => neighbour.store)) {
+      const mesh = this.#meshOf(store, neighbours);
+      for (const neighbour of neighbours) this.#tell(neighbour, mesh, own);
     }
   }
 
-  #tell(link: Link, { members, direct, wanted, recordOf }: Mesh, own: sync.AddressRecord): void {
+  #tell(
+    neighbour: NeighbourState,
+    { members, direct, wanted, recordOf }: Mesh,
+    own: sync.AddressRecord,
+  ): void {
     const { book, relays } = this.#options;
-    const records = isNews(link, bytesKey(link.store.author), bytesKey(own.signature)) ? [own] : [];
-    for (const key of link.wanted.filter((each) => members.has(each))) {
+    const records = isNews(neighbour, bytesKey(neighbour.store.author), bytesKey(own.signature)) ? [own] : [];
+    for (const key of neighbour.wanted.filter((each) => members.has(each))) {
       const record = recordOf(members.get(key)!);
-      const sameRouter = isSameRouter(link.route, direct.get(key)?.route);
+      const sameRouter = isSameRouter(neighbour.route, direct.get(key)?.route);
       if (records.length === REACH_RECORDS_MAX) this.noteChange();
       else if (
         record !== undefined &&
-        isNews(link, key, `${record.scope}${sameRouter}${bytesKey(record.signature)}`)
+        isNews(neighbour, key, `${record.scope}${sameRouter}${bytesKey(record.signature)}`)
       )
         records.push({ ...record, sameRouter });
     }
-    const connected = isDirect(link) ? link.wanted.flatMap((key) => direct.get(key)?.peer ?? []) : [];
-    const observed = link.route?.kind === "direct" ? link.route.address : "";
-    const dialled = book.contact(link.peer).proven.includes(observed);
+    const connected = isDirect(neighbour)
+      ? neighbour.wanted.flatMap((key) => direct.get(key)?.peer ?? [])
+      : [];
+    const observed = neighbour.route?.kind === "direct" ? neighbour.route.address : "";
+    const dialled = book.contact(neighbour.peer).proven.includes(observed);
     if (
-      isNews(link, "", `${wanted.length}${[...wanted, ...connected].map(bytesKey).join()}`) ||
+      isNews(neighbour, "", `${wanted.length}${[...wanted, ...connected].map(bytesKey).join()}`) ||
       records.length > 0
     )
-      link.send({ wanted, connected, relays, records, observed, dialled });
+      neighbour.send({ wanted, connected, relays, records, observed, dialled });
   }
 
-  #meshOf(store: Store, links: readonly Link[]): Mesh {
+  #meshOf(store: Store, neighbours: readonly NeighbourState[]): Mesh {
     const { book } = this.#options;
     const members = this.#membersOf(store);
-    const direct = new Map(links.filter(isDirect).map((link) => [bytesKey(link.peer), link]));
+    const direct = new Map(
+      neighbours.filter(isDirect).map((neighbour) => [bytesKey(neighbour.peer), neighbour]),
+    );
     const wanted = [...members].filter(([key]) => !direct.has(key)).map(([, member]) => member);
     const scopes = new Map<PubKey, number>();
     const recordOf = (member: PubKey): sync.AddressRecord | undefined => {
@@ -194,18 +219,27 @@ export class Directory {
   }
 
   #membersOf(store: Store): Map<string, PubKey> {
-    return new Map(this.#options.roster.peersOf(store).map((peer) => [bytesKey(peer), peer]));
+    return new Map(this.#options.rootStores.peersOf(store).map((peer) => [bytesKey(peer), peer]));
   }
 }
 
-function isDirect({ route }: Link): boolean {
+function isReach({ wanted, connected, records, observed }: sync.Reach): boolean {
+  return (
+    isList(wanted, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
+    isList(connected, REACH_MEMBERS_MAX, PUBKEY_BYTES) &&
+    records.length <= REACH_RECORDS_MAX &&
+    observed.length <= ADDRESS_CHARS_MAX
+  );
+}
+
+function isDirect({ route }: NeighbourState): boolean {
   return route?.kind !== "relayed";
 }
 
 /** Also notes that the peer has been told. */
-function isNews({ told }: Link, subject: string, content: string): boolean {
-  const before = told.get(subject);
-  told.set(subject, content);
+function isNews({ sent }: NeighbourState, subject: string, content: string): boolean {
+  const before = sent.get(subject);
+  sent.set(subject, content);
   return content !== before;
 }
 
@@ -215,10 +249,14 @@ function isSameRouter(a: Route | undefined, b: Route | undefined): boolean {
   return host !== undefined && host === parseEndpoint(b.address)?.host;
 }
 
-/** A record is trusted no more than any step of its way. */
-function sourceOfRecord(link: Link, member: PubKey, signed: sync.AddressRecord): Source {
-  const { teller, scope: ofLink } = sourceOf(link);
-  const ofTeller = SCOPES[signed.scope] ?? "public";
-  const scope = covers(ofLink, ofTeller) ? ofTeller : ofLink;
-  return { teller, scope, isSameRouter: signed.sameRouter && isDirect(link) && !equalBytes(member, teller) };
+/** A record that was passed on gets the most distant scope of all its hops. */
+function sourceOfRecord(neighbour: NeighbourState, member: PubKey, signed: sync.AddressRecord): Source {
+  const { reporter, scope: ofNeighbour } = sourceOf(neighbour);
+  const ofReporter = SCOPES[signed.scope] ?? "public";
+  const scope = covers(ofNeighbour, ofReporter) ? ofReporter : ofNeighbour;
+  return {
+    reporter,
+    scope,
+    isSameRouter: signed.sameRouter && isDirect(neighbour) && !equalBytes(member, reporter),
+  };
 }

@@ -1,6 +1,11 @@
 /**
- * Connects two members behind routers directly. One sends its outside address over the relay; the other opens a hole for it
- * and answers with the address of the hole. This fails if a router uses another outside port for each destination.
+ * Connects two members that are both behind routers, which drop packets from unknown senders.
+ *
+ * A router does let in replies. So A learns its outside address from a member with a public address, the *observer*, and
+ * sends it to B over the relay. B sends a few packets to that address. They never arrive, but B's router now takes A's
+ * packets for replies: that is the *hole*. B answers with the outside address of the hole, and A dials it.
+ *
+ * This fails if a router uses another outside port for each destination (symmetric NAT).
  */
 import { bytesKey, LatticeError, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import {
@@ -23,6 +28,7 @@ export const PUNCH_PROTOCOL = "/lattice/punch/1";
 
 export interface HolePuncherOptions {
   readonly transport: Transport;
+  readonly traversal: Traversal;
   readonly clock: Clock;
   readonly book: AddressBook;
   readonly directory: Directory;
@@ -48,6 +54,7 @@ export class HolePuncher {
       const addresses = [await this.#askForHole(peer, { address, hopCount }, signal)];
       const dial = (over: AbortSignal): Promise<Channel> =>
         transport.open(peer, protocol, { addresses, nameScope: "public", isDirect: true, signal: over });
+      // The next hop count may work. If none does, the error below says so.
       const channel = await withTimeout({ clock, timeoutMs: PUNCH_DIAL_MS, signal }, dial).catch(
         () => undefined,
       );
@@ -99,7 +106,7 @@ export class HolePuncher {
       const observers = this.#observers();
       for (const observer of observers) {
         signal?.throwIfAborted();
-        const address = await work(this.#options.transport.traversal!, observer).catch((error: unknown) => {
+        const address = await work(this.#options.traversal, observer).catch((error: unknown) => {
           if (LatticeError.from(error).code === "failed-precondition") throw error;
         });
         if (address !== undefined) return address;
@@ -111,6 +118,7 @@ export class HolePuncher {
           : "UDP seems to be blocked on one side",
       );
     });
+    // The caller gets the error. The next observation only waits for this one to end.
     this.#observing = result.catch(() => undefined);
     return result;
   }

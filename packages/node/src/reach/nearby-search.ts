@@ -2,17 +2,17 @@
 import { LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Beacons, Transport } from "@lattice/net";
-import { backOffMs } from "../back-off.ts";
+import { backOffMs } from "../sessions/back-off.ts";
 import { Allowance } from "./allowance.ts";
 import { beaconKey, encodeBeacon, findSender, type Sender } from "./beacon.ts";
 import { BEACON_MS_MAX, BEACON_MS_MIN, TAGS_PER_SECOND_MAX } from "./limits.ts";
-import type { Roster } from "./roster.ts";
+import type { RootStores } from "./root-stores.ts";
 
 export interface NearbySearchOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
-  readonly roster: Roster;
+  readonly rootStores: RootStores;
   readonly isAnybodyMissing: () => boolean;
   readonly onFound: (member: PubKey, addresses: readonly string[]) => void;
 }
@@ -31,12 +31,12 @@ export class NearbySearch implements Beacons {
 
   /** Call this after stores or members have changed. A node that shares no store stays silent. */
   evaluate(): void {
-    const { roster, transport } = this.#options;
+    const { rootStores, transport } = this.#options;
     if (transport.traversal?.hasDiscovery !== true) return;
     const before = this.#keys;
-    const shared = roster.roots().filter((store) => roster.peersOf(store).length > 0);
+    const shared = rootStores.roots().filter((store) => rootStores.peersOf(store).length > 0);
     this.#keys = new Map(
-      shared.map((store) => [store, before.get(store) ?? beaconKey(store.log.at(1).intention.body)]),
+      shared.map((store) => [store, before.get(store) ?? beaconKey(store.history.genesis.intention.body)]),
     );
     if (shared.some((store) => !before.has(store))) this.restart();
   }
@@ -62,10 +62,10 @@ export class NearbySearch implements Beacons {
 
   receive(addresses: readonly string[], beacon: Uint8Array): void {
     if (!this.#work.spend("")) return;
-    const { roster, onFound } = this.#options;
-    const candidates = roster.roots().flatMap((store): Sender[] => {
+    const { rootStores, onFound } = this.#options;
+    const candidates = rootStores.roots().flatMap((store): Sender[] => {
       const key = this.#keys.get(store);
-      return key === undefined ? [] : roster.peersOf(store).map((member) => ({ key, member }));
+      return key === undefined ? [] : rootStores.peersOf(store).map((member) => ({ key, member }));
     });
     this.#work.spend("", candidates.length);
     const member = findSender(beacon, addresses, candidates);

@@ -66,13 +66,16 @@ export class OwnAddresses {
     });
   }
 
-  /** Its observation holds until another peer contradicts it. */
+  /** The address at which that peer saw this node still counts, until another peer sees a different one. */
   notePeerGone(peer: PubKey): void {
     const observation = this.#observations.get(bytesKey(peer));
     if (observation !== undefined) observation.isPeerGone = true;
   }
 
-  /** The majority decides. If no peer has dialled, this assumes that the router forwards the node's own port. */
+  /**
+   * The outside addresses that most peers see. If no peer has dialled this node, it assumes that the router forwards the
+   * node's own port.
+   */
   #observed(listening: readonly string[]): string[] {
     if (this.#observations.size === 0) return [];
     const outward = listening

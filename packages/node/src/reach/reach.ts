@@ -1,19 +1,43 @@
-/** Finds a way to each member, and helps members to reach each other (docs/network.md). Service. */
-import { bytesKey, type Clock, LatticeError, type PubKey, type Random, type Signer } from "@lattice/model";
+/**
+ * Gets this node connected to every member, without a server that all must know (docs/network.md). Service.
+ *
+ * Most members sit behind routers and change networks. So a node learns their addresses from wherever it can, tries the
+ * cheapest route first, and uses other members where a public server would otherwise be needed:
+ *
+ *   where is it?    AddressBook   has the known addresses, which come from invites and from the next two
+ *                   Directory     members tell each other where the others are
+ *                   NearbySearch  beacons find members on the local network
+ *   connect         Dialler       races the addresses, and a moment later the relays
+ *                   Relay         a member that reaches both sides passes their frames
+ *   improve         DirectPaths   keeps trying to replace a relayed connection with a direct one
+ *                   HolePuncher   opens such a connection through two routers
+ */
+import {
+  advice,
+  bytesKey,
+  LatticeError,
+  reason,
+  type Clock,
+  type PubKey,
+  type Random,
+  type Signer,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import {
   attemptsText,
   parseAddresses,
   UnreachableError,
   type Channel,
+  type Route,
   type Transport,
   type Traversal,
 } from "@lattice/net";
 import type { sync } from "@lattice/proto";
-import type { SyncSession } from "@lattice/sync";
-import type { Connector } from "../connector.ts";
-import type { Inventory } from "../inventory.ts";
-import { conditionOf } from "../invites.ts";
+import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
+import { sessionCode } from "#session-code";
+import type { Connector } from "../sessions/connector.ts";
+import type { Inventory } from "../stores/inventory.ts";
+import { conditionOf } from "../features/joining/invites.ts";
 import { ADDRESS_BOOK_PEERS_MAX } from "../limits.ts";
 import { AddressBook, type Source, sourceOf } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
@@ -24,7 +48,8 @@ import { RELAY_QUOTA_BYTES } from "./limits.ts";
 import { NearbySearch } from "./nearby-search.ts";
 import { OwnAddresses } from "./own-addresses.ts";
 import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "./relay.ts";
-import { shareStore, type Roster } from "./roster.ts";
+import { shareStore, type RootStores } from "./root-stores.ts";
+import type { NodeFeature } from "../feature.ts";
 
 export interface ReachOptions {
   readonly transport: Transport;
@@ -32,14 +57,14 @@ export interface ReachOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly inventory: Inventory;
-  readonly roster: Roster;
+  readonly rootStores: RootStores;
   readonly connector: Connector;
   readonly relayQuotaBytes?: number | undefined;
 }
 
-export class Reach {
+export class Reach implements NodeFeature {
   readonly #options: ReachOptions;
-  readonly #nearby: NearbySearch;
+  readonly #nearby: NearbySearch | undefined;
   #isClosed = false;
   readonly book: AddressBook;
   readonly own: OwnAddresses;
@@ -49,7 +74,7 @@ export class Reach {
   readonly relay: Relay;
 
   constructor(options: ReachOptions) {
-    const { transport, connector, roster, relayQuotaBytes: quotaBytes = RELAY_QUOTA_BYTES } = options;
+    const { transport, connector, relayQuotaBytes: quotaBytes = RELAY_QUOTA_BYTES } = options;
     this.#options = options;
     this.book = new AddressBook({ ...options, onNews: (peer) => this.#tryAgain(peer) });
     this.own = new OwnAddresses(options);
@@ -58,40 +83,43 @@ export class Reach {
       book: this.book,
       own: this.own,
       relays: quotaBytes > 0 && transport.traversal !== undefined,
-      onOnline: (peer, { isFirstRelay }) => connector.redial(peer, { hasNewWay: isFirstRelay }),
+      onOnline: (peer, { isFirstRelay }) => connector.redial(peer, { hasNewRoute: isFirstRelay }),
     });
     const parts = { ...options, book: this.book, directory: this.directory };
     this.dialler = new Dialler(parts);
-    const puncher = new HolePuncher({ ...parts, dialler: this.dialler });
+    // Without traversal, as in a page, a node can only dial.
+    const { traversal } = transport;
+    const puncher = traversal && new HolePuncher({ ...parts, traversal, dialler: this.dialler });
     this.directPaths = new DirectPaths({ ...options, self: transport.self, dialler: this.dialler, puncher });
     this.relay = new Relay({ ...options, quotaBytes });
-    this.#nearby = new NearbySearch({
-      ...options,
-      isAnybodyMissing: () =>
-        roster.roots().some((store) =>
-          roster
-            .peersOf(store)
-            .filter((peer) => !this.book.isPage(peer))
-            .some((peer) => connector.session(store, peer) === undefined || connector.isRelayed(peer)),
-        ),
-      onFound: (peer, addresses) =>
-        this.#tryAgain(peer, { hasNewWay: this.book.noteNearby(peer, addresses) }),
-    });
-    if (transport.traversal !== undefined) this.#serve(transport.traversal, puncher);
+    this.#nearby = traversal && this.#nearbySearch();
+    if (traversal && puncher) this.#serve(traversal, puncher);
+  }
+
+  onStarted(): void {
+    this.evaluate();
+  }
+
+  onStoresChanged(): void {
+    this.evaluate();
+  }
+
+  onMembersChanged({ parent }: Store): void {
+    if (parent === undefined) this.evaluate();
   }
 
   /** Call this after stores, members or invites have changed. */
   evaluate(): void {
     if (this.#isClosed) return;
-    const { roster, transport, connector, clock } = this.#options;
+    const { rootStores, transport, connector, clock } = this.#options;
     const hasOpenInvite = ({ system }: Store): boolean =>
       system.invites().some((invite) => conditionOf(invite, clock.now()) === "open");
     connector.evaluate();
     this.directory.noteChange();
     try {
-      this.#nearby.evaluate();
+      this.#nearby?.evaluate();
       // The router's port stays closed until somebody has a reason to dial.
-      if (roster.roots().some((store) => roster.peersOf(store).length > 0 || hasOpenInvite(store)))
+      if (rootStores.roots().some((store) => rootStores.peersOf(store).length > 0 || hasOpenInvite(store)))
         void transport.traversal?.mapPort();
     } catch (error) {
       // A store is damaged, which it reports itself.
@@ -99,18 +127,32 @@ export class Reach {
     }
   }
 
-  noteSession(session: SyncSession, change: "started" | "ended"): void {
+  /** A child has the members of its root, so only the root's sessions say where they are. */
+  extend(session: SessionPort, route: Route | undefined): SessionExtension[] {
     const { store, peer } = session;
-    const { route } = this.#options.connector.linkTo(store, peer);
-    if (change === "ended") this.directory.remove(session);
-    else if (route?.kind === "relayed" && !session.outbound) this.dialler.noteRelayed(peer, route.relay);
+    const isRoot = store.parent === undefined;
+    const unsigned = sessionCode().addresses(session, {
+      list: () => (isRoot ? this.addressList(store) : []),
+      learn: (list) => this.learn(store, list, sourceOf({ peer, route })),
+    });
+    return isRoot ? [unsigned, this.directory.extend(session, route)] : [unsigned];
+  }
+
+  onSessionStarted({ store, peer, outbound }: SyncSession): void {
+    const { route } = this.#options.connector.peeringWith(store, peer);
+    if (route?.kind === "relayed" && !outbound) this.dialler.noteRelayed(peer, route.relay);
     this.directPaths.evaluate(peer);
+  }
+
+  onSessionEnded(session: SyncSession): void {
+    this.directory.remove(session);
+    this.directPaths.evaluate(session.peer);
   }
 
   /** The addresses of this node and the other members, without signatures, as all releases understand them. */
   addressList(store: Store): sync.PeerAddresses[] {
-    const { roster, transport } = this.#options;
-    const others = roster.peersOf(store).map((peer) => ({ peer, addresses: this.book.addresses(peer) }));
+    const { rootStores, transport } = this.#options;
+    const others = rootStores.peersOf(store).map((peer) => ({ peer, addresses: this.book.addresses(peer) }));
     const all = [{ peer: transport.self, addresses: this.own.list() }, ...others];
     return all.filter(({ addresses }) => addresses.length > 0).slice(0, ADDRESS_BOOK_PEERS_MAX);
   }
@@ -118,7 +160,7 @@ export class Reach {
   /** Takes such a list. Ignores entries of non-members. */
   learn(store: Store, list: readonly sync.PeerAddresses[], source: Source): void {
     if (list.length === 0) return;
-    const members = new Set(this.#options.roster.peersOf(store).map(bytesKey));
+    const members = new Set(this.#options.rootStores.peersOf(store).map(bytesKey));
     for (const { peer, addresses } of list)
       if (members.has(bytesKey(peer))) this.book.learn(new Uint8Array(peer) as PubKey, addresses, source);
   }
@@ -132,12 +174,15 @@ export class Reach {
     if (addresses.some((address) => traversal.listening.includes(address)))
       throw new LatticeError(
         "invalid-argument",
-        `${text} is this node; use an address from "node status" on the other member`,
+        reason`${text} is this node; use an address from ${advice("show-node", "the status of the node")} on the other member`,
       );
     const found = await traversal.identify(addresses, signal).catch((error: unknown) => {
       if (!(error instanceof UnreachableError)) throw error;
-      const remedy = 'compare it with "node status" there, and check its firewall and port forwarding';
-      throw new LatticeError("unavailable", `cannot connect: ${attemptsText(error.attempts)}; ${remedy}`);
+      const remedy = reason`compare it with ${advice("show-node", "the status of the node")} there, and check its firewall and port forwarding`;
+      throw new LatticeError(
+        "unavailable",
+        reason`cannot connect: ${attemptsText(error.attempts)}; ${remedy}`,
+      );
     });
     const { peer } = found;
     this.book.prove(peer, addresses, sourceOf(found).scope);
@@ -145,17 +190,33 @@ export class Reach {
     return peer;
   }
 
-  close(): void {
+  stop(): void {
     this.#isClosed = true;
-    this.#nearby.close();
+    this.#nearby?.close();
+  }
+
+  #nearbySearch(): NearbySearch {
+    const { rootStores, connector } = this.#options;
+    return new NearbySearch({
+      ...this.#options,
+      isAnybodyMissing: () =>
+        rootStores.roots().some((store) =>
+          rootStores
+            .peersOf(store)
+            .filter((peer) => !this.book.isPage(peer))
+            .some((peer) => connector.session(store, peer) === undefined || connector.isRelayed(peer)),
+        ),
+      onFound: (peer, addresses) =>
+        this.#tryAgain(peer, { hasNewRoute: this.book.noteNearby(peer, addresses) }),
+    });
   }
 
   #serve(traversal: Traversal, puncher: HolePuncher): void {
-    const { transport, roster } = this.#options;
+    const { transport, rootStores } = this.#options;
     const forMembers =
       (serve: (channel: Channel) => unknown) =>
       (channel: Channel): void =>
-        void (shareStore(roster, channel.peer) ? serve(channel) : channel.abort());
+        void (shareStore(rootStores, channel.peer) ? serve(channel) : channel.abort());
     transport.handle(RELAY_PROTOCOL, (channel) => void this.relay.serve(channel));
     transport.handle(
       TUNNEL_PROTOCOL,
@@ -171,14 +232,14 @@ export class Reach {
       this.directory.noteChange();
       if (change !== "network") return;
       this.book.forgetNearby();
-      this.#nearby.restart();
+      this.#nearby?.restart();
       this.#tryAgain(undefined);
     });
   }
 
   /** Without `peer`, tries all. */
-  #tryAgain(peer: PubKey | undefined, { hasNewWay } = { hasNewWay: true }): void {
-    this.#options.connector.redial(peer, { hasNewWay });
-    if (hasNewWay) this.directPaths.hasten(peer);
+  #tryAgain(peer: PubKey | undefined, { hasNewRoute } = { hasNewRoute: true }): void {
+    this.#options.connector.redial(peer, { hasNewRoute });
+    if (hasNewRoute) this.directPaths.retrySoon(peer);
   }
 }

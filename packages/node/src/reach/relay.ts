@@ -19,21 +19,22 @@ import {
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import { sync } from "@lattice/proto";
-import { mayAdminister } from "@lattice/systemstore";
-import { conditionOf } from "../invites.ts";
+import { conditionOf } from "../features/joining/invites.ts";
 import { Allowance } from "./allowance.ts";
 import { RELAY_PERIOD_MS, TUNNELS_COUNT_MAX } from "./limits.ts";
+import { QUOTA_SPENT } from "../compat/spent-quota.ts";
 import { accept, hangUp, readFirst, refuse } from "./requests.ts";
-import { shareStore, type Roster } from "./roster.ts";
+import { shareStore, type RootStores } from "./root-stores.ts";
 
-/** From the member that asks to the relay, and from the relay to the target. */
+/** The channel from a member to its relay. */
 export const RELAY_PROTOCOL = "/lattice/relay/1";
+/** The channel from the relay to the target. */
 export const TUNNEL_PROTOCOL = "/lattice/tunnel/1";
 
 export interface RelayOptions {
   readonly transport: Transport;
   readonly clock: Clock;
-  readonly roster: Roster;
+  readonly rootStores: RootStores;
   /** For each member and day. With 0, this node does not relay. */
   readonly quotaBytes: number;
 }
@@ -67,8 +68,8 @@ export class Relay {
 
   /** Returns whose quota pays for the tunnel. */
   #authorize({ peer, route }: Channel, request: sync.RelayRequest): string {
-    const { roster, quotaBytes } = this.#options;
-    const isMember = shareStore(roster, peer, request.target);
+    const { rootStores, quotaBytes } = this.#options;
+    const isMember = shareStore(rootStores, peer, request.target);
     if (
       route?.kind === "relayed" ||
       equalBytes(peer, request.target) ||
@@ -80,8 +81,7 @@ export class Relay {
       );
     if (quotaBytes === 0) throw new LatticeError("permission-denied", "it does not relay");
     const user = bytesKey(isMember ? peer : request.secretHash);
-    if (this.#quota.spent(user) >= quotaBytes)
-      throw new LatticeError("resource-exhausted", "the quota for today is used up");
+    if (this.#quota.spent(user) >= quotaBytes) throw new LatticeError("resource-exhausted", QUOTA_SPENT);
     if ((this.#tunnelCounts.get(user) ?? 0) >= TUNNELS_COUNT_MAX)
       throw new LatticeError("resource-exhausted", "too many tunnels are open");
     return user;
@@ -89,12 +89,12 @@ export class Relay {
 
   #isInvited({ secretHash, target }: sync.RelayRequest): boolean {
     if (!isHash(secretHash) || !isIdentityKey(target)) return false;
-    return this.#options.roster.roots().some(({ system }) => {
+    return this.#options.rootStores.roots().some(({ system, roster }) => {
       const invite = system.invite(secretHash);
       return (
         invite !== undefined &&
         conditionOf({ ...invite, secretHash }, this.#options.clock.now()) === "open" &&
-        mayAdminister(system.roleNow(target))
+        roster.can(target, "admin")
       );
     });
   }
@@ -109,6 +109,7 @@ export class Relay {
       await accept(near);
       await Promise.all([this.#pass(near, far, user), this.#pass(far, near, user)]);
     } catch {
+      // One side is gone, or the quota is used up. Both ends see their channel break.
       near.abort();
       far.abort();
     }

@@ -2,6 +2,7 @@
 import { LatticeError, type Clock } from "@lattice/model";
 import { type Channel, continueChannel } from "@lattice/net";
 import { decodeBounded, sync } from "@lattice/proto";
+import { isQuotaSpent } from "../compat/spent-quota.ts";
 import { REQUEST_WAIT_MS } from "./limits.ts";
 
 const FIELD_COUNT_MAX = 16;
@@ -9,7 +10,10 @@ const REASON_CHARS_MAX = 200;
 
 type MessageType<T extends object> = Parameters<typeof decodeBounded<T>>[0];
 
-/** Returns the answer, and the channel for further frames. Aborts the channel and throws `unavailable` unless the peer accepts. */
+/**
+ * Returns the answer, and the channel for further frames. Aborts the channel and throws `unavailable` unless the peer accepts.
+ * If a relay's quota is used up, the error has `details.limit` set to `quota`.
+ */
 export async function ask(
   channel: Channel,
   request: Uint8Array,
@@ -24,10 +28,9 @@ export async function ask(
       rest,
     } = await readFirst(channel, sync.Reply, ports.clock);
     if (reply.oneofKind === "accepted") return { answer: reply.accepted, rest };
-    throw new LatticeError(
-      "unavailable",
-      reply.oneofKind === "refused" ? reply.refused.message.slice(0, REASON_CHARS_MAX) : "it refuses",
-    );
+    const message = reply.oneofKind === "refused" ? reply.refused.message : "it refuses";
+    const options = isQuotaSpent(message) ? { details: { limit: "quota" } } : {};
+    throw new LatticeError("unavailable", message.slice(0, REASON_CHARS_MAX), options);
   } catch (error) {
     abort();
     throw error;
@@ -64,6 +67,7 @@ export function accept(channel: Channel, accepted = ""): Promise<void> {
 export async function refuse(channel: Channel, error: unknown, clock: Clock): Promise<void> {
   const { code, message } = LatticeError.from(error);
   const refused = { code, message: code === "internal" ? "it cannot help now" : message };
+  // A peer that is gone needs no answer.
   await channel
     .send(sync.Reply.toBinary({ reply: { oneofKind: "refused", refused } }))
     .catch(() => undefined);

@@ -7,11 +7,11 @@
  *     before that, because the channel is authenticated.
  */
 import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signer } from "@lattice/model";
-import type { Store } from "@lattice/kernel";
+import type { SharedStore } from "@lattice/kernel/internal";
 import { equalTips, fitTips, isLater, signReceipt, verifyReceipt, type Receipt } from "./receipt.ts";
 
 export interface ReceiptBookOptions {
-  readonly store: Store;
+  readonly store: SharedStore;
   readonly signer: Signer;
   readonly clock: Clock;
   /** The receipts of other members from before the store was opened. */
@@ -27,7 +27,10 @@ export class ReceiptBook {
   #own: Receipt | undefined;
   /** The greatest serial with this node's key. After a restored backup, it comes from the lost log. */
   #serial = 0;
-  /** Whether some node has a receipt of another copy that names other tips, and that `#own` would not replace. */
+  /**
+   * Whether a peer holds a receipt from an earlier copy of this node, such as one before a restored backup, that names
+   * other tips and counts as later than `#own`. A new receipt must then replace it.
+   */
   #isContradicted = false;
 
   constructor(options: ReceiptBookOptions) {
@@ -48,7 +51,7 @@ export class ReceiptBook {
   /** Signs a new receipt unless the latest one describes the log. Throws if the store is closed. */
   renew(): void {
     const { store, signer, clock, isWithdrawn } = this.#options;
-    const tips = isWithdrawn?.() === true ? [] : fitTips(store.durableTips());
+    const tips = isWithdrawn?.() === true ? [] : fitTips(store.history.durableTips());
     if (!this.#isContradicted && this.#ownNames(tips)) return;
     const timeMs = Math.max(0, Math.floor(clock.now()));
     // The time makes the first receipt after a restart or a restored backup the latest one, unless the clock went back.

@@ -7,8 +7,10 @@
  * Receipts grow with the number of authors, and everybody sends one to everybody. In a large store they would cost far more
  * than the writes. There, a peer gets one only if it asks or after a comparison, and an author asks one peer to confirm its writes.
  */
-import { bytesKey, equalBytes, LatticeError, steadyNow, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, PUBKEY_BYTES, steadyNow, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
+import type { SessionExtension, SharedPort } from "../extension.ts";
+import { checkShape, isList } from "../frames.ts";
 import {
   CONFIRM_EVERY_DELAYS,
   CONFIRM_TRIES_MAX,
@@ -18,10 +20,11 @@ import {
   RECEIPT_DELAY_MS,
   RECEIPT_POLL_MS,
   RECEIPT_ROUND_BYTES_MAX,
+  RECEIPTS_COUNT_MAX,
   RECEIPTS_WANTED_MAX,
 } from "../limits.ts";
 import { ReceiptBook, type ReceiptBookOptions } from "./receipt-book.ts";
-import { ReceiptLink } from "./receipt-link.ts";
+import { ReceiptRecipient } from "./receipt-recipient.ts";
 import {
   decodeReceipt,
   equalTips,
@@ -43,7 +46,7 @@ export interface ReceiptExchangeOptions extends ReceiptBookOptions {
 
 export class ReceiptExchange {
   readonly #options: ReceiptExchangeOptions;
-  readonly #links = new Set<ReceiptLink>();
+  readonly #recipients = new Set<ReceiptRecipient>();
   /** Only receipts with these keys are kept, which bounds their number. */
   readonly #accepted = new Set<string>();
   /** The members without a session; undefined after members or sessions changed. */
@@ -60,32 +63,46 @@ export class ReceiptExchange {
     this.#options = options;
     this.book = new ReceiptBook(options);
     this.#accepted.add(bytesKey(store.author));
-    let seenWseq = store.durableWseq;
+    let seen = store.history.durableEnd;
     store.listen({
-      witnessed: (wseq) => {
-        if (wseq !== seenWseq) this.#schedule();
-        seenWseq = wseq;
+      witnessed: () => {
+        if (store.history.durableEnd !== seen) this.#schedule();
+        seen = store.history.durableEnd;
       },
       released: () => this.#schedule(),
     });
   }
 
-  /** Adds a session. Its first frame is this node's receipt, which replaces one from before a restored backup. */
-  connect(peer: PubKey, onDue: () => void): ReceiptLink {
-    const link = new ReceiptLink({ peer, book: this.book, onDue });
-    this.book.renew();
-    this.#links.add(link);
-    this.#accepted.add(bytesKey(peer));
-    // Other sessions often begin at the same time, so it is too early to say whose receipts this peer should pass on.
-    link.update([]);
-    if (this.#isHurried && this.#hurried.hops > 0) link.hurry(this.#hurried.hops);
-    this.noteMembersChanged();
-    return link;
+  extend(session: SharedPort): SessionExtension {
+    const recipient: ReceiptRecipient = new ReceiptRecipient({
+      peer: session.peer,
+      book: this.book,
+      onDue: () => session.send(() => ({ oneofKind: "receipts", receipts: recipient.take() })),
+    });
+    return {
+      flag: "receipts",
+      isIndependent: true,
+      receive: { receipts: (frame) => this.#receive(recipient, frame) },
+      open: () => this.#connect(recipient),
+      onCompared: (isSame) => this.#noteCompared(recipient, isSame),
+      close: () => this.#disconnect(recipient),
+    };
   }
 
-  disconnect(link: ReceiptLink): void {
-    this.#links.delete(link);
-    if (this.#links.size === 0) this.#stopTimer();
+  /** The first frame is this node's receipt, which replaces one from before a restored backup. */
+  #connect(recipient: ReceiptRecipient): void {
+    this.book.renew();
+    this.#recipients.add(recipient);
+    this.#accepted.add(bytesKey(recipient.peer));
+    // Other sessions often begin at the same time, so it is too early to say whose receipts this peer should pass on.
+    recipient.update([]);
+    if (this.#isHurried && this.#hurried.hops > 0) recipient.hurry(this.#hurried.hops);
+    this.noteMembersChanged();
+  }
+
+  #disconnect(recipient: ReceiptRecipient): void {
+    this.#recipients.delete(recipient);
+    if (this.#recipients.size === 0) this.#stopTimer();
     this.noteMembersChanged();
   }
 
@@ -95,32 +112,36 @@ export class ReceiptExchange {
   }
 
   /** Throws `invalid-argument` if a receipt is malformed or forged. */
-  receive(link: ReceiptLink, { receipts, wanted, hurryHops, short, asks }: sync.Receipts): void {
-    link.noteWantedByPeer(wanted);
-    for (const signed of receipts) this.#add(link, signed);
-    if (short !== undefined && !link.isAsked) this.#addShort(link, short);
-    if (asks === true) link.noteAsked();
-    if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, link);
-    if (this.#cancelTimer === undefined && (asks === true || link.hasNews)) this.#schedule();
+  #receive(recipient: ReceiptRecipient, { receipts, wanted, hurryHops, short, asks }: sync.Receipts): void {
+    checkShape(
+      "receipts",
+      receipts.length <= RECEIPTS_COUNT_MAX && isList(wanted, RECEIPTS_WANTED_MAX, PUBKEY_BYTES),
+    );
+    recipient.noteWantedByPeer(wanted);
+    for (const signed of receipts) this.#add(recipient, signed);
+    if (short !== undefined && !recipient.isAsked) this.#addShort(recipient, short);
+    if (asks === true) recipient.noteAsked();
+    if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, recipient);
+    if (this.#cancelTimer === undefined && (asks === true || recipient.hasNews)) this.#schedule();
     this.#options.onFrame?.();
   }
 
-  noteCompared(link: ReceiptLink, isSame: boolean): void {
+  #noteCompared(recipient: ReceiptRecipient, isSame: boolean): void {
     // A program that only syncs once closes the session next.
     if (isSame) this.#flush();
-    link.sendOwn(isSame && this.#isLarge ? "short" : "whole");
+    recipient.sendOwn(isSame && this.#isLarge ? "short" : "whole");
   }
 
   /** Sends a new receipt to all peers at once. Must be called when `isWithdrawn` changes. */
   announce(): void {
-    if (this.#links.size === 0) return;
+    if (this.#recipients.size === 0) return;
     this.book.renew();
-    for (const link of this.#links) link.sendOwn("whole");
+    for (const recipient of this.#recipients) recipient.sendOwn("whole");
   }
 
   /** The receipt that a peer has sent of itself in its present session, so not an old one. */
   presentReceipt(peer: PubKey): Receipt | undefined {
-    return this.#links.values().find((link) => equalBytes(link.peer, peer))?.peerReceipt;
+    return this.#recipients.values().find((recipient) => equalBytes(recipient.peer, peer))?.peerReceipt;
   }
 
   /** Asks the members to send receipts without delay for a short time. */
@@ -132,18 +153,19 @@ export class ReceiptExchange {
   poll(): void {
     const nowMs = steadyNow(this.#options.clock);
     if (Math.abs(nowMs - this.#polledMs) < RECEIPT_POLL_MS) return;
-    for (const link of this.#links) {
-      if (equalTips(this.book.others.get(bytesKey(link.peer))?.tips ?? [], this.book.own!.tips)) continue;
+    for (const recipient of this.#recipients) {
+      if (equalTips(this.book.others.get(bytesKey(recipient.peer))?.tips ?? [], this.book.own!.tips))
+        continue;
       this.#polledMs = nowMs;
-      link.ask();
+      recipient.ask();
     }
   }
 
   /** Asks a peer now for the receipts of all members that this node has no session with. */
   collect(peer: PubKey): void {
-    const link = this.#links.values().find((each) => equalBytes(each.peer, peer));
-    link?.update((this.#wanted = this.#unconnected()));
-    link?.ask();
+    const recipient = this.#recipients.values().find((each) => equalBytes(each.peer, peer));
+    recipient?.update((this.#wanted = this.#unconnected()));
+    recipient?.ask();
   }
 
   /** Sends now what waits for the timer. */
@@ -159,17 +181,17 @@ export class ReceiptExchange {
       throw error;
     }
     const wanted = this.#wanted;
-    for (const link of this.#links) {
-      if (!this.#isLarge || this.#isRecent(link.hurriedMs)) link.sendOwn("whole");
-      link.update(wanted);
+    for (const recipient of this.#recipients) {
+      if (!this.#isLarge || this.#isRecent(recipient.hurriedMs)) recipient.sendOwn("whole");
+      recipient.update(wanted);
     }
-    if (this.#links.size + wanted.length > FLOOD_SESSIONS_MAX) this.#askToConfirm();
+    if (this.#recipients.size + wanted.length > FLOOD_SESSIONS_MAX) this.#askToConfirm();
   }
 
   get #isLarge(): boolean {
     return (
-      this.#links.size > FLOOD_SESSIONS_MAX &&
-      this.#links.size * this.book.own!.body.length > RECEIPT_ROUND_BYTES_MAX
+      this.#recipients.size > FLOOD_SESSIONS_MAX &&
+      this.#recipients.size * this.book.own!.body.length > RECEIPT_ROUND_BYTES_MAX
     );
   }
 
@@ -182,20 +204,21 @@ export class ReceiptExchange {
     if (seq !== this.#unconfirmed.seq) this.#unconfirmed = { seq, flushCount: 0 };
     const tryCount = this.#unconfirmed.flushCount++ / CONFIRM_EVERY_DELAYS;
     if (tryCount >= CONFIRM_TRIES_MAX) return;
-    if (Number.isInteger(tryCount)) [...this.#links][(seq + tryCount) % this.#links.size]?.ask();
+    if (Number.isInteger(tryCount)) [...this.#recipients][(seq + tryCount) % this.#recipients.size]?.ask();
     this.#schedule();
   }
 
-  #addShort(link: ReceiptLink, short: sync.SignedReceipt): void {
+  #addShort(recipient: ReceiptRecipient, short: sync.SignedReceipt): void {
     const { store } = this.#options;
-    for (const tips of [this.book.own!.tips, fitTips(store.durableTips())]) {
+    for (const tips of [this.book.own!.tips, fitTips(store.history.durableTips())]) {
       const receipt = withTips(short, tips);
-      if (receipt !== undefined && verifyReceipt(receipt, store.genesisHash)) return this.#add(link, receipt);
+      if (receipt !== undefined && verifyReceipt(receipt, store.genesisHash))
+        return this.#add(recipient, receipt);
     }
-    link.ask();
+    recipient.ask();
   }
 
-  #add(link: ReceiptLink, signed: sync.SignedReceipt): void {
+  #add(recipient: ReceiptRecipient, signed: sync.SignedReceipt): void {
     const receipt = decodeReceipt(signed);
     if (receipt === undefined)
       throw new LatticeError("invalid-argument", "the peer sent a malformed receipt");
@@ -203,14 +226,15 @@ export class ReceiptExchange {
     // A withdrawal may come before this node has listed the members that it has no session with.
     if (!this.#accepted.has(key) && isWithdrawal(receipt)) this.#unconnected();
     if (!this.#accepted.has(key)) return;
-    link.noteReceived(receipt);
-    if (!this.book.add(receipt, link.peer)) return;
+    recipient.noteReceived(receipt);
+    if (!this.book.add(receipt, recipient.peer)) return;
     if (equalBytes(receipt.member, this.#options.store.author)) this.#schedule();
     else this.#options.onReceipt(receipt);
-    for (const each of this.#links) if (this.#cancelTimer === undefined && each.needs(key)) this.#schedule();
+    for (const each of this.#recipients)
+      if (this.#cancelTimer === undefined && each.needs(key)) this.#schedule();
   }
 
-  #hurry(hops: number, from: ReceiptLink | undefined): void {
+  #hurry(hops: number, from: ReceiptRecipient | undefined): void {
     const atMs = steadyNow(this.#options.clock);
     if (from !== undefined) from.hurriedMs = atMs;
     from?.sendOwn("whole");
@@ -218,8 +242,9 @@ export class ReceiptExchange {
     this.#hurried = { atMs, hops };
     this.#flush();
     if (hops === 0) return;
-    for (const link of this.#links)
-      if (link !== from && (!this.#isLarge || from?.wants(link.peer) !== false)) link.hurry(hops);
+    for (const recipient of this.#recipients)
+      if (recipient !== from && (!this.#isLarge || from?.wants(recipient.peer) !== false))
+        recipient.hurry(hops);
   }
 
   get #isHurried(): boolean {
@@ -233,12 +258,12 @@ export class ReceiptExchange {
   #unconnected(): PubKey[] {
     const members = this.#options.members();
     for (const member of members) this.#accepted.add(bytesKey(member));
-    const connected = new Set(this.#links.values().map(({ peer }) => bytesKey(peer)));
+    const connected = new Set(this.#recipients.values().map(({ peer }) => bytesKey(peer)));
     return members.filter((member) => !connected.has(bytesKey(member))).slice(0, RECEIPTS_WANTED_MAX);
   }
 
   #schedule(): void {
-    if (this.#links.size === 0) return;
+    if (this.#recipients.size === 0) return;
     this.#cancelTimer ??= this.#options.clock.after(this.#isHurried ? 0 : RECEIPT_DELAY_MS, () =>
       this.#flush(),
     );

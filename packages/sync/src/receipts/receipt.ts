@@ -1,4 +1,10 @@
-/** A member's signed statement of what it has on disk (weaver.md §10). Pure. */
+/**
+ * A receipt: a member's signed statement of what it has on disk (weaver.md §10). Pure.
+ *
+ * Sync alone does not tell a writer whether its write would survive the loss of its own disk. A receipt does: it names
+ * the member's latest durable intention of each author, and so all their ancestors. It is signed, so other members can
+ * pass it on. It is not an intention, or each receipt would need another one. Only the latest of each member is kept.
+ */
 import {
   bytesKey,
   compareBytes,
@@ -63,6 +69,7 @@ export function decodeReceipt(signed: sync.SignedReceipt): Receipt | undefined {
       return undefined;
     return { member: member as PubKey, copy, serial, timeMs, tips, body, signature };
   } catch {
+    // The bytes are not a receipt. The caller decides whose fault that is.
     return undefined;
   }
 }

@@ -17,9 +17,11 @@ import {
   LatticeError,
   sha256,
 } from "@lattice/model";
-import type { Store, Tip } from "@lattice/kernel";
+import type { Tip } from "@lattice/kernel";
+import type { SessionExtension, SharedPort } from "../extension.ts";
+import type { Mark, SharedStore } from "@lattice/kernel/internal";
 import {
-  BUSY_PATIENCE_TICKS,
+  BUSY_WAIT_TICKS,
   FLOOD_SESSIONS_MAX,
   HAVE_COUNT_MAX,
   REPAIR_TICKS,
@@ -28,50 +30,58 @@ import {
   TREE_TICK_MS,
   VIEW_BYTES,
 } from "../limits.ts";
-import type { TreeLink } from "./tree-link.ts";
+import { TreeEdge } from "./tree-edge.ts";
 
 interface Shape {
   readonly view: Uint8Array;
-  readonly neighbours: ReadonlySet<TreeLink>;
+  readonly neighbours: ReadonlySet<TreeEdge>;
 }
 
 export class PushTree {
-  readonly #store: Store;
+  readonly #store: SharedStore;
   readonly #clock: Clock;
-  readonly #links = new Set<TreeLink>();
-  /** Sessions that have stepped in, oldest first. */
-  #repairs: { readonly link: TreeLink; ticksLeft: number }[] = [];
+  readonly #edges = new Set<TreeEdge>();
+  /** Sessions outside the tree that carry new intentions for a while, because the tree has failed to. Oldest first. */
+  #repairs: { readonly edge: TreeEdge; ticksLeft: number }[] = [];
   /** Undefined after the sessions have changed. */
   #shape: Shape | undefined;
-  /** The end of the log at the last tick. */
-  #tickWseq = 0;
+  /** The end of the history at the last tick. */
+  #tickEnd: Mark | undefined;
   #cancelTimer: (() => void) | undefined;
 
-  constructor({ store, clock }: { store: Store; clock: Clock }) {
+  constructor({ store, clock }: { store: SharedStore; clock: Clock }) {
     this.#store = store;
     this.#clock = clock;
-    store.listen({ witnessed: () => this.wake(), released: () => this.wake() });
+    store.listen({ witnessed: () => this.#wake(), released: () => this.#wake() });
   }
 
-  /** Adds a session that has become live. */
-  add(link: TreeLink): void {
-    this.#links.add(link);
-    this.#shape = undefined;
-    this.wake();
+  extend(session: SharedPort): SessionExtension {
+    const edge: TreeEdge = new TreeEdge(session, {
+      add: () => this.#add(edge),
+      remove: () => this.#remove(edge),
+      wake: () => this.#wake(),
+    });
+    return edge;
   }
 
-  remove(link: TreeLink): void {
-    this.#links.delete(link);
+  #add(edge: TreeEdge): void {
+    this.#edges.add(edge);
     this.#shape = undefined;
-    if (this.#links.size > 0) return this.wake();
+    this.#wake();
+  }
+
+  #remove(edge: TreeEdge): void {
+    this.#edges.delete(edge);
+    this.#shape = undefined;
+    if (this.#edges.size > 0) return this.#wake();
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
   }
 
   /** Call this when there may be something to announce or to repair. */
-  wake(): void {
+  #wake(): void {
     if (this.#cancelTimer !== undefined) return;
-    if (this.#links.size <= FLOOD_SESSIONS_MAX && !this.#links.values().some(({ isLazy }) => isLazy)) return;
+    if (this.#edges.size <= FLOOD_SESSIONS_MAX && !this.#edges.values().some(({ isLazy }) => isLazy)) return;
     this.#cancelTimer = this.#clock.after(TREE_TICK_MS, () => {
       this.#cancelTimer = undefined;
       try {
@@ -86,47 +96,47 @@ export class PushTree {
   #tick(): void {
     const { view, neighbours } = (this.#shape ??= this.#findShape());
     this.#repair();
-    const tips = this.#store.durableTips();
-    const peers = new Set(this.#links.values().map(({ peer }) => bytesKey(peer)));
+    const tips = this.#store.history.durableTips();
+    const peers = new Set(this.#edges.values().map(({ peer }) => bytesKey(peer)));
     const news = {
       view,
       all: latestIds(tips),
       rest: latestIds(tips.filter(({ author }) => !peers.has(bytesKey(author)))),
     };
-    for (const link of this.#links) {
-      link.claim(neighbours.has(link));
-      if (neighbours.has(link) || link.isClaimed || this.#repairs.some((repair) => repair.link === link))
-        link.graft();
-      else link.prune(view);
-      link.announce(news);
+    for (const edge of this.#edges) {
+      edge.claim(neighbours.has(edge));
+      if (neighbours.has(edge) || edge.isClaimed || this.#repairs.some((repair) => repair.edge === edge))
+        edge.graft();
+      else edge.prune(view);
+      edge.announce(news);
     }
-    if (this.#links.values().some(({ isWaiting }) => isWaiting)) this.wake();
+    if (this.#edges.values().some(({ isWaiting }) => isWaiting)) this.#wake();
   }
 
   /** Adds one session at a time, because it usually brings what the others have announced, too. */
   #repair(): void {
-    const { wseq } = this.#store.log.head;
+    const { end } = this.#store.history;
     // While other writes arrive, the tree is more likely slow than broken, and duplicates would slow it further.
-    const patience = wseq === this.#tickWseq ? 1 : BUSY_PATIENCE_TICKS;
-    this.#tickWseq = wseq;
-    const [overdue] = [...this.#links].filter((link) => link.tick() >= patience);
-    const kept = this.#repairs.filter((repair) => this.#links.has(repair.link) && --repair.ticksLeft > 0);
+    const waitTicks = end === this.#tickEnd ? 1 : BUSY_WAIT_TICKS;
+    this.#tickEnd = end;
+    const [overdue] = [...this.#edges].filter((edge) => edge.tick() >= waitTicks);
+    const kept = this.#repairs.filter((repair) => this.#edges.has(repair.edge) && --repair.ticksLeft > 0);
     this.#repairs =
       overdue === undefined
         ? kept
-        : [...kept, { link: overdue, ticksLeft: REPAIR_TICKS }].slice(-REPAIRS_MAX);
+        : [...kept, { edge: overdue, ticksLeft: REPAIR_TICKS }].slice(-REPAIRS_MAX);
     // It moves to the end, so that a peer with false announcements does not keep the others from their turn.
-    if (overdue !== undefined && this.#links.delete(overdue)) this.#links.add(overdue);
+    if (overdue !== undefined && this.#edges.delete(overdue)) this.#edges.add(overdue);
   }
 
   #findShape(): Shape {
     const self = this.#store.author;
-    const links = [...this.#links];
-    const keys = [self, ...links.map(({ peer }) => peer)].sort(compareBytes);
+    const edges = [...this.#edges];
+    const keys = [self, ...edges.map(({ peer }) => peer)].sort(compareBytes);
     const own = keys.indexOf(self);
     const isAdjacent = (other: number): boolean => parentOf(other) === own || parentOf(own) === other;
-    const neighbours = links.filter(
-      ({ peer }) => links.length <= FLOOD_SESSIONS_MAX || isAdjacent(keys.indexOf(peer)),
+    const neighbours = edges.filter(
+      ({ peer }) => edges.length <= FLOOD_SESSIONS_MAX || isAdjacent(keys.indexOf(peer)),
     );
     return { view: sha256(concatBytes(...keys)).subarray(0, VIEW_BYTES), neighbours: new Set(neighbours) };
   }

@@ -2,19 +2,26 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Socket } from "node:net";
-import type { MultiaddrConnection, Startable, Stream, StreamMuxerFactory, Upgrader } from "@libp2p/interface";
+import {
+  start,
+  type MultiaddrConnection,
+  type Stream,
+  type StreamMuxerFactory,
+  type Upgrader,
+} from "@libp2p/interface";
 import { getNetConfig } from "@libp2p/utils";
 import { webRTCDirect } from "@libp2p/webrtc";
 import { multiaddr } from "@multiformats/multiaddr";
 import { formatBrowserEndpoint } from "../../browser-address.ts";
 import { Cancellation } from "../../cancellation.ts";
+import { standIn } from "../../stand-in.ts";
 import {
   CONNECTION_WINDOW_BYTES,
   HANDSHAKE_TIMEOUT_MS,
   PENDING_CONNECTIONS_COUNT_MAX,
 } from "../../limits.ts";
 import { bindAll } from "../bind-all.ts";
-import type { Bound, GatewayOrder } from "../gateway-order.ts";
+import type { Bound, GatewayConfig } from "../gateway-config.ts";
 import { handOver, type HandOver } from "../hand-over.ts";
 import { throwawayIdentity } from "./throwaway-identity.ts";
 
@@ -24,14 +31,13 @@ export async function listenForWebRtc({
   port,
   certificate,
   handOver: node,
-}: GatewayOrder): Promise<Bound> {
+}: GatewayConfig): Promise<Bound> {
   const bound = await bindAll({ hosts: hosts.slice(0, 1), port }, freePort);
   const upgrader = upgraderFor(node);
-  const transport = webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } })({
-    ...(await throwawayIdentity()),
-    upgrader,
-  } as never);
-  await (transport as unknown as Startable).start();
+  const transport = webRTCDirect({ certificate, rtcConfiguration: { iceServers: [] } })(
+    standIn({ ...(await throwawayIdentity()), upgrader }),
+  );
+  await start(transport);
   const address = formatBrowserEndpoint({ carrier: "webrtc", host: hosts[0]!, port: bound.port, suffix: "" });
   await transport.createListener({ upgrader }).listen(multiaddr(address));
   return bound;
@@ -73,7 +79,7 @@ function upgraderFor(node: HandOver): Upgrader {
     socket.on("close", () => session.abort(new Error("the node has closed the connection")));
     join(stream, socket);
   };
-  return { createInboundAbortSignal, upgradeInbound } as unknown as Upgrader;
+  return standIn({ createInboundAbortSignal, upgradeInbound });
 }
 
 function join(stream: Stream, socket: Socket): void {

@@ -7,6 +7,7 @@ import Logger, { LogLevel } from "@matrixai/logger";
 import { events, QUICServer, type QUICConnection, type QUICStream } from "@matrixai/quic";
 import { multiaddr } from "@multiformats/multiaddr";
 import { SILENT_LOGGER } from "../../libp2p/silent-logger.ts";
+import { standIn } from "../../stand-in.ts";
 import {
   CONNECTIONS_COUNT_MAX,
   HANDSHAKE_TIMEOUT_MS,
@@ -14,7 +15,7 @@ import {
   STREAM_WINDOW_BYTES,
 } from "../../limits.ts";
 import { bindAll } from "../bind-all.ts";
-import type { Bound, GatewayOrder } from "../gateway-order.ts";
+import type { Bound, GatewayConfig } from "../gateway-config.ts";
 import { handOver, type HandOver } from "../hand-over.ts";
 import { SocketConnection } from "../socket-connection.ts";
 import { ACCEPTED, GREETING, readStreamKind } from "./http3.ts";
@@ -22,18 +23,18 @@ import { throwawayIdentity } from "./throwaway-identity.ts";
 
 const STREAMS_COUNT_MAX = 8;
 
-export async function listenForWebTransport(order: GatewayOrder): Promise<Bound> {
-  const webtransportCerthashes = order.certhashes.map((text) => Buffer.from(text.slice(1), "base64url"));
-  const encrypter = noise({ extensions: { webtransportCerthashes } })((await throwawayIdentity()) as never);
+export async function listenForWebTransport(config: GatewayConfig): Promise<Bound> {
+  const webtransportCerthashes = config.certhashes.map((text) => Buffer.from(text.slice(1), "base64url"));
+  const encrypter = noise({ extensions: { webtransportCerthashes } })(standIn(await throwawayIdentity()));
   let count = 0;
-  return await bindAll(order, async (host, port) => {
-    const server = serverFor(order);
+  return await bindAll(config, async (host, port) => {
+    const server = serverFor(config);
     server.addEventListener(
       events.EventQUICServerConnection.name,
       ({ detail }: events.EventQUICServerConnection) => {
         detail.addEventListener(events.EventQUICConnectionStopped.name, () => count--, { once: true });
         if (++count > CONNECTIONS_COUNT_MAX) stop(detail);
-        else serve(detail, { encrypter, node: order.handOver });
+        else serve(detail, { encrypter, node: config.handOver });
       },
     );
     await server.start({ host, port, ipv6Only: host.includes(":") });
@@ -41,7 +42,7 @@ export async function listenForWebTransport(order: GatewayOrder): Promise<Bound>
   });
 }
 
-function serverFor({ certificate }: GatewayOrder): QUICServer {
+function serverFor({ certificate }: GatewayConfig): QUICServer {
   const mac = (key: ArrayBuffer, data: ArrayBuffer): Uint8Array<ArrayBuffer> =>
     new Uint8Array(createHmac("sha256", Buffer.from(key)).update(Buffer.from(data)).digest());
   return new QUICServer({
@@ -118,5 +119,6 @@ function shakeHands(encrypter: ConnectionEncrypter, stream: Duplex): Promise<unk
 }
 
 function stop(connection: QUICConnection): void {
+  // The connection may have ended already.
   connection.stop({ isApp: true, errorCode: 0x100, force: true }).catch(() => undefined);
 }

@@ -64,6 +64,7 @@ function servicesIn(xml: string, location: URL): Service[] {
 
 async function examine({ type, url }: Service, from: string, signal: AbortSignal): Promise<Connection> {
   const call = soapClient(url, { type, from });
+  // Some routers lack this action, and still forward ports.
   const status = textOf(await call("GetStatusInfo", {}, signal).catch(() => ""), "NewConnectionStatus");
   const address = await call("GetExternalIPAddress", {}, signal).catch((error: unknown) => {
     // Without an address, some routers answer with a general fault.

@@ -1,13 +1,13 @@
 /** Maps ports on one connection of a UPnP gateway, and adapts the request to what the router accepts. */
 import { createHash } from "node:crypto";
 import type { Endpoint } from "../../address.ts";
-import type { Gateway, Lease, Wish } from "../gateway.ts";
+import type { Gateway, Lease, MappingRequest } from "../gateway.ts";
 import { MappingError } from "../outcome.ts";
 import type { Call, Fields } from "./soap.ts";
 import { textOf } from "./xml.ts";
 
 const DESCRIPTION = "sync";
-/** Some routers call a lifetime an invalid argument. */
+/** The errors of routers that accept only permanent mappings. Some report any lifetime as an invalid argument. */
 const ONLY_PERMANENT = [725, 402];
 const ONLY_SAME_PORT = 724;
 const CONFLICT = 718;
@@ -23,7 +23,7 @@ interface UpnpGatewayOptions {
   readonly call: Call;
 }
 
-interface Request extends Wish {
+interface Request extends MappingRequest {
   readonly inside: Endpoint;
   readonly signal: AbortSignal;
 }
@@ -45,7 +45,7 @@ export class UpnpGateway implements Gateway {
     this.#options = options;
   }
 
-  async map(inside: Endpoint, wanted: Wish, signal: AbortSignal): Promise<Lease> {
+  async map(inside: Endpoint, wanted: MappingRequest, signal: AbortSignal): Promise<Lease> {
     // Many routers forbid outside ports below 1024.
     const ports = new Set([wanted.outsidePort, ...sparePorts(inside)].filter((port) => port >= 1024));
     let refusal: unknown;
@@ -106,6 +106,7 @@ export class UpnpGateway implements Gateway {
 
   /** Undefined if there is none, or if the router does not say. */
   async #lookUp(key: Omit<Request, "seconds">): Promise<Entry | undefined> {
+    // Routers answer with a fault if there is no such mapping.
     const xml = await this.#options
       .call("GetSpecificPortMappingEntry", keyOf(key), key.signal)
       .catch(() => "");
@@ -122,7 +123,7 @@ export class UpnpGateway implements Gateway {
     await this.#options.call("DeletePortMapping", keyOf(key), key.signal);
   }
 
-  #lease({ outsidePort, seconds }: Wish, kind: Lease["kind"]): Lease {
+  #lease({ outsidePort, seconds }: MappingRequest, kind: Lease["kind"]): Lease {
     return { outsideHost: this.#options.outsideHost, outsidePort, seconds, kind };
   }
 }
@@ -136,7 +137,10 @@ function keyOf({ inside, outsidePort }: Pick<Request, "inside" | "outsidePort">)
   };
 }
 
-/** They are the same after each start, so that crashes do not fill the router with permanent mappings. */
+/**
+ * The outside ports to try if the wanted one is taken. They are the same after each start, so that crashes do not fill
+ * the router with permanent mappings.
+ */
 function sparePorts({ host, port }: Endpoint): number[] {
   const bytes = createHash("sha256").update(`${host}:${port}`).digest();
   return Array.from({ length: SPARE_PORTS_COUNT }, (_, at) => 0xc000 | bytes.readUInt16BE(2 * at));

@@ -1,0 +1,28 @@
+/**
+ * The port through which one store keeps the content of its files: in a directory, or in a browser's database. It need
+ * not verify anything.
+ */
+
+/** The port to the place where one store keeps the content of its files. It need not verify anything. */
+export interface BlobStorage {
+  /** Returns the size of each blob by its name, and removes what a crash left. Must be called first, and only once. */
+  open(): Promise<Map<string, number>>;
+  /** Undefined if the blob is missing. */
+  read(name: string): Promise<Uint8Array | undefined>;
+  /** Whether a blob is still there. Needed only if people can delete blobs while the node runs. */
+  has?(name: string): Promise<boolean>;
+  /** After a crash, the blob is complete or missing. Throws `disk-full`. */
+  write(name: string, bytes: Uint8Array): Promise<void>;
+  remove(name: string): Promise<void>;
+  /** Resolves when all finished writes survive a crash. */
+  flush(): Promise<void>;
+  /** How many more bytes may be stored on behalf of other members. The rest of the disk is a reserve for its owner. */
+  roomBytes(): Promise<number>;
+  /**
+   * Returns the encoded `Notes`; undefined if none were written. They are kept apart from the blobs, so that a loss of
+   * the blobs is noticed.
+   */
+  readNotes(): Promise<string | undefined>;
+  /** Replaces the text, atomically and durably. */
+  writeNotes(text: string): Promise<void>;
+}

@@ -1,0 +1,158 @@
+/**
+ * Blobs as files in a directory, each named by its hash. The directory is created with the first write. The notes are
+ * beside it, in a file with its name and `.json`.
+ */
+import { mkdir, open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { advice, isOutOfRoom, LatticeError, reason, systemErrorName } from "@lattice/model";
+import type { BlobStorage } from "./blob-storage.ts";
+import { OLD_NOTES } from "../compat/old-notes.ts";
+import { RESERVE_BYTES_MAX, RESERVE_SHARE } from "../limits.ts";
+
+const BLOB_NAME = /^[0-9a-f]{64}$/;
+const PARTIAL = ".partial";
+/** Node has four threads for files, and the logs need theirs. */
+const WRITER_COUNT = 2;
+const STAT_COUNT = 64;
+
+export class DirectoryStorage implements BlobStorage {
+  readonly #directory: string;
+  readonly #writers: Promise<unknown>[] = Array.from({ length: WRITER_COUNT }, () => Promise.resolve());
+  #writeCount = 0;
+  #exists = false;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  async open(): Promise<Map<string, number>> {
+    const names = await this.#read(readdir(this.#directory));
+    const sizes = new Map<string, number>();
+    const note = async (name: string): Promise<void> => {
+      if (name.endsWith(PARTIAL)) await this.remove(name);
+      const found = BLOB_NAME.test(name) ? await this.#read(stat(this.#path(name))) : undefined;
+      if (found !== undefined) sizes.set(name, found.size);
+    };
+    for (let at = 0; names !== undefined && at < names.length; at += STAT_COUNT)
+      await Promise.all(names.slice(at, at + STAT_COUNT).map(note));
+    return sizes;
+  }
+
+  async read(name: string): Promise<Uint8Array | undefined> {
+    const file = await this.#read(open(this.#path(name)));
+    if (file === undefined) return undefined;
+    try {
+      // `readFile` would take several turns for a chunk.
+      const bytes = Buffer.allocUnsafeSlow((await file.stat()).size);
+      const { bytesRead } = await file.read(bytes, 0, bytes.length, 0);
+      return bytesRead === bytes.length
+        ? new Uint8Array(bytes.buffer)
+        : new Uint8Array(await readFile(this.#path(name)));
+    } catch (error) {
+      // A chunk on a bad sector counts as missing, so that it is fetched from another member.
+      if (systemErrorName(error) === "EIO") return undefined;
+      throw this.#described(error, "read");
+    } finally {
+      await file.close();
+    }
+  }
+
+  async has(name: string): Promise<boolean> {
+    return (await this.#read(stat(this.#path(name)))) !== undefined;
+  }
+
+  write(name: string, bytes: Uint8Array): Promise<void> {
+    const number = this.#writeCount++;
+    const paths = { partial: this.#path(`${number}${PARTIAL}`), whole: this.#path(name) };
+    const writing = this.#writers[number % WRITER_COUNT]!.then(() => this.#replace(paths, bytes));
+    // The caller gets the error, and later writes run anyway.
+    this.#writers[number % WRITER_COUNT] = writing.catch(() => undefined);
+    return writing;
+  }
+
+  async remove(name: string): Promise<void> {
+    await rm(this.#path(name), { force: true }).catch((error: unknown) => {
+      throw this.#described(error, "write to");
+    });
+  }
+
+  async flush(): Promise<void> {
+    await this.#read(syncDirectory(this.#directory));
+  }
+
+  async roomBytes(): Promise<number> {
+    const disk = (await this.#read(statfs(this.#directory))) ?? (await statfs(dirname(this.#directory)));
+    const reserveBytes = Math.min(RESERVE_BYTES_MAX, disk.blocks * disk.bsize * RESERVE_SHARE);
+    // Some file systems do not report their size.
+    return disk.blocks === 0 ? Infinity : disk.bavail * disk.bsize - reserveBytes;
+  }
+
+  async readNotes(): Promise<string | undefined> {
+    const text = await this.#read(readFile(`${this.#directory}.json`, "utf8"));
+    return text ?? (await this.#read(readFile(this.#path(OLD_NOTES), "utf8")));
+  }
+
+  async writeNotes(text: string): Promise<void> {
+    const whole = `${this.#directory}.json`;
+    await this.#replace({ partial: whole + PARTIAL, whole }, Buffer.from(text));
+    await this.#read(syncDirectory(dirname(whole)));
+    await this.remove(OLD_NOTES);
+  }
+
+  async #replace(
+    { partial, whole }: { partial: string; whole: string },
+    bytes: Uint8Array,
+    isRepeat = false,
+  ): Promise<void> {
+    try {
+      if (!this.#exists) await this.#create();
+      const file = await open(partial, "w", 0o600);
+      try {
+        for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
+        await file.datasync();
+      } finally {
+        await file.close();
+      }
+      await rename(partial, whole);
+    } catch (error) {
+      const wasRemoved = !isRepeat && systemErrorName(error) === "ENOENT";
+      this.#exists = false;
+      // The next start removes a partial file that is left.
+      await rm(partial, { force: true }).catch(() => undefined);
+      if (wasRemoved) return await this.#replace({ partial, whole }, bytes, true);
+      throw this.#described(error, "write to");
+    }
+  }
+
+  async #create(): Promise<void> {
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    await syncDirectory(dirname(this.#directory));
+    this.#exists = true;
+  }
+
+  /** Undefined if the file does not exist. */
+  #read<T>(reading: Promise<T>): Promise<T | undefined> {
+    return reading.catch((error: unknown) => {
+      if (systemErrorName(error) === "ENOENT") return undefined;
+      throw this.#described(error, "read");
+    });
+  }
+
+  #path(name: string): string {
+    return join(this.#directory, name);
+  }
+
+  #described(cause: unknown, verb: string): LatticeError {
+    if (isOutOfRoom(cause)) {
+      const text = reason`the disk has no room for the file: free some space, for example ${advice("free-files", "by dropping files that are unused or that others hold")}`;
+      return new LatticeError("disk-full", text, { cause });
+    }
+    const text = `cannot ${verb} ${this.#directory} (${systemErrorName(cause) ?? "unknown error"}): check the disk and the permissions`;
+    return new LatticeError("failed-precondition", text, { cause });
+  }
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  await using directory = await open(path);
+  await directory.sync();
+}

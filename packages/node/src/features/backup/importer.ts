@@ -1,0 +1,326 @@
+/**
+ * Takes in the content of export files (docs/backup.md). Service.
+ *
+ * A file is trusted no more than a peer: its intentions get the same verdicts. But no later sync brings back what
+ * a store drops, so an import fails as soon as one intention is not accepted. Each call can be repeated.
+ *
+ * It restores all children of the file, wanted here or not, except those that are destroyed. A store that damage
+ * keeps closed counts as one that this node lacks.
+ */
+import {
+  advice,
+  bytesKey,
+  decodeIntention,
+  equalBytes,
+  formatStoreId,
+  ID_BYTES,
+  LatticeError,
+  reason,
+  sha256,
+  SIGNATURE_BYTES,
+  storeIdOf,
+  type Hash,
+  type Intention,
+  type IntentionId,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import type { Files } from "@lattice/files";
+import { parseGenesis, verifyGenesis, type Offered, type Store } from "@lattice/kernel";
+import type { daemon, weaver } from "@lattice/proto";
+import { isAddressBook } from "@lattice/sync";
+import { mayBeWitnessed } from "@lattice/systemstore";
+import type { Connector } from "../../sessions/connector.ts";
+import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "../../limits.ts";
+import { riskText } from "../custody/risk.ts";
+import { filePrefix, filePrefixes } from "./file-prefixes.ts";
+import { cutCreation } from "../members/cut-creation.ts";
+import type { Restores } from "../recovery/restores.ts";
+import type { Rebuilds } from "../recovery/rebuilds.ts";
+import type { Returns } from "../recovery/returns.ts";
+import type { Membership } from "../../stores/membership.ts";
+import type { Reach } from "../../reach/reach.ts";
+import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Adoption } from "../../stores/adoption.ts";
+import type { Stores } from "../../stores/stores.ts";
+
+interface ImporterOptions {
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly adoption: Adoption;
+  readonly membership: Membership;
+  readonly restores: Restores;
+  readonly rebuilds: Rebuilds;
+  readonly returns: Returns;
+  readonly reach: Reach;
+  readonly connector: Connector;
+  readonly files?: Files | undefined;
+}
+
+export class Importer {
+  readonly #options: ImporterOptions;
+  /** The children that were left out. Their own children can be recognized only by this. */
+  readonly #destroyed = new Set<string>();
+
+  constructor(options: ImporterOptions) {
+    this.#options = options;
+  }
+
+  /** Throws if this node lacks something that the file builds on. Changes nothing. */
+  check(header: daemon.ExportHeader): void {
+    const top = topOf(header);
+    const parent = this.#parentOf(top);
+    if (this.#isDestroyed(top)) throw destroyed(top);
+    if (parent !== undefined) this.#checkChild(top, parent);
+    const known = this.#options.catalog.byGenesis(sha256(top.genesis));
+    // The children of a lost root open once the import has brought it back.
+    const isLost = parent === undefined && (known?.isDamaged || known?.row.isRestoring);
+    for (const target of header.stores) {
+      if (this.#isDestroyed(target)) continue;
+      this.#options.stores.type(genesisOf(target).storeType);
+      const store = isLost && target !== top ? undefined : this.#find(sha256(target.genesis));
+      if (target.base.every((id) => store !== undefined && holds(store, id))) continue;
+      throw new LatticeError(
+        "failed-precondition",
+        `it continues an earlier export of ${labelOf(top)} that this node lacks: import that one first, or give all files in one command`,
+      );
+    }
+  }
+
+  /** The export of a child store lacks its creation and the admissions of its authors, which are in the stores above. */
+  #checkChild(top: daemon.ExportedStore, parent: Store): void {
+    const root = this.#options.catalog.rootOf(parent)?.store;
+    if (root === undefined || [root, parent].some(({ gate }) => gate.find("rebuilding"))) return;
+    const hash = sha256(top.genesis);
+    if (this.#find(hash) === undefined && !lists(parent, hash)) throw unlisted(top);
+    if (top.tips.every(({ author }) => mayBeWitnessed(root.system, author as PubKey))) return;
+    throw new LatticeError(
+      "failed-precondition",
+      `this node does not know all writers of ${labelOf(top)}: sync the root store, or import an export of it`,
+    );
+  }
+
+  /** Returns how many intentions were new. They are on disk. */
+  async add(target: daemon.ExportedStore, batch: daemon.ExportBatch, signal: AbortSignal): Promise<number> {
+    const store = await this.#open(target);
+    if (store === undefined) return 0;
+    const hasOwnWrites = ownTipsIn(target, store).some(({ id }) => !holds(store, id));
+    await this.#options.restores.noteBatch(store, { hasOwnWrites });
+    await store.history.unsent.noteExported();
+    // A write before the rest of this node's own chain has arrived would fork it.
+    store.ownChain.claim("import", ownSeqIn(target, store));
+    let newCount = 0;
+    for (const step of stepsOf(batch)) {
+      await store.turn();
+      signal.throwIfAborted();
+      newCount += await ingestAll(store, step);
+    }
+    if (batch.chunks.length > 0) await this.#options.files?.restore(store, batch.chunks);
+    if (target.tips.every(({ id }) => holds(store, id))) await this.#options.returns.noteRestored(store);
+    return newCount;
+  }
+
+  /** Throws unless this node has everything that the exporter had. */
+  async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: Reason[] }> {
+    const { catalog, reach, connector, restores } = this.#options;
+    const top = await this.#open(topOf(header));
+    if (top === undefined) throw destroyed(topOf(header));
+    const notes = header.missing.map((text) => `the export lacks ${text}`);
+    const isMember = top.roster.can(top.author, "read");
+    // With this node as their reporter, addresses from the file never replace known ones.
+    if (isMember)
+      reach.learn(top, header.peers.filter(isAddressBook), { reporter: top.author, scope: "machine" });
+    for (const target of header.stores) {
+      const store = await this.#open(target);
+      if (store === undefined) {
+        notes.push(`${labelOf(target)} is destroyed, so it is left out`);
+        continue;
+      }
+      store.ownChain.dropClaim("import");
+      if (!target.tips.every(({ id }) => holds(store, id)))
+        throw invalid(`some writes of ${labelOf(target)} are missing`);
+      await this.#options.returns.noteRestored(store);
+      connector.retryNow(store);
+      notes.push(...(await this.#filesLeftOut(store, target)));
+    }
+    await restores.noteImported(top);
+    return { entry: catalog.entryOf(top)!, warnings: [...notes, ...this.#warningsAfter(header, top)] };
+  }
+
+  /** An earlier export may have brought only files, so that no missing write shows a gap in the chain. */
+  async #filesLeftOut(store: Store, { files: prefixes }: daemon.ExportedStore): Promise<string[]> {
+    const { catalog, files: all } = this.#options;
+    const files = prefixes.length === 0 ? undefined : await all?.ifUsed(store);
+    if (files === undefined) return [];
+    await store.state?.rebuilt();
+    const named = filePrefixes(prefixes);
+    const { files: listed } = await files.status();
+    const lacked = listed.filter(({ file, isHere }) => !isHere && named.has(filePrefix(file)));
+    if (lacked.length === 0) return [];
+    const what = riskText({ path: catalog.pathOf(catalog.entryOf(store)!), kind: "files", files: lacked });
+    return [`this node lacks ${what}, which an earlier export contains: import all exports of the chain`];
+  }
+
+  #warningsAfter({ exporter }: daemon.ExportHeader, store: Store): Reason[] {
+    const { membership, connector } = this.#options;
+    if (!store.roster.can(store.author, "read"))
+      return [
+        reason`this node is not a member, so it can only read the store: join with an invite, or ${advice("copy-store", "make a copy of your own")}`,
+      ];
+    const isCutOff = membership.peersOf(store).length > 0 && connector.sessions(store).length === 0;
+    if (!isCutOff || !store.roster.can(store.author, "write") || !equalBytes(exporter, store.author))
+      return [];
+    return [
+      reason`other members may have later writes of this node: ${advice("sync", "sync the store")} before you write`,
+    ];
+  }
+
+  /** Adds the store if this node lacks it. Returns undefined if it is a destroyed child. */
+  async #open(target: daemon.ExportedStore): Promise<Store | undefined> {
+    const { stores, adoption } = this.#options;
+    const hash = sha256(target.genesis);
+    if (this.#find(hash) !== undefined) return this.#find(hash);
+    if (this.#isDestroyed(target)) return undefined;
+    stores.type(genesisOf(target).storeType);
+    const parent = this.#parentOf(target);
+    await parent?.state?.rebuilt();
+    if (this.#isDestroyed(target)) return undefined;
+    await this.#options.rebuilds.restore(hash, offeredGenesis(target));
+    if (parent === undefined) await stores.begin(offeredGenesis(target), { inviter: undefined });
+    else if (lists(parent, hash)) await adoption.adopt(parent, offeredGenesis(target));
+    const store = this.#find(hash);
+    if (store !== undefined) return store;
+    throw unlisted(target);
+  }
+
+  /** Whether the target is a child that this node lacks, and that is destroyed or lies below such a one. */
+  #isDestroyed(target: daemon.ExportedStore): boolean {
+    const { catalog } = this.#options;
+    const [hash, parentHash] = [sha256(target.genesis), genesisOf(target).parent as Hash];
+    if (catalog.byGenesis(hash) !== undefined) return false;
+    const parent = catalog.byGenesis(parentHash);
+    const isDestroyed = parent
+      ? catalog.isDestroyed(hash, parent.row)
+      : this.#destroyed.has(bytesKey(parentHash));
+    if (isDestroyed) this.#destroyed.add(bytesKey(hash));
+    return isDestroyed;
+  }
+
+  /** Returns undefined for a root store. */
+  #parentOf(target: daemon.ExportedStore): Store | undefined {
+    const { parent } = genesisOf(target);
+    if (parent.length === 0) return undefined;
+    const store = this.#find(parent as Hash);
+    if (store !== undefined) return store;
+    throw new LatticeError(
+      "failed-precondition",
+      `${labelOf(target)} is a child of a store that this node lacks: import an export of the root store`,
+    );
+  }
+
+  #find(genesisHash: Hash): Store | undefined {
+    const entry = this.#options.catalog.byGenesis(genesisHash);
+    if (entry === undefined || entry.store !== undefined || entry.isDamaged) return entry?.store;
+    throw new LatticeError("failed-precondition", reason`the store is not open: ${entry.problem}`);
+  }
+}
+
+/** Cuts a batch after signatures, so that each step proves itself. */
+function* stepsOf({ bodies, signatures }: daemon.ExportBatch): Iterable<Offered[]> {
+  let step: Offered[] = [];
+  let bytes = 0;
+  for (const [at, body] of bodies.entries()) {
+    const signature = signatures[at]?.length === SIGNATURE_BYTES ? signatures[at] : undefined;
+    step.push({ body, signature });
+    bytes += body.length;
+    if (signature === undefined || (step.length < IMPORT_STEP_COUNT && bytes < IMPORT_STEP_BYTES)) continue;
+    yield step;
+    step = [];
+    bytes = 0;
+  }
+  if (step.length > 0) yield step;
+}
+
+async function ingestAll(store: Store, offered: readonly Offered[]): Promise<number> {
+  const { history } = store;
+  const intentions = offered.map(decodeOffered);
+  const isMissing = ({ id }: Intention): boolean => !history.has(id);
+  await history.noteHeldElsewhere(intentions);
+  const fresh = intentions.filter(isMissing);
+  if (fresh.length === 0) return 0;
+  const [rejection] = (await store.ingest(offered)).rejectedByReason.keys();
+  if (rejection !== undefined) throw invalid(`a write is invalid (${rejection})`);
+  if (!fresh.some(isMissing)) return fresh.length;
+  // The admission of an author may not be applied yet.
+  await store.state?.rebuilt();
+  await store.reconsider();
+  const held = fresh.filter(isMissing);
+  if (held.length === 0) return fresh.length;
+  // The others of its group only wait for the signed one.
+  const signed = intentions.find((each, at) => offered[at]!.signature !== undefined && isMissing(each));
+  throw new LatticeError(
+    "failed-precondition",
+    `the import stopped at a write that this node holds back: ${history.floating.reason(signed ?? held[0]!)}; correct the clock or sync the root store, then import again`,
+  );
+}
+
+function decodeOffered({ body }: Offered): Intention {
+  const intention = decodeIntention(body);
+  if (typeof intention === "string") throw invalid(`a write is invalid (${intention})`);
+  return intention;
+}
+
+function topOf({ stores: [top] }: daemon.ExportHeader): daemon.ExportedStore {
+  if (top === undefined) throw invalid("the header lists no store");
+  return top;
+}
+
+function genesisOf(target: daemon.ExportedStore): weaver.Genesis {
+  try {
+    return parseGenesis(verifyGenesis(offeredGenesis(target), sha256(target.genesis)));
+  } catch {
+    throw invalid("the genesis of a store is invalid");
+  }
+}
+
+function offeredGenesis({ genesis, genesisSignature }: daemon.ExportedStore): Offered {
+  return { body: genesis, signature: genesisSignature };
+}
+
+function ownSeqIn(target: daemon.ExportedStore, store: Store): number {
+  return ownTipsIn(target, store).reduce((greatest, { seq }) => Math.max(greatest, Number(seq)), 0);
+}
+
+function ownTipsIn({ tips }: daemon.ExportedStore, store: Store): daemon.ExportedStore["tips"] {
+  return tips.filter(({ author }) => equalBytes(author, store.author));
+}
+
+function holds({ history }: Store, id: Uint8Array): boolean {
+  return id.length === ID_BYTES && history.has(id as IntentionId);
+}
+
+function labelOf({ name, genesis }: daemon.ExportedStore): string {
+  return name === "" ? `store ${formatStoreId(storeIdOf(sha256(genesis)))}` : `"${name}"`;
+}
+
+function lists({ system }: Store, child: Hash): boolean {
+  return system.child(child) !== undefined || cutCreation(system, child) !== undefined;
+}
+
+function unlisted(target: daemon.ExportedStore): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    `the parent store does not list ${labelOf(target)} yet: import an export of the root store`,
+  );
+}
+
+function destroyed(top: daemon.ExportedStore): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    `${labelOf(top)} is destroyed: to read it, import an earlier export of its root into an empty data directory`,
+  );
+}
+
+function invalid(what: string): LatticeError {
+  return new LatticeError("invalid-argument", `${what}: export the store again`);
+}

@@ -1,0 +1,74 @@
+/** Writes the content of one store into an empty one of the same type, in steps that let the node answer meanwhile. */
+import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
+import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
+import { stateOf, decodePayload } from "@lattice/kernel/internal";
+
+export interface StateCopyOptions {
+  /** Whether to read the whole state into memory first, so that later writes do not matter. */
+  readonly readsAtOnce: boolean;
+  readonly warn: (text: string) => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The original has changed between two steps, so the copy would mix two states. */
+export class StateChanged extends Error {}
+
+/** Requires a type with `recreate`. Throws `StateChanged`, unless it reads at once. */
+export async function copyState(from: Store, to: Store, options: StateCopyOptions): Promise<void> {
+  const { readsAtOnce, warn, signal } = options;
+  if (from.type.beforeRecreate !== undefined) await from.type.beforeRecreate();
+  const state = stateOf(from);
+  const payloads = from.type.recreate!(state.tables, warn) as Iterable<object>;
+  const [{ version }, digest] = [from.history.local.summary(), state.digest()];
+  const isUnchanged = (): boolean =>
+    from.isOpen &&
+    equalBytes(from.history.local.summary().version, version) &&
+    equalBytes(state.digest(), digest);
+  const pacer = from.pacer(signal);
+  const written = to.history.local;
+  const writing: Promise<unknown>[] = [];
+  let budget = new StepBudget();
+  try {
+    for (const payload of readsAtOnce ? [...payloads] : payloads) {
+      writing.push(to.submit(payload));
+      // `submit` has already added the write to the log, unless it has failed.
+      budget.spendOnRow(written.get(written.ownTip().id)!.intention.body.length);
+      if (!budget.isSpent) continue;
+      await Promise.all(writing.splice(0));
+      await pacer.pause();
+      if (!readsAtOnce && !isUnchanged()) throw new StateChanged();
+      budget = new StepBudget();
+    }
+  } finally {
+    await Promise.all(writing);
+  }
+}
+
+/** Copies in the order of ids, because that order decides which of several competing writes wins. */
+export async function copyHistory(from: Store, to: Store, signal: AbortSignal | undefined): Promise<void> {
+  const newIds = new Map<string, IntentionId>();
+  const newIdOf = (id: Uint8Array) => newIds.get(bytesKey(id)) ?? id;
+  const pacer = from.pacer(signal);
+  for (const step of from.history.local.inIdOrder()) {
+    const writing: Promise<unknown>[] = [];
+    for (const intention of step) {
+      const payload = payloadOf(from, intention);
+      if (payload === undefined) continue;
+      writing.push(to.submit(from.type.replaceIds?.(payload, newIdOf) ?? payload));
+      // `submit` has already added the write to the log, and resolves when it is on disk.
+      newIds.set(bytesKey(intention.id), to.history.local.ownTip().id);
+    }
+    await Promise.all(writing);
+    await pacer.pause();
+  }
+}
+
+/** Returns undefined if the op is not of the store's type or has no effect. */
+function payloadOf({ state, system, type }: Store, intention: Intention): object | undefined {
+  const { id } = intention;
+  const op = decodeOps(intention)?.op;
+  if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;
+  const isVoid = system.voidReason(id) !== undefined || state?.poisonReason(id) !== undefined;
+  // A field that this schema ignores must not get a meaning in the copy.
+  return isVoid ? undefined : decodePayload(type, op.app, "drop");
+}

@@ -1,0 +1,125 @@
+/** Waits until enough members hold the writes of one store, and then its files, because a write is worth nothing without its file. */
+import type { Files, StoreFiles } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { bytesKey, equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
+import type { Holdings } from "../receipts/holdings.ts";
+import type { WaitLimit } from "../receipts/receipts.ts";
+
+export interface WaitOptions {
+  /** How many more members must hold something if these do. They include this node. */
+  readonly shortfall: (holders: readonly PubKey[]) => number;
+  /**
+   * `family`: all entrusted writes and all files on this node, in the store and below it. `write`: for a write of a moment
+   * ago, only the store's own writes, and its files without a second copy.
+   */
+  readonly scope: "family" | "write";
+  /** Further files of the top store. */
+  readonly files?: readonly FileRef[];
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The state of one store at the end of a wait. */
+export interface Waited {
+  /** What too few members hold; undefined if enough hold everything. */
+  readonly short: "writes" | "files" | undefined;
+  /** They hold that, or else everything. This node comes first. */
+  readonly holders: readonly PubKey[];
+  /** They have no room for the files. */
+  readonly full: readonly PubKey[];
+  /** Files that are not on this node, and that too few others are known to hold. The wait does not cover them. */
+  readonly uncoveredFileCount: number;
+}
+
+interface Ports {
+  readonly clock: Clock;
+  readonly holdings: Holdings;
+  readonly files?: Files | undefined;
+}
+
+export class CopyWait {
+  readonly #store: Store;
+  readonly #wish: WaitOptions;
+  readonly #ports: Ports;
+  readonly #endMs: number;
+  /** Nobody needs to keep a child in which nothing is entrusted to this node. */
+  readonly #hasWrites: boolean;
+
+  constructor(store: Store, wish: WaitOptions & { readonly isTop: boolean }, ports: Ports) {
+    this.#store = store;
+    this.#wish = wish;
+    this.#ports = ports;
+    this.#endMs = steadyNow(ports.clock) + wish.timeoutMs;
+    this.#hasWrites = wish.isTop || ports.holdings.entrusted(store).length > 0;
+  }
+
+  async run(): Promise<Waited> {
+    const writers = await this.#writers(() => true);
+    if (this.#hasWrites && this.#shortfall(writers) > 0) return this.#result(writers, { short: "writes" });
+    const files = this.#shortfall([]) === 0 ? undefined : await this.#ports.files?.ifUsed(this.#store);
+    return files === undefined ? this.#result(writers) : await this.#waitForFiles(files, writers);
+  }
+
+  async #waitForFiles(files: StoreFiles, writers: readonly PubKey[]): Promise<Waited> {
+    const { copies, replicator } = files;
+    const { scope, files: named = [] } = this.#wish;
+    const shortfall = (others: readonly PubKey[]): number => this.#shortfall(others);
+    await this.#store.state?.rebuilt();
+    if (scope === "family" && files.isUncounted) return this.#result([], { short: "files" });
+    const referenced = scope === "family" ? files.referenced() : [];
+    await copies.survey(referenced);
+    const storeHolders = copies.storeHolders();
+    const covered = new Set([
+      ...named,
+      ...(scope === "family" ? await copies.here() : await copies.onlyHere()),
+    ]);
+    const wanted = [...covered].filter(
+      (file) => named.includes(file) || shortfall(copies.holdersOf(file, storeHolders)) > 0,
+    );
+    const replication =
+      wanted.length === 0 ? undefined : await replicator.replicate(wanted, { ...this.#limit(), shortfall });
+    if (replication?.isDone === false)
+      return this.#result(replication.holders, { short: "files", full: replication.full });
+    const hasFiles = (key: PubKey): boolean =>
+      covered.values().every((file) => copies.holdersOf(file, [key]).length > 0);
+    // A member that has just fetched the files may not have confirmed the writes yet.
+    const isLate = shortfall(replication?.holders.filter(hasFiles) ?? []) === 0;
+    const hashes = new Set(covered.values().map(({ hash }) => bytesKey(hash)));
+    const uncovered = referenced.filter(
+      (file) => !hashes.has(bytesKey(file.hash)) && copies.holdersOf(file, storeHolders).length < 2,
+    );
+    const holders = isLate ? await this.#writers(hasFiles) : writers.filter(hasFiles);
+    return this.#result(holders, { uncoveredFileCount: uncovered.length });
+  }
+
+  /** Waits for enough other members that hold the writes and pass the test. */
+  async #writers(test: (member: PubKey) => boolean): Promise<PubKey[]> {
+    const { holdings } = this.#ports;
+    const store = this.#store;
+    const chosen = (keys: readonly PubKey[]): PubKey[] =>
+      keys.filter((key) => !equalBytes(key, store.author) && test(key));
+    if (!this.#hasWrites)
+      return chosen(holdings.of(store).members.flatMap(({ key, isAbsent }) => (isAbsent ? [] : [key])));
+    return chosen(
+      await holdings.wait(store, (holders) => this.#shortfall(chosen(holders)) === 0, this.#limit()),
+    );
+  }
+
+  #shortfall(others: readonly PubKey[]): number {
+    return this.#wish.shortfall([this.#store.author, ...others]);
+  }
+
+  #limit(): WaitLimit {
+    return { timeoutMs: Math.max(1, this.#endMs - steadyNow(this.#ports.clock)), signal: this.#wish.signal };
+  }
+
+  #result(others: readonly PubKey[], rest: Partial<Waited> = {}): Waited {
+    return {
+      short: undefined,
+      holders: [this.#store.author, ...others],
+      full: [],
+      uncoveredFileCount: 0,
+      ...rest,
+    };
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Joins a store with an invite or a link (weaver.md §7), on the side of the joining node.
+ *
+ * A join has three parts. First a member consents: with an invite it admits this node, and with a link it already knows it.
+ * Then the store is created here from its genesis alone, which the token identifies by its hash. An ordinary session with that
+ * member brings the rest. So a join that broke off can be repeated. A node that was a member before also waits for its own
+ * earlier writes; see `Returns`. So does each store that is here but damaged, which the join restores.
+ */
+import { parseGenesis, type Store, verifyGenesis } from "@lattice/kernel";
+import {
+  advice,
+  durationText,
+  equalBytes,
+  LatticeError,
+  reason,
+  toHex,
+  type Clock,
+  type Hash,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import type { JoinGrant } from "@lattice/sync";
+import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
+import { askAdmins } from "./ask-admins.ts";
+import type { Connector } from "../../sessions/connector.ts";
+import { followLink } from "./follow-link.ts";
+import { whyInviteAdmitsNobody } from "./invites.ts";
+import { FIRST_SYNC_PROGRESS_MS } from "../../limits.ts";
+import type { Membership } from "../../stores/membership.ts";
+import { syncWithPeer, type PeerSync } from "../../sessions/peer-sync.ts";
+import { sourceOf } from "../../reach/address-book.ts";
+import type { Reach } from "../../reach/reach.ts";
+import type { Rebuilds } from "../recovery/rebuilds.ts";
+import type { Returns } from "../recovery/returns.ts";
+import type { RootClocks } from "../clocks/root-clocks.ts";
+import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Stores } from "../../stores/stores.ts";
+
+/** A stage of joining a store, with the number of intentions received so far. */
+export interface JoinStep {
+  readonly stage: "connecting" | "admitted" | "syncing" | "done";
+  readonly entry?: Entry;
+  readonly intentionCount: number;
+  /** At the end, such as after a lost disk; one line each. */
+  readonly warnings?: readonly Reason[];
+}
+
+export interface JoinChoices {
+  readonly signal?: AbortSignal;
+  /** The name with which a newcomer is admitted. Default: the name of this node. */
+  readonly name?: string | undefined;
+  /** If this node is a member already, the invite is left for somebody else, and does not raise its role. */
+  readonly sparesInvite?: boolean;
+}
+
+export interface JoinParts {
+  readonly self: PubKey;
+  readonly clock: Clock;
+  readonly reach: Reach;
+  readonly stores: Stores;
+  readonly catalog: StoreCatalog;
+  readonly clocks: RootClocks;
+  readonly connector: Connector;
+  readonly membership: Membership;
+  readonly rebuilds: Rebuilds;
+  readonly returns: Returns;
+}
+
+interface JoinOptions extends JoinParts {
+  readonly nodeName: string;
+  readonly sparesInvite: boolean | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** A member's consent to sync with this node. */
+interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs"> {
+  readonly contact: PubKey;
+}
+
+/** See `Node.join`. */
+export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
+  const { self, clock, catalog, clocks, connector, signal } = options;
+  const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
+  yield { stage: "connecting", intentionCount: 0 };
+  const consent = await ("secret" in token ? byInvite(token, options) : byLink(token, options));
+  const { contact, inviterAheadMs } = consent;
+  await options.rebuilds.restore(token.genesisHash, consent.genesis, contact);
+  const store = await begin(consent, options);
+  const entry = catalog.entryOf(store)!;
+  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
+  if ("secret" in token) yield { stage: "admitted", entry, intentionCount: 1 };
+  connector.retryNow(store);
+  const work = syncWithPeer(store, contact, { clock, connector, signal });
+  const now = () => ({
+    entry: catalog.entryOf(store) ?? entry,
+    intentionCount: store.history.local.summary().count,
+  });
+  yield* firstSync(work, { clock, now });
+  const isReturn =
+    entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
+  const caveats = isReturn ? await finishReturn(store, contact, options) : [];
+  const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== "");
+  yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
+}
+
+async function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
+  const { dialler, own, book } = options.reach;
+  const { channel, grant } = await askAdmins(token, {
+    ...options,
+    dialler,
+    addresses: own.list(),
+  });
+  for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
+  book.trust(token.inviter, token.addresses);
+  const isCreator = equalBytes(verifyGenesis(grant.genesis, token.genesisHash).author, options.self);
+  return { ...grant, contact: channel.peer, wasMember: grant.wasMember ?? isCreator };
+}
+
+async function byLink(link: StoreLink & { genesisHash: Hash }, options: JoinOptions): Promise<Consent> {
+  const { dialler, book } = options.reach;
+  const { genesis, genesisHash, members } = link;
+  if (parseGenesis(verifyGenesis(genesis, genesisHash)).parent.length > 0)
+    throw new LatticeError(
+      "invite-invalid",
+      reason`the link does not lead to a root store: ask any member to ${advice("make-link", "make a link")}`,
+    );
+  const contact = await followLink(link, { ...options, dialler });
+  for (const { peer, addresses } of members)
+    book.learn(peer, addresses, { reporter: options.self, scope: "machine" });
+  return { genesis, contact: contact.peer, wasMember: true };
+}
+
+/** Creates the store if necessary. If an earlier attempt has left it without members, the new contact takes over. */
+async function begin(
+  { genesis, contact, wasMember }: Consent,
+  { stores, membership, returns }: JoinOptions,
+): Promise<Store> {
+  const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
+  const { store, problem, ...entry } = await stores.begin(genesis, origin);
+  if (store === undefined)
+    throw new LatticeError("failed-precondition", reason`joined, but the store is not open: ${problem}`);
+  const row = { ...entry.row, leaving: undefined };
+  if (entry.row.leaving !== undefined) await stores.putRow(store, row);
+  const isOnlyCreator =
+    store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
+  if (wasMember === true && (isOnlyCreator || membership.unprovenContact(store) !== undefined))
+    await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
+  return store;
+}
+
+/** Also fetches the child stores, and asks all other members that are reachable. Returns warnings. */
+async function finishReturn(store: Store, contact: PubKey, options: JoinOptions): Promise<Reason[]> {
+  const { catalog, membership, rebuilds, returns, signal } = options;
+  await returns.fetchFrom(store, contact, signal);
+  await rebuilds.restoreBelow(catalog.entryOf(store)!);
+  const ask = async (peer: PubKey): Promise<void> => {
+    if ((await syncWithPeer(store, peer, options)).error !== "") return;
+    await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, options)));
+    await returns.fetchFrom(store, peer, signal);
+  };
+  await Promise.all(membership.peersOf(store).map(ask));
+  return returns.caveats(store);
+}
+
+/** Checks a token before anyone is asked. Throws `invite-expired`, `invite-invalid` or `failed-precondition`. */
+function assertCanRedeem(tokenText: string, { self, nowMs }: { self: PubKey; nowMs: number }): InviteToken {
+  const token = decodeInviteToken(tokenText);
+  if (token.expiresMs <= nowMs)
+    throw new LatticeError(
+      "invite-expired",
+      `the invite has expired, ${durationText(nowMs - token.expiresMs)} ago by this computer's clock: ask for a new one, or set the clock`,
+    );
+  if (equalBytes(token.inviter, self))
+    throw new LatticeError(
+      "failed-precondition",
+      "this node created the invite itself: join from another node",
+    );
+  return token;
+}
+
+/** Regularly reports the progress of the first sync. Throws `unavailable` if it fails. */
+async function* firstSync(
+  work: Promise<PeerSync>,
+  { clock, now }: { clock: Clock; now: () => { entry: Entry; intentionCount: number } },
+): AsyncIterable<JoinStep> {
+  let isDone = false;
+  // The error is thrown below, where `work` is awaited.
+  void work.finally(() => (isDone = true)).catch(() => undefined);
+  while (!isDone) {
+    yield { stage: "syncing", ...now() };
+    let cancel = () => {};
+    const pause = new Promise<void>((resolve) => (cancel = clock.after(FIRST_SYNC_PROGRESS_MS, resolve)));
+    await Promise.race([work, pause]).finally(cancel);
+  }
+  const { peer, error } = await work;
+  if (error !== "")
+    throw new LatticeError(
+      "unavailable",
+      reason`joined, but the first sync with ${toHex(peer).slice(0, 8)} failed: ${error}; it continues automatically`,
+    );
+}

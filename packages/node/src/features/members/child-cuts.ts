@@ -1,0 +1,132 @@
+/**
+ * Writes the cuts that revocations still lack in child stores (weaver.md §7). Every admin's node does this, because the
+ * revoker may not hold a child, and children are created later too. Service.
+ */
+import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
+import { cutTips, STORE_LEVEL, writeCut, type Store } from "@lattice/kernel";
+import { CUT_TIPS_MAX, type SystemState } from "@lattice/systemstore";
+import type { Connector } from "../../sessions/connector.ts";
+import type { Membership } from "../../stores/membership.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Upgrades } from "../upgrade/upgrade.ts";
+
+export interface ChildCutsOptions {
+  readonly catalog: StoreCatalog;
+  readonly membership: Membership;
+  readonly connector: Connector;
+  readonly receipts: Receipts;
+  readonly upgrades: Upgrades;
+}
+
+/** A revocation by another member that counts. */
+interface Revoked {
+  readonly name: Uint8Array;
+  readonly member: PubKey;
+  readonly by: PubKey;
+  readonly children: readonly Uint8Array[];
+  readonly sinceMs: number | undefined;
+}
+
+export class ChildCuts {
+  readonly #options: ChildCutsOptions;
+  /** A cache. Its key is the list of members, because each change of the system table makes a new list. */
+  readonly #revoked = new WeakMap<readonly PubKey[], readonly Revoked[]>();
+
+  constructor(options: ChildCutsOptions) {
+    this.#options = options;
+  }
+
+  /** Whether this copy is complete enough for a cut. One from a first sync in progress would erase the member's past. */
+  canWrite(child: Store): boolean {
+    const { connector, membership } = this.#options;
+    const { gate, history } = child;
+    if (gate.find("returning") || gate.find("missing-own-writes") || child.state?.isSystemBehind)
+      return false;
+    const sessions = connector.sessions(child);
+    if (sessions.some(({ isSame }) => isSame)) return true;
+    if (sessions.length > 0 && sessions.every(({ isLive }) => !isLive)) return false;
+    return (
+      history.local.summary().count > 1 ||
+      equalBytes(history.genesis.intention.author, child.author) ||
+      membership.peersOf(child).length === 0
+    );
+  }
+
+  /** Writes what a store lacks: the fence, and in a child the cuts. Never rejects; a later call tries again. */
+  async follow(store: Store): Promise<void> {
+    const { catalog, upgrades } = this.#options;
+    try {
+      const root = catalog.rootOf(store)?.store;
+      if (root?.system.hasLevelOps() !== true || !root.roster.can(root.author, "admin")) return;
+      const revoked = this.#revokedIn(root.system);
+      if (revoked.length === 0 || store.gate.check("automatic-write")) return;
+      const due = store !== root && this.canWrite(store) ? revoked : [];
+      await Promise.all([
+        upgrades.raiseLevel(store, STORE_LEVEL),
+        ...due.map((each) => this.#complete(store, each)),
+      ]);
+    } catch {
+      // The disk is full, or the store was closed.
+    }
+  }
+
+  async #complete(child: Store, { name, member, by, children, sinceMs }: Revoked): Promise<void> {
+    const isAdmin = (key: Uint8Array): boolean => child.roster.can(key as PubKey, "admin");
+    const cut = child.system.cutOf(name);
+    if (equalBytes(member, child.author) || cut?.by.some(isAdmin) === true) return;
+    // A former admin could still extend its cut, unless a present one repeats it.
+    if (cut !== undefined)
+      return void (await writeCut(child, {
+        revocation: name,
+        member,
+        tips: cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[],
+      }));
+    const isInTransit =
+      !equalBytes(by, child.author) && isAdmin(by) && children.some((id) => equalBytes(id, child.id));
+    if (isInTransit || this.#lacksWrites(child, member)) return;
+    await writeCut(child, {
+      revocation: name,
+      member,
+      tips: cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+    });
+  }
+
+  /** Whether another member has confirmed writes of `author` that are not here. */
+  #lacksWrites(child: Store, author: PubKey): boolean {
+    const { membership, receipts } = this.#options;
+    return membership
+      .peersOf(child)
+      .some(
+        (peer) =>
+          !equalBytes(peer, author) &&
+          receipts
+            .of(child, peer)
+            ?.tips.some((tip) => equalBytes(tip.author, author) && !child.history.has(tip.id)),
+      );
+  }
+
+  #revokedIn(members: SystemState): readonly Revoked[] {
+    const version = members.memberKeys();
+    let revoked = this.#revoked.get(version);
+    if (revoked === undefined) this.#revoked.set(version, (revoked = readRevoked(members)));
+    return revoked;
+  }
+}
+
+function readRevoked(members: SystemState): Revoked[] {
+  const found = new Map<string, Revoked>();
+  for (const { key: member } of [...members.members(), ...members.formerMembers()]) {
+    for (const { id, name, by, cut } of members
+      .standingOf(member)!
+      .terms.flatMap(({ revocations }) => revocations)) {
+      const op = cut && members.op(id as IntentionId)?.op?.op;
+      if (op?.oneofKind !== "revoke") continue;
+      const { children } = op.revoke;
+      const sinceMs =
+        Math.min(Number(op.revoke.sinceMs), hlcToMs(idTimestamp(id as IntentionId))) || undefined;
+      found.set(bytesKey(name), { name, member, by: by as PubKey, children, sinceMs });
+    }
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,97 @@
+/** Shows what a revocation would keep and cut. */
+import { bytesKey, equalBytes, toHex, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { cutTips, type Store } from "@lattice/kernel";
+import type { Member } from "@lattice/systemstore";
+import { isWithinCut } from "@lattice/kernel/internal";
+import { conditionOf } from "../joining/invites.ts";
+import type { Membership } from "../../stores/membership.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { StoreCatalog } from "../../stores/store-catalog.ts";
+
+export interface PreviewPorts {
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly membership: Membership;
+  readonly receipts: Receipts;
+}
+
+/** Counts of the member's intentions in one store. If it has forked, they are those of its longest branch. */
+export interface StoreCut {
+  readonly store: Store;
+  /** The store may be gone again by the time this is shown. */
+  readonly name: string;
+  readonly keptCount: number;
+  /** They are on this node, and lose their effect. */
+  readonly cutCount: number;
+  /** Other members have them, and this node would keep them after a sync. */
+  readonly elsewhereCount: number;
+  /** According to its last receipt, only the member has them. */
+  readonly onlyMemberCount: number;
+}
+
+export interface CutPreview {
+  readonly stores: readonly StoreCut[];
+  /** Names of the child stores that get no cut from this node. The member's writes there count until an admin writes one. */
+  readonly uncutChildren: readonly string[];
+  /** Present members that have their role from the member. With `isCut`, they lose it. */
+  readonly admitted: readonly (Member & { readonly isCut: boolean })[];
+  /** Open invites of other admins. The member could use one under a new identity, if it has seen the token. */
+  readonly openInviteCount: number;
+}
+
+/** `stores` are those that get a cut, the root first. */
+export function previewCut(
+  stores: readonly Store[],
+  { member, sinceMs }: { member: PubKey; sinceMs?: number | undefined },
+  ports: PreviewPorts,
+): CutPreview {
+  const root = stores[0]!;
+  const { system, roster } = root;
+  const tips = cutTips(root, member, sinceMs).map(({ intention }) => intention.id);
+  const admitted = roster.members().flatMap((each) => {
+    const terms = roster.grantsOf(each.key);
+    if (equalBytes(each.key, member) || !terms.every(({ by }) => equalBytes(by, member))) return [];
+    const isCut = !terms.some(({ id }) => isWithinCut(root, id as IntentionId, tips));
+    return { ...each, isCut };
+  });
+  const nowMs = ports.clock.now();
+  const invites = system
+    .invites()
+    .filter((invite) => conditionOf(invite, nowMs) === "open" && !equalBytes(invite.inviter, member));
+  return {
+    stores: stores.map((store) => countWrites(store, { member, sinceMs }, ports)),
+    uncutChildren: uncutChildren(stores, ports.catalog),
+    admitted,
+    openInviteCount: invites.length,
+  };
+}
+
+function countWrites(
+  store: Store,
+  { member, sinceMs }: { member: PubKey; sinceMs: number | undefined },
+  { catalog, membership, receipts }: PreviewPorts,
+): StoreCut {
+  const topOf = (tips: readonly { author: PubKey; seq: number }[]): number =>
+    tips.reduce((top, { author, seq }) => (equalBytes(author, member) ? Math.max(top, seq) : top), 0);
+  const heldBy = (peer: PubKey): number => topOf(receipts.of(store, peer)?.tips ?? []);
+  const here = topOf(store.history.local.tips(member));
+  const keptCount = topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention));
+  const others = membership.peersOf(store).filter((peer) => !equalBytes(peer, member));
+  const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
+  return {
+    store,
+    name: catalog.nameOf(catalog.entryOf(store)!),
+    keptCount,
+    cutCount: here - keptCount,
+    elsewhereCount: elsewhere - here,
+    onlyMemberCount: Math.max(0, heldBy(member) - elsewhere),
+  };
+}
+
+function uncutChildren(stores: readonly Store[], catalog: StoreCatalog): string[] {
+  const cut = new Set(stores.map(({ genesisHash }) => bytesKey(genesisHash)));
+  return [stores[0]!, ...catalog.below(stores[0]!)]
+    .flatMap(({ system }) => system.children())
+    .filter(({ genesisHash }) => !cut.has(bytesKey(genesisHash)))
+    .map(({ alias, genesisHash }) => alias || toHex(genesisHash).slice(0, 8));
+}

@@ -1,0 +1,76 @@
+/**
+ * Answers the sessions that peers begin. A member gets one, a former member with an appeal gets a one-way session, and
+ * others are refused.
+ */
+import { equalBytes, type Clock, type Hash, type PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Channel } from "@lattice/net";
+import type { sync } from "@lattice/proto";
+import { acceptSession } from "@lattice/sync";
+import { AppealSessions, type Greeted } from "./appeal-sessions.ts";
+import type { PeeringsOptions } from "./peerings.ts";
+
+export interface AcceptPolicy extends Pick<PeeringsOptions, "stores" | "peersOf"> {
+  /** See `AcceptOptions.whyRemoved`. */
+  readonly whyRemoved?: (store: Store, peer: PubKey) => string;
+  /** Returns a promise if the peer's session should wait for a store that is opening. */
+  readonly whenOpen?: (genesisHash: Hash, peer: PubKey) => Promise<void> | undefined;
+}
+
+export class Acceptor {
+  readonly #options: AcceptPolicy & { readonly clock: Clock };
+  readonly #appeals: AppealSessions;
+  /** Channels without a first frame. */
+  readonly #silent = new Set<Channel>();
+  #isClosed = false;
+
+  constructor(options: AcceptPolicy & { readonly clock: Clock }) {
+    this.#options = options;
+    this.#appeals = new AppealSessions(options.clock);
+  }
+
+  /** Calls `start` if the peer is a member of the store that its hello names. */
+  accept(channel: Channel, start: (store: Store, greeted: Greeted) => void): Promise<void> {
+    const { clock, stores, whenOpen, whyRemoved } = this.#options;
+    this.#silent.add(channel);
+    if (this.#isClosed) channel.abort();
+    const storeOf = (hello: sync.Hello): Store | undefined =>
+      stores().find(({ genesisHash }) => equalBytes(genesisHash, hello.genesisHash));
+    return acceptSession(channel, {
+      clock,
+      whenReady: (hello) => whenOpen?.(hello.genesisHash as Hash, channel.peer),
+      whyRemoved: (hello) => {
+        const store = storeOf(hello);
+        return (store && whyRemoved?.(store, channel.peer)) ?? "";
+      },
+      admit: (hello, rest) => {
+        this.#silent.delete(channel);
+        const store = storeOf(hello);
+        if (store === undefined || this.#isClosed) return false;
+        const greeted = { channel, hello, ...rest };
+        if (!this.#isPeer(store, channel.peer)) return this.#appeals.begin(store, greeted);
+        start(store, greeted);
+        return true;
+      },
+    }).finally(() => this.#silent.delete(channel));
+  }
+
+  /** Ends the one-way sessions of peers that are members again. */
+  evaluate(): void {
+    void this.#appeals.end((store, peer) => this.#isPeer(store, peer));
+  }
+
+  drop(store: Store): Promise<void> {
+    return this.#appeals.end((each) => each === store);
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    for (const channel of this.#silent) channel.abort();
+    return this.#appeals.end(() => true);
+  }
+
+  #isPeer(store: Store, peer: PubKey): boolean {
+    return this.#options.peersOf(store).some((each) => equalBytes(each, peer));
+  }
+}

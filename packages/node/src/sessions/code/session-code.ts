@@ -1,0 +1,12 @@
+/** The code that runs only on an open channel. The rest of the node gets it from `#session-code`, so that a page can load it later. */
+export {
+  addresses,
+  makeAppeal,
+  PresenceExtension,
+  probeMembership,
+  PushTree,
+  requestJoin,
+  serveJoin,
+  SyncSession,
+  verifyAppeal,
+} from "@lattice/sync";

@@ -1,0 +1,52 @@
+/** Tells `Connector` and `Reach` which stores sync, with whom, and what each peer may get. */
+import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Logged } from "../error-log.ts";
+import type { RootStores } from "../reach/root-stores.ts";
+import type { Membership } from "../stores/membership.ts";
+import type { Startup } from "../stores/startup.ts";
+import type { StoreCatalog } from "../stores/store-catalog.ts";
+import type { Stores } from "../stores/stores.ts";
+import type { SyncPolicy } from "./connector.ts";
+
+interface PartnersOptions {
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly membership: Membership;
+  readonly startup: Startup;
+  readonly logged: Logged;
+}
+
+export function partnersOf({
+  catalog,
+  stores,
+  membership,
+  startup,
+  logged,
+}: PartnersOptions): SyncPolicy & RootStores {
+  const peersOf = (store: Store): PubKey[] => {
+    try {
+      return membership.peersOf(store);
+    } catch (error) {
+      // The store is damaged. Closing it leaves the other stores unaffected.
+      void stores.fail(store, LatticeError.from(error)).catch(logged("close a store"));
+      return [];
+    }
+  };
+  return {
+    peersOf,
+    stores: () => (startup.isServing ? catalog.open() : []),
+    roots: () => catalog.open().filter(({ parent }) => parent === undefined),
+    rootOf: (store) => store.parent && catalog.rootOf(store)?.store,
+    below: (root) => catalog.below(root),
+    mayRead: (store, peer) => membership.mayRead(store, peer),
+    whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
+    whenOpen: (genesisHash, peer) => {
+      const entry = startup.isDone ? undefined : catalog.byGenesis(genesisHash);
+      const root = entry && catalog.rootAbove(entry.row)?.store;
+      // Only members wait, or strangers could tell from the delay that the store exists.
+      const isMember = root !== undefined && peersOf(root).some((each) => equalBytes(each, peer));
+      return isMember ? startup.whenOpenInTurn(entry!.row) : undefined;
+    },
+  };
+}

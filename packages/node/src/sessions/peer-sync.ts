@@ -1,0 +1,116 @@
+/** Syncs or compares one store with one peer, for a caller that waits for the result. */
+import { equalBytes, LatticeError, reasonOf, type Clock, type PubKey, type Reason } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { peerDigest, type PeerDigest, type SyncSession } from "@lattice/sync";
+import type { Connector } from "./connector.ts";
+import { SYNC_ATTEMPTS_MAX, SYNC_WAIT_MS } from "../limits.ts";
+
+/** The result of one sync with a peer. */
+export interface PeerSync {
+  readonly peer: PubKey;
+  readonly received: number;
+  readonly sent: number;
+  readonly same: boolean;
+  readonly error: Reason;
+}
+
+/** The result of one comparison with a peer. */
+export interface PeerVerdict {
+  readonly peer: PubKey;
+  /** `partial`: both have the same set, but one of the states does not show all of it. */
+  readonly verdict: "same" | "other-set" | "different" | "partial" | "unreachable";
+}
+
+/** Without a reason, each abort would create an error with a stack. */
+const OVER = Symbol("over");
+
+interface Ports {
+  readonly clock: Clock;
+  readonly connector: Connector;
+}
+
+/**
+ * Exchanges what differs. Reports a failure in `error` instead of throwing. Retries if the session is lost,
+ * because a newer one may have replaced it.
+ */
+export async function syncWithPeer(
+  store: Store,
+  peer: PubKey,
+  ports: Ports & { signal: AbortSignal | undefined },
+): Promise<PeerSync> {
+  const failed = (error: Reason): PeerSync => ({ peer, received: 0, sent: 0, same: false, error });
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const session = await whenConnected(store, peer, ports);
+      if (session === undefined) return failed(ports.connector.lastError(store, peer) || "it is unreachable");
+      const before = { received: session.received, sent: session.sent };
+      const { same } = await whileMoving(session, session.syncNow(), ports);
+      const received = session.received - before.received;
+      return { peer, received, sent: session.sent - before.sent, same, error: "" };
+    } catch (error) {
+      const { code } = LatticeError.from(error);
+      if (code !== "unavailable" || attempt === SYNC_ATTEMPTS_MAX) return failed(reasonOf(error));
+    }
+  }
+}
+
+/** Checks whether a peer has the same set and the same state. Never rejects. */
+export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports): Promise<PeerVerdict> {
+  const session = ports.connector.session(store, peer);
+  if (session === undefined) return { peer, verdict: "unreachable" };
+  try {
+    const { sameSet, stateDigest, isPartial } = await askDigest(session, ports.clock);
+    if (!sameSet) return { peer, verdict: "other-set" };
+    if (isPartial || !store.state?.isComplete) return { peer, verdict: "partial" };
+    return { peer, verdict: equalBytes(stateDigest, store.state.digest()) ? "same" : "different" };
+  } catch {
+    // The session has ended, or the peer is silent. The verdict says so.
+    return { peer, verdict: "unreachable" };
+  }
+}
+
+/** Throws if the peer does not answer. */
+export function askDigest(session: SyncSession, clock: Clock): Promise<PeerDigest> {
+  return whileMoving(session, peerDigest(session), { clock, signal: undefined });
+}
+
+/** Waits for a session with a peer. Returns undefined if the next attempt fails. */
+async function whenConnected(
+  store: Store,
+  peer: PubKey,
+  { clock, connector, signal }: Ports & { signal: AbortSignal | undefined },
+): Promise<SyncSession | undefined> {
+  const ended = new AbortController();
+  const cancel = clock.after(SYNC_WAIT_MS, () => ended.abort());
+  const watched = signal === undefined ? ended.signal : AbortSignal.any([ended.signal, signal]);
+  try {
+    const attempt = connector.attempt(store, peer, watched);
+    return connector.session(store, peer) ?? (await attempt);
+  } finally {
+    cancel();
+    ended.abort(OVER);
+  }
+}
+
+/** Throws if the session makes no progress for too long. There is no limit for the total time. */
+async function whileMoving<T>(
+  session: SyncSession,
+  work: Promise<T>,
+  { clock, signal }: { clock: Clock; signal: AbortSignal | undefined },
+): Promise<T> {
+  let cancel = () => {};
+  const stuck = new Promise<never>((_, reject) => {
+    const watch = (moved: number) => {
+      cancel = clock.after(SYNC_WAIT_MS, () => {
+        const now = session.received + session.sent;
+        if (now !== moved) watch(now);
+        else reject(new LatticeError("timeout", "the peer did not answer in time"));
+      });
+    };
+    watch(session.received + session.sent);
+    const end = () => reject(LatticeError.from(signal?.reason));
+    if (signal?.aborted === true) end();
+    else signal?.addEventListener("abort", end, { once: true });
+  });
+  return Promise.race([work, stuck]).finally(() => cancel());
+}

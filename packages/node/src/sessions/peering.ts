@@ -1,0 +1,94 @@
+/** The state that `Connector` keeps for one peer and one store. */
+import { bytesKey, type PubKey, type Reason } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { DialAttempt, Route } from "@lattice/net";
+import type { SessionEnd, SyncSession } from "@lattice/sync";
+
+/** Why there is no session: how the last one ended, or why the last dial failed. */
+export type PeeringFailure =
+  | SessionEnd
+  | {
+      readonly kind: "dial";
+      readonly message: Reason;
+      readonly attempts: readonly DialAttempt[] | undefined;
+    };
+
+/** The state of the peering to one peer about one store. */
+export interface PeeringStatus {
+  readonly session: SyncSession | undefined;
+  /** Of the present or the last session. */
+  readonly route: Route | undefined;
+  readonly failure: PeeringFailure | undefined;
+  /** 0 during a dial. */
+  readonly nextTryInMs: number;
+}
+
+export interface Peering {
+  readonly store: Store;
+  readonly peer: PubKey;
+  session: SyncSession | undefined;
+  route: Route | undefined;
+  startedMs: number;
+  dialing: AbortController | undefined;
+  dialedMs: number;
+  restartCount: number;
+  failures: number;
+  notBeforeMs: number;
+  /** Until then, sessions from this peer are rejected because it broke the protocol. */
+  bannedUntilMs: number;
+  failure: PeeringFailure | undefined;
+  /** Settles when this session, and earlier ones that are still closing, have ended. */
+  run: Promise<unknown>;
+  /** Called when an attempt has succeeded or failed. */
+  awaited: (() => void)[];
+}
+
+export function newPeering(store: Store, peer: PubKey): Peering {
+  return {
+    store,
+    peer,
+    session: undefined,
+    route: undefined,
+    startedMs: 0,
+    dialing: undefined,
+    dialedMs: 0,
+    restartCount: 0,
+    failures: 0,
+    notBeforeMs: 0,
+    bannedUntilMs: 0,
+    failure: undefined,
+    run: Promise.resolve(),
+    awaited: [],
+  };
+}
+
+export function isRelayed({ session, route }: Peering): boolean {
+  return session?.isClosed === false && route?.kind === "relayed";
+}
+
+export function isRefused({ failure }: Peering, code: string): boolean {
+  return failure?.kind === "refused" && failure.code === code;
+}
+
+export function errorOf(peering: Peering | undefined): Reason {
+  return peering?.failure === undefined ? "" : (peering.failure.message ?? "the connection was closed");
+}
+
+export function stopDialing(peering: Peering): void {
+  peering.dialing?.abort();
+  peering.dialing = undefined;
+}
+
+export function disconnect(peering: Peering): void {
+  stopDialing(peering);
+  peering.session?.close();
+  wakeWaiters(peering);
+}
+
+export function wakeWaiters(peering: Peering): void {
+  for (const tell of peering.awaited.splice(0)) tell();
+}
+
+export function peeringKey(store: Store, peer: PubKey): string {
+  return bytesKey(store.id) + bytesKey(peer);
+}

@@ -1,0 +1,17 @@
+import type { Clock } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { PushTree } from "@lattice/sync";
+import { sessionCode } from "#session-code";
+import type { NodeFeature } from "../feature.ts";
+
+/** Gives all sessions of a store one `PushTree`. */
+export function pushTrees({ clock }: { clock: Clock }): NodeFeature {
+  const trees = new WeakMap<Store, PushTree>();
+  return {
+    extend: (session) => {
+      const { store } = session;
+      if (!trees.has(store)) trees.set(store, new (sessionCode().PushTree)({ store, clock }));
+      return trees.get(store)!.extend(session);
+    },
+  };
+}

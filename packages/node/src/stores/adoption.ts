@@ -1,0 +1,86 @@
+/** Creates a child store on this node as soon as its parent lists it. A child has the members of its root, so nobody joins it. */
+import {
+  decodeIntention,
+  equalBytes,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+  storeIdOf,
+  type Intention,
+} from "@lattice/model";
+import type { Offered, Store } from "@lattice/kernel";
+import type { Logged } from "../error-log.ts";
+import type { NodeFeature } from "../feature.ts";
+import { isWanted } from "./child-pattern.ts";
+import type { Inventory } from "./inventory.ts";
+import type { Entry, StoreCatalog } from "./store-catalog.ts";
+import { parseOffered, type Stores } from "./stores.ts";
+
+interface AdoptionOptions {
+  readonly catalog: StoreCatalog;
+  readonly inventory: Inventory;
+  readonly stores: Stores;
+  readonly logged: Logged;
+}
+
+export class Adoption implements NodeFeature {
+  readonly #options: AdoptionOptions;
+  /** Parents of children that could not be created for a temporary reason, such as a full disk. */
+  readonly #unfinished = new Set<Store>();
+
+  constructor(options: AdoptionOptions) {
+    this.#options = options;
+  }
+
+  /** Creates the children that a parent lists and this node lacks, unless they are destroyed or not wanted here. */
+  async adoptChildren(parent: Store): Promise<void> {
+    const { catalog, logged } = this.#options;
+    for (const { genesisHash, genesisBody, genesisSignature, alias } of parent.system.children()) {
+      const above = catalog.entryOf(parent);
+      if (above?.store !== parent) return;
+      if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias)) continue;
+      if (catalog.isDestroyed(genesisHash, above.row)) continue;
+      const genesis = { body: genesisBody, signature: genesisSignature };
+      const entry = await this.adopt(parent, genesis).catch((error: unknown) => {
+        const { retry, code } = LatticeError.from(error);
+        if (retry || code === "failed-precondition") this.#unfinished.add(parent);
+        return logged("create a child store")(error);
+      });
+      if (entry?.store !== undefined) await this.adoptChildren(entry.store);
+    }
+  }
+
+  /** Tries again to create such children. */
+  async onTick(): Promise<void> {
+    for (const parent of [...this.#unfinished])
+      if (this.#unfinished.delete(parent) && parent.isOpen) await this.adoptChildren(parent);
+  }
+
+  /** Creates a child here, wanted or not. If this node may have written to it before, it waits for those writes. */
+  async adopt(parent: Store, genesis: Offered): Promise<Entry> {
+    const { catalog, inventory, stores } = this.#options;
+    const { ops, hash } = parseOffered(genesis);
+    // Otherwise an admin of one store could add children to another one, or hand out roots.
+    if (!equalBytes(ops.parent, parent.genesisHash))
+      throw new LatticeError("invalid-argument", "the store is a child of another one");
+    const { row } = catalog.entryOf(parent)!;
+    const wasHere =
+      (row.returnedMs !== undefined && createdMs(parent, genesis) < row.returnedMs) ||
+      inventory.wasDeleted(storeIdOf(hash));
+    const hasOthers = catalog.rootAbove(row)?.row.members.length !== 0;
+    return await stores.begin(genesis, {
+      inviter: undefined,
+      isReturning: (wasHere && hasOthers) || row.isReturning,
+    });
+  }
+}
+
+/** A derived genesis has no member as its author, and has the time of its parent. Then the first op that adds it counts. */
+function createdMs(parent: Store, { body }: Offered): number {
+  const { author, timestamp } = decodeIntention(body) as Intention;
+  if (!parent.roster.wasAdmitted(author))
+    for (const { id, op } of parent.system.ops())
+      if (op.op.oneofKind === "childAdd" && equalBytes(op.op.childAdd.genesisBody, body))
+        return hlcToMs(idTimestamp(id));
+  return hlcToMs(timestamp);
+}

@@ -1,0 +1,431 @@
+/**
+ * A node's metadata (`meta.db`): the list of its stores, its name, and its
+ * peers' last addresses and receipts.
+ */
+import type { FetchMode } from "@lattice/files";
+import {
+  bytesKey,
+  concatBytes,
+  readSeqBe,
+  u64be,
+  fromHex,
+  LatticeError,
+  prefixEnd,
+  STORE_ID_BYTES,
+  toHex,
+  utf8,
+  type Hash,
+  type PubKey,
+  type StoreId,
+} from "@lattice/model";
+import type { Offered, Redating } from "@lattice/kernel";
+import { decodeBounded, sync } from "@lattice/proto";
+import type { Storage } from "@lattice/storage";
+import type { PeerSoftware } from "@lattice/sync";
+import { errorLog, type Logged } from "../error-log.ts";
+
+/** The tables of the inventory's storage. */
+export const INVENTORY_TABLES = ["stores", "peers", "settings"] as const;
+
+const DRAFT_PREFIX = "draft/";
+
+/** A store in the inventory. */
+export interface StoreRow {
+  readonly id: StoreId;
+  readonly genesisHash: Hash;
+  readonly type: string;
+  /** Genesis hash of the parent; undefined for a root store. */
+  readonly parentHash: Hash | undefined;
+  /** The peer through which this node has joined. It is trusted until the members have arrived. */
+  readonly inviter: PubKey | undefined;
+  /** All known members of a root store except this node. They are asked if the store itself loses its list. */
+  readonly members: readonly PubKey[];
+  /** Set if a rebuild lost something. The store is read-only until a member confirms that everything is back. */
+  readonly isRecovering: boolean;
+  /** Set while this node waits for the writes that it made before it lost its disk; see `Returns`. */
+  readonly isReturning?: boolean | undefined;
+  /** Set after a lost log, until a member or a backup has sent what it has. The children of such a root stay closed. */
+  readonly isRestoring?: boolean | undefined;
+  /** When the wait of `isReturning` ended. Older children that arrive later must wait too. */
+  readonly returnedMs?: number | undefined;
+  /** Set for a root store whose family an import has restored; see `Restores`. */
+  readonly restore?: Restore | undefined;
+  /** The serial of the last restore after which this store has stopped waiting. */
+  readonly confirmedRestore?: number | undefined;
+  /** Set for a root store that this node is leaving or has left. */
+  readonly leaving?: Leaving | undefined;
+  /** The words of a member that has refused this node as removed from a root store, until one accepts it again. */
+  readonly removal?: string | undefined;
+  /** The children that this node fetches; undefined for all. See `isWanted`. */
+  readonly children?: string | undefined;
+  /** When this node fetches the files of this store and of those below it; undefined to follow the parent. */
+  readonly fetch?: FetchMode | undefined;
+  /** The genesis of a store that waits until this node knows its type; undefined for all others. */
+  readonly genesis?: Offered | undefined;
+}
+
+export interface Restore {
+  /** Counts the restores of a family. */
+  readonly serial: number;
+  /** When all of the file was here. */
+  readonly endMs?: number | undefined;
+}
+
+export interface Leaving {
+  /** The nonce of this node's step down. */
+  readonly nonce: Uint8Array;
+  /** Members have confirmed that they hold all that this node had. It has withdrawn its receipts for good. */
+  readonly isHandedOver?: boolean | undefined;
+  /** When a member confirmed the step down. */
+  readonly leftMs?: number | undefined;
+}
+
+/** The versions that a node supports, according to its sessions. */
+export interface Software {
+  /** See `STORE_LEVEL`; 0 for release 0.1. */
+  readonly level: number;
+  /** The highest supported schema by store type; 0 if the node does not tell it, like release 0.1. */
+  readonly schemas: Readonly<Record<string, number>>;
+  readonly version?: string | undefined;
+}
+
+export class Inventory {
+  readonly #storage: Storage;
+  /** A cache, because listing the members reads each one's software several times. */
+  readonly #software = new Map<string, Software | undefined>();
+  /** Gets the error of a write that nobody waits for. */
+  readonly #onUnsaved: (error: unknown) => void;
+
+  constructor(storage: Storage, logged: Logged = errorLog(undefined)) {
+    this.#onUnsaved = logged("save the inventory");
+    this.#storage = storage;
+  }
+
+  /** Throws `corrupt` if a row is damaged. */
+  stores(): StoreRow[] {
+    return [...this.#storage.table("stores").range()].map(([key, value]) =>
+      decodeStoreRow(key as StoreId, value),
+    );
+  }
+
+  /** Ignores a draft, whose row comes with `endDrafts`. */
+  async putStore(row: StoreRow): Promise<void> {
+    if (this.setting(draftKey(row.id)) !== undefined) return;
+    this.#put("stores", row.id, encodeStoreRow(row));
+    await this.#storage.flush();
+  }
+
+  /** The stores that are not complete; see `Drafts`. */
+  drafts(): StoreId[] {
+    const gte = utf8(DRAFT_PREFIX);
+    return [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })].flatMap(([key]) => {
+      const id = fromHex(new TextDecoder().decode(key.subarray(gte.length)));
+      return id?.length === STORE_ID_BYTES ? [id as StoreId] : [];
+    });
+  }
+
+  putDraft(id: StoreId): Promise<void> {
+    return this.putSetting(draftKey(id), "");
+  }
+
+  /** Ends the drafts and adds the rows, all or nothing. */
+  async endDrafts(ids: readonly StoreId[], rows: readonly StoreRow[]): Promise<void> {
+    this.#storage.transaction((table) => {
+      for (const id of ids) table("settings").delete(utf8(draftKey(id)));
+      for (const row of rows) table("stores").put(row.id, encodeStoreRow(row));
+    });
+    await this.#storage.flush();
+  }
+
+  /** Forgets stores and their receipts. Remembers that this node may have written to them. */
+  async removeStores(ids: readonly StoreId[]): Promise<void> {
+    this.#storage.transaction((table) => {
+      const settings = table("settings");
+      for (const id of ids) {
+        for (const gte of [receiptsKey(id), refusalsKey(id)].map(utf8))
+          for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
+        settings.put(utf8(deletedKey(id)), new Uint8Array(0));
+        settings.delete(utf8(nameKey(id)));
+        table("stores").delete(id);
+      }
+    });
+    await this.#storage.flush();
+  }
+
+  wasDeleted(id: StoreId): boolean {
+    return this.setting(deletedKey(id)) !== undefined;
+  }
+
+  /** The name that a store had when it was last open; undefined if it is not known. */
+  storeName(id: StoreId): string | undefined {
+    return this.setting(nameKey(id));
+  }
+
+  /** Returns before the write is durable, because the store itself knows its name. */
+  putStoreName(id: StoreId, name: string): void {
+    if (name !== this.storeName(id)) this.putSetting(nameKey(id), name).catch(this.#onUnsaved);
+  }
+
+  addresses(peer: PubKey): string[] {
+    const row = this.#storage.table("peers").get(peer);
+    if (row === undefined) return [];
+    try {
+      return decodeBounded(sync.PeerAddresses, row, row.length).addresses;
+    } catch {
+      // Peers send their addresses again.
+      return [];
+    }
+  }
+
+  /** Returns before the write is durable, because peers send their addresses again. */
+  putAddresses(peer: PubKey, addresses: readonly string[]): void {
+    if (addresses.join() === this.addresses(peer).join()) return;
+    this.#put("peers", peer, sync.PeerAddresses.toBinary({ peer, addresses: [...addresses] }));
+    this.#storage.flush().catch(this.#onUnsaved);
+  }
+
+  /** The versions that a peer supported when it was last connected; undefined if it never was. */
+  software(peer: PubKey): Software | undefined {
+    const key = bytesKey(peer);
+    if (!this.#software.has(key)) {
+      const stored = this.setting(softwareKey(peer));
+      this.#software.set(key, stored === undefined ? undefined : decodeSoftware(stored));
+    }
+    return this.#software.get(key);
+  }
+
+  /** Returns before the write is durable, because peers tell this in every session. */
+  putSoftware(peer: PubKey, type: string, { level, schema, version }: PeerSoftware): void {
+    const known = this.software(peer);
+    if (known?.level === level && known.schemas[type] === schema && known.version === version) return;
+    const software: Software = { level, schemas: { ...known?.schemas, [type]: schema }, version };
+    this.#put("settings", utf8(softwareKey(peer)), utf8(JSON.stringify(software)));
+    this.#software.delete(bytesKey(peer));
+    this.#storage.flush().catch(this.#onUnsaved);
+  }
+
+  /** The rows of `SavedReceipts` for one store. */
+  receipts(store: StoreId): Uint8Array[] {
+    const gte = utf8(receiptsKey(store));
+    return [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })].map(([, row]) => row);
+  }
+
+  async putReceipts(rows: readonly { store: StoreId; member: PubKey; row: Uint8Array }[]): Promise<void> {
+    for (const { store, member, row } of rows)
+      this.#put("settings", utf8(receiptsKey(store) + toHex(member)), row);
+    await this.#storage.flush();
+  }
+
+  /** The members that have refused a store, each with the serial of its last receipt before that. By `bytesKey`. */
+  refusals(store: StoreId): Map<string, number> {
+    const gte = utf8(refusalsKey(store));
+    const rows = [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })];
+    return new Map(rows.map(([key, serial]) => [bytesKey(key.subarray(gte.length)), readSeqBe(serial)]));
+  }
+
+  /** Undefined removes it. Returns before the write is durable, because the member answers the same again. */
+  putRefusal(store: StoreId, member: PubKey, serial: number | undefined): void {
+    const key = concatBytes(utf8(refusalsKey(store)), member);
+    if (serial === undefined) this.#storage.transaction((table) => table("settings").delete(key));
+    else this.#put("settings", key, u64be(serial));
+    this.#storage.flush().catch(this.#onUnsaved);
+  }
+
+  setting(name: string): string | undefined {
+    const row = this.#storage.table("settings").get(utf8(name));
+    return row === undefined ? undefined : new TextDecoder().decode(row);
+  }
+
+  async putSetting(name: string, value: string): Promise<void> {
+    this.#put("settings", utf8(name), utf8(value));
+    await this.#storage.flush();
+  }
+
+  /** The unfinished redating of a root store and all stores below it; undefined if there is none. */
+  redating(root: Hash): Redating | undefined {
+    const stored = this.setting(redatingKey(root));
+    return stored === undefined ? undefined : decodeRedating(stored);
+  }
+
+  putRedating(root: Hash, { after, shift }: Redating): Promise<void> {
+    return this.putSetting(redatingKey(root), JSON.stringify([after, shift].map(String)));
+  }
+
+  async removeRedating(root: Hash): Promise<void> {
+    this.#storage.transaction((table) => table("settings").delete(utf8(redatingKey(root))));
+    await this.#storage.flush();
+  }
+
+  close(): Promise<void> {
+    return this.#storage.close();
+  }
+
+  #put(name: string, key: Uint8Array, value: Uint8Array): void {
+    this.#storage.transaction((table) => {
+      table(name).put(key, value);
+    });
+  }
+}
+
+function receiptsKey(store: StoreId): string {
+  return `receipt/${toHex(store)}/`;
+}
+
+function refusalsKey(store: StoreId): string {
+  return `refusal/${toHex(store)}/`;
+}
+
+function draftKey(store: StoreId): string {
+  return DRAFT_PREFIX + toHex(store);
+}
+
+function deletedKey(store: StoreId): string {
+  return `deleted/${toHex(store)}`;
+}
+
+function nameKey(store: StoreId): string {
+  return `store-name/${toHex(store)}`;
+}
+
+function redatingKey(root: Hash): string {
+  return `redating/${toHex(root)}`;
+}
+
+/** Returns undefined for a damaged value. The redating is then planned again. */
+function decodeRedating(text: string): Redating | undefined {
+  const match = /^\["(\d{1,20})","(\d{1,20})"\]$/.exec(text);
+  return match === null ? undefined : { after: BigInt(match[1]!), shift: BigInt(match[2]!) };
+}
+
+function softwareKey(peer: PubKey): string {
+  return `software/${toHex(peer)}`;
+}
+
+/** Returns undefined for a damaged value, because peers tell it again. */
+function decodeSoftware(text: string): Software | undefined {
+  try {
+    const { level, schemas, version } = JSON.parse(text) as Partial<Software>;
+    return typeof level === "number" && typeof schemas === "object" && schemas !== null
+      ? { level, schemas, ...(typeof version === "string" && { version }) }
+      : undefined;
+  } catch {
+    // The peer names its software again in its next hello.
+    return undefined;
+  }
+}
+
+interface StoredRow {
+  genesis: string;
+  type: string;
+  parent?: string | undefined;
+  inviter?: string | undefined;
+  members?: string[];
+  recovering?: boolean;
+  returning?: boolean | undefined;
+  restoring?: boolean | undefined;
+  returnedMs?: number | undefined;
+  restore?: Restore | undefined;
+  confirmedRestore?: number | undefined;
+  leaving?: { nonce: string; isHandedOver?: boolean | undefined; leftMs?: number | undefined } | undefined;
+  removal?: string | undefined;
+  children?: string | undefined;
+  fetch?: string | undefined;
+  pending?: { body: string; signature?: string | undefined } | undefined;
+}
+
+function encodeStoreRow(row: StoreRow): Uint8Array {
+  const stored: StoredRow = {
+    genesis: toHex(row.genesisHash),
+    type: row.type,
+    parent: row.parentHash && toHex(row.parentHash),
+    inviter: row.inviter && toHex(row.inviter),
+    members: row.members.map(toHex),
+    recovering: row.isRecovering,
+    returning: row.isReturning,
+    restoring: row.isRestoring,
+    returnedMs: row.returnedMs,
+    restore: row.restore,
+    confirmedRestore: row.confirmedRestore,
+    leaving: row.leaving && { ...row.leaving, nonce: toHex(row.leaving.nonce) },
+    removal: row.removal,
+    children: row.children,
+    fetch: row.fetch,
+    pending: row.genesis && {
+      body: toHex(row.genesis.body),
+      signature: row.genesis.signature && toHex(row.genesis.signature),
+    },
+  };
+  return utf8(JSON.stringify(stored));
+}
+
+function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
+  const damaged = (cause?: unknown) =>
+    new LatticeError(
+      "corrupt",
+      `meta.db is damaged: the entry of store ${toHex(id)} cannot be read; stop the node and restore meta.db from a backup`,
+      { cause },
+    );
+  let stored: unknown;
+  try {
+    stored = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(value));
+  } catch (cause) {
+    throw damaged(cause);
+  }
+  if (id.length !== STORE_ID_BYTES || !isStoredRow(stored)) throw damaged();
+  const { genesis, type, parent, inviter, members = [], recovering = false, pending } = stored;
+  return {
+    id,
+    genesisHash: fromHex(genesis) as Hash,
+    type,
+    parentHash: parent === undefined ? undefined : (fromHex(parent) as Hash),
+    inviter: inviter === undefined ? undefined : (fromHex(inviter) as PubKey),
+    members: members.map((member) => fromHex(member) as PubKey),
+    isRecovering: recovering,
+    ...(stored.returning === true && { isReturning: true }),
+    ...(stored.restoring === true && { isRestoring: true }),
+    ...(typeof stored.returnedMs === "number" && { returnedMs: stored.returnedMs }),
+    ...(stored.restore && { restore: stored.restore }),
+    ...(typeof stored.confirmedRestore === "number" && { confirmedRestore: stored.confirmedRestore }),
+    ...(stored.leaving && { leaving: { ...stored.leaving, nonce: fromHex(stored.leaving.nonce)! } }),
+    ...(typeof stored.removal === "string" && { removal: stored.removal }),
+    ...(typeof stored.children === "string" && { children: stored.children }),
+    ...((stored.fetch === "always" || stored.fetch === "on-demand") && { fetch: stored.fetch }),
+    genesis: pending && {
+      body: fromHex(pending.body)!,
+      signature: pending.signature === undefined ? undefined : fromHex(pending.signature),
+    },
+  };
+}
+
+function isStoredRow(value: unknown): value is StoredRow {
+  if (typeof value !== "object" || value === null) return false;
+  const { genesis, type, parent, inviter, members, recovering, pending, leaving } = value as Record<
+    string,
+    unknown
+  >;
+  return (
+    isHex32(genesis) &&
+    typeof type === "string" &&
+    (parent === undefined || isHex32(parent)) &&
+    (inviter === undefined || isHex32(inviter)) &&
+    (members === undefined || (Array.isArray(members) && members.every(isHex32))) &&
+    (recovering === undefined || typeof recovering === "boolean") &&
+    (leaving === undefined || isHex((leaving as StoredRow["leaving"] | null)?.nonce)) &&
+    (pending === undefined || isPending(pending))
+  );
+}
+
+/** Checks only the form. The genesis is verified when the store begins. */
+function isPending(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const { body, signature } = value as Record<string, unknown>;
+  return isHex(body) && (signature === undefined || isHex(signature));
+}
+
+function isHex(value: unknown): boolean {
+  return typeof value === "string" && fromHex(value) !== undefined;
+}
+
+function isHex32(value: unknown): value is string {
+  return typeof value === "string" && fromHex(value)?.length === 32;
+}

@@ -1,0 +1,112 @@
+/**
+ * Knows the other members of each store: which peers to sync with, and whom to ask if the
+ * store has lost its list of members.
+ */
+import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { SystemState } from "@lattice/systemstore";
+import { REVOCATION_WAIT_MS } from "../limits.ts";
+import type { StoreRow } from "./inventory.ts";
+import type { StoreCatalog } from "./store-catalog.ts";
+import type { Stores } from "./stores.ts";
+
+export class Membership {
+  readonly #self: PubKey;
+  readonly #clock: Clock;
+  readonly #catalog: StoreCatalog;
+  readonly #stores: Stores;
+
+  constructor(options: { self: PubKey; clock: Clock; catalog: StoreCatalog; stores: Stores }) {
+    this.#self = options.self;
+    this.#clock = options.clock;
+    this.#catalog = options.catalog;
+    this.#stores = options.stores;
+  }
+
+  /** The members of a store's root. */
+  of(store: Store): SystemState {
+    return this.#catalog.rootOf(store)?.store?.system ?? store.system;
+  }
+
+  /** Returns all members except this node. Adds peers that know the members if the store itself does not. */
+  peersOf(store: Store): PubKey[] {
+    const system = this.of(store);
+    const root = this.#catalog.rootOf(store)?.row;
+    const isNew =
+      root?.inviter !== undefined && (root.isReturning === true || !store.roster.wasAdmitted(this.#self));
+    const remembered = [...(isNew ? [root.inviter] : []), ...rememberedIn(root)];
+    const peers = this.#others(system);
+    for (const peer of remembered)
+      if (!system.isFormerMember(peer) && !peers.some((known) => equalBytes(known, peer))) peers.push(peer);
+    return peers;
+  }
+
+  /** Anybody can make a link, so being named in one is not enough. */
+  mayRead(store: Store, peer: PubKey): boolean {
+    if (store.roster.can(peer, "read")) return !this.#isBeingRevoked(store, peer);
+    if (store.roster.wasAdmitted(peer)) return false;
+    return rememberedIn(this.#catalog.rootOf(store)?.row).some((member) => equalBytes(member, peer));
+  }
+
+  /**
+   * Whether a child store has the cut of a revocation that its root has not received yet. The wait is limited, because the
+   * revocation may be lost with its author's disk. It has no limit while the root itself is returning.
+   */
+  #isBeingRevoked(store: Store, peer: PubKey): boolean {
+    if (store.parent === undefined || !store.system.hasLevelOps()) return false;
+    const standing = this.of(store).standingOf(peer)!;
+    const waitMs = this.#catalog.rootOf(store)?.row.isReturning ? Infinity : REVOCATION_WAIT_MS;
+    return store.system.firstCuts().some(({ member, revocation, by, id }) => {
+      if (member === undefined || !equalBytes(member, peer)) return false;
+      if (standing.revocations.some((name) => equalBytes(name, revocation))) return false;
+      const isRecent = Math.abs(this.#clock.now() - store.history.local.get(id)!.wallMs) < waitMs;
+      return isRecent && store.roster.outranks(by, peer);
+    });
+  }
+
+  /** The peer through which this node returns, as long as the log does not show that it is a member. */
+  unprovenContact(store: Store): PubKey | undefined {
+    const root = this.#catalog.rootOf(store)?.row;
+    if (root?.isReturning !== true || root.inviter === undefined) return undefined;
+    return store.roster.wasAdmitted(root.inviter) ? undefined : root.inviter;
+  }
+
+  /**
+   * Remembers the members in case the store loses them. Members that disappear without a revocation stay in the
+   * inventory: their rows were lost, and one of them may be the only node that still has the lost data.
+   */
+  async remember(store: Store): Promise<void> {
+    const row = this.#catalog.entryOf(store)?.row;
+    if (row === undefined || row.parentHash !== undefined || row.isRecovering) return;
+    const known = new Set(row.members.map(bytesKey));
+    const learned = this.#others(store.system).filter((key) => !known.has(bytesKey(key)));
+    const kept = row.members.filter((key) => !store.system.isFormerMember(key));
+    if (learned.length === 0 && kept.length === row.members.length) return;
+    await this.#stores.putRow(store, { ...row, members: [...kept, ...learned] });
+  }
+
+  /** Tells a former member why it gets nothing; empty for everybody else. */
+  whyRemoved(store: Store, peer: PubKey): string {
+    const change = this.of(store).isFormerMember(peer) ? this.of(store).lastChangeOf(peer) : undefined;
+    if (change === undefined) return "";
+    if (equalBytes(change.by, peer)) return "this node has left the store";
+    const by = this.labelOf(store, change.by);
+    return change.kind === "cut"
+      ? `${by} admitted this node after its own role was revoked`
+      : `${by} has removed this node from the store`;
+  }
+
+  /** A member's name, or the start of its key. */
+  labelOf(store: Store, member: PubKey): string {
+    return this.of(store).memberName(member) || toHex(member).slice(0, 8);
+  }
+
+  #others(system: SystemState): PubKey[] {
+    return system.memberKeys().filter((key) => !equalBytes(key, this.#self));
+  }
+}
+
+/** The members that a root had before it lost part of its log, until that part is back. */
+function rememberedIn(root: StoreRow | undefined): readonly PubKey[] {
+  return root?.isRecovering === true || root?.isReturning === true ? root.members : [];
+}

@@ -1,0 +1,72 @@
+/**
+ * Knows which stores are being rebuilt or reopened. A store has one repair at a time. During a repair, it is closed for a
+ * moment while its files are switched, and calls wait for the end of that instead of failing.
+ */
+import { bytesKey, type Clock, type StoreId } from "@lattice/model";
+import { SWITCH_WAIT_MS } from "../limits.ts";
+import type { StoreRow } from "./inventory.ts";
+import type { StoreCatalog } from "./store-catalog.ts";
+
+interface RepairsOptions {
+  readonly catalog: StoreCatalog;
+  readonly clock: Clock;
+}
+
+export class Repairs {
+  readonly #options: RepairsOptions;
+  readonly #running = new Map<string, Promise<unknown>>();
+  readonly #switching = new Map<string, Promise<void>>();
+
+  constructor(options: RepairsOptions) {
+    this.#options = options;
+  }
+
+  /** The running repair of a store. */
+  of(id: StoreId): Promise<unknown> | undefined {
+    return this.#running.get(bytesKey(id));
+  }
+
+  all(): Promise<unknown>[] {
+    return [...this.#running.values()];
+  }
+
+  track<T>(id: StoreId, work: Promise<T>): Promise<T> {
+    const repair = work.finally(() => {
+      if (this.of(id) === repair) this.#running.delete(bytesKey(id));
+    });
+    this.#running.set(bytesKey(id), repair);
+    return repair;
+  }
+
+  /** Makes calls wait. Returns the function that lets them continue. */
+  beginSwitch(id: StoreId): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const end = (): void => {
+      cancel();
+      this.#switching.delete(bytesKey(id));
+      resolve();
+    };
+    const cancel = this.#options.clock.after(SWITCH_WAIT_MS, end);
+    this.#switching.set(bytesKey(id), promise);
+    return end;
+  }
+
+  /**
+   * If a rebuild is switching the files of this store or of its root, resolves when that is done or has taken too
+   * long. Otherwise returns undefined.
+   */
+  whenSwitched(text: string): Promise<void> | undefined {
+    if (this.#switching.size === 0) return undefined;
+    const { catalog } = this.#options;
+    let rows: StoreRow[];
+    try {
+      const { row } = catalog.resolve(text);
+      rows = [row, catalog.rootAbove(row)?.row ?? row];
+    } catch {
+      // A closed store may have the name of its child.
+      rows = catalog.entries().map(({ row }) => row);
+    }
+    const switches = rows.flatMap(({ id }) => this.#switching.get(bytesKey(id)) ?? []);
+    return switches.length === 0 ? undefined : Promise.all(switches).then(() => undefined);
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Opens the stores of the inventory when a node starts: roots first, then children. Service.
+ *
+ * With its roots open, a node can work. A child opens when a call needs it. The others open in the background after a
+ * short delay, in which the first calls have the processor to themselves and a single command can end.
+ *
+ * Invariants
+ *  1. A parent opens before its children.
+ *  2. A name finds the same store as it will when all are open, because the inventory remembers the names.
+ *  3. Whatever concerns a root and all its children waits for `isDone`, since they share one clock and one list of members.
+ */
+import { bytesKey, LatticeError, type Clock } from "@lattice/model";
+import type { ClockRepair } from "../features/clocks/clock-repair.ts";
+import type { Inventory, StoreRow } from "./inventory.ts";
+import { START_DELAY_MS } from "../limits.ts";
+import type { StoreCatalog } from "./store-catalog.ts";
+import type { Adoption } from "./adoption.ts";
+import type { Stores } from "./stores.ts";
+import type { Logged } from "../error-log.ts";
+import type { Features } from "../feature.ts";
+
+export interface StartupOptions {
+  readonly clock: Clock;
+  readonly inventory: Inventory;
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly adoption: Adoption;
+  readonly clockRepair: ClockRepair;
+  readonly features: Features;
+  readonly logged: Logged;
+}
+
+interface Waiter {
+  /** Returns the store that the caller waits for; undefined if it waits for all. */
+  readonly find: () => StoreRow | undefined;
+  readonly isUrgent: boolean;
+  readonly wake: () => void;
+}
+
+export class Startup {
+  readonly #options: StartupOptions;
+  /** The child stores that are not open yet. */
+  readonly #unopened = new Map<string, StoreRow>();
+  readonly #waiters = new Set<Waiter>();
+  #background: Promise<void> | undefined;
+  #isDelaying = true;
+  /** Set while the background waits for the end of its first delay, or for a call that needs a store. */
+  #resume: (() => void) | undefined;
+  #isDone = false;
+  #isStopped = false;
+
+  constructor(options: StartupOptions) {
+    this.#options = options;
+  }
+
+  get isDone(): boolean {
+    return this.#isDone;
+  }
+
+  /** Whether the open stores may sync. */
+  get isServing(): boolean {
+    return this.#isDone || this.#background !== undefined;
+  }
+
+  async run({ opensChildrenLater }: { opensChildrenLater: boolean }): Promise<void> {
+    const { inventory, catalog, stores } = this.#options;
+    const rows = inventory.stores();
+    const roots = rows.filter(({ parentHash }) => parentHash === undefined);
+    const children = rows.filter(({ parentHash }) => parentHash !== undefined);
+    // Listing all of them first keeps a parent from creating a child that exists.
+    for (const row of [...roots, ...children])
+      catalog.put({ row, store: undefined, problem: "it is opening", name: inventory.storeName(row.id) });
+    for (const row of children) this.#unopened.set(bytesKey(row.id), row);
+    const isLater = opensChildrenLater && children.length > 0 && !rows.some((row) => this.#needsAll(row));
+    for (const row of roots) await stores.open(row);
+    if (!isLater) return await this.#finish();
+    this.#background = this.#finishInBackground()
+      .catch((error: unknown) => {
+        this.#options.logged("open the child stores")(error);
+        this.#markDone();
+      })
+      .finally(() => {
+        this.#background = undefined;
+        this.#wake();
+      });
+  }
+
+  /** Opens all stores now. Resolves when that is done or stopped. Undefined if there is no need to wait. */
+  whenDone(): Promise<void> | undefined {
+    this.#endRest();
+    return this.#background;
+  }
+
+  /** Resolves when the store with this name or id is open, which then comes first. Undefined if there is no need to wait. */
+  whenOpen(text: string): Promise<void> | undefined {
+    return this.#wait({ find: () => this.#resolve(text), isUrgent: true });
+  }
+
+  /** Like `whenOpen`, but the store does not open ahead of the others. */
+  whenOpenInTurn(row: StoreRow): Promise<void> | undefined {
+    return this.#wait({ find: () => row, isUrgent: false });
+  }
+
+  /** Opens no further stores. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.whenDone();
+  }
+
+  /** Returning and leaving concern all stores of a root, and an interrupted redating must end before anything is sent. */
+  #needsAll({ id, genesisHash, parentHash, isReturning, leaving }: StoreRow): boolean {
+    const { inventory } = this.#options;
+    if (isReturning === true || leaving !== undefined) return true;
+    return parentHash === undefined
+      ? inventory.redating(genesisHash) !== undefined
+      : inventory.storeName(id) === undefined;
+  }
+
+  async #finishInBackground(): Promise<void> {
+    const { clock, features } = this.#options;
+    const turn = (): Promise<void> => new Promise((resolve) => clock.after(0, resolve));
+    const cancel = clock.after(START_DELAY_MS, () => this.#endRest());
+    await turn();
+    if (!this.#isStopped) void features.emit("onStoresChanged");
+    await this.#finish(async () => {
+      if (this.#isDelaying && !this.#waiters.values().some(({ isUrgent }) => isUrgent))
+        await new Promise<void>((resolve) => (this.#resume = resolve));
+      await turn();
+    }).finally(cancel);
+  }
+
+  #endRest(): void {
+    this.#isDelaying = false;
+    this.#resume?.();
+  }
+
+  async #finish(pause?: () => Promise<void>): Promise<void> {
+    const { catalog, stores, adoption, clockRepair } = this.#options;
+    while (this.#unopened.size > 0) {
+      if (pause !== undefined) await pause();
+      if (this.#isStopped) return;
+      const row = this.#next();
+      await stores.open(row);
+      this.#unopened.delete(bytesKey(row.id));
+      this.#wake();
+    }
+    await clockRepair.resume();
+    for (const store of catalog.open()) {
+      // A damaged store repairs itself, and adopts its children then.
+      await adoption.adoptChildren(store).catch((error: unknown) => {
+        if (!LatticeError.from(error).details["remedy"]) throw error;
+      });
+    }
+    this.#markDone();
+  }
+
+  #markDone(): void {
+    this.#isDone = true;
+    if (!this.#isStopped) this.#options.features.start();
+  }
+
+  #next(): StoreRow {
+    const wanted = [...this.#waiters].flatMap(({ find, isUrgent }) => (isUrgent && find()) || []);
+    let next = wanted.find((row) => this.#isUnopened(row)) ?? this.#unopened.values().next().value!;
+    for (;;) {
+      const parent = this.#options.catalog.parentOf(next)?.row;
+      if (parent === undefined || !this.#isUnopened(parent)) return next;
+      next = parent;
+    }
+  }
+
+  #wait(wish: Omit<Waiter, "wake">): Promise<void> | undefined {
+    if (!this.#mustWait(wish)) return undefined;
+    if (wish.isUrgent) this.#resume?.();
+    return new Promise((wake) => this.#waiters.add({ ...wish, wake }));
+  }
+
+  #wake(): void {
+    for (const waiter of this.#waiters) {
+      if (this.#mustWait(waiter)) continue;
+      this.#waiters.delete(waiter);
+      waiter.wake();
+    }
+  }
+
+  #mustWait({ find }: Pick<Waiter, "find">): boolean {
+    if (this.#background === undefined) return false;
+    const row = find();
+    return row === undefined || this.#isUnopened(row);
+  }
+
+  #isUnopened({ id }: StoreRow): boolean {
+    return this.#unopened.has(bytesKey(id));
+  }
+
+  /** Undefined unless exactly one store fits. The error comes when all are open. */
+  #resolve(text: string): StoreRow | undefined {
+    try {
+      return this.#options.catalog.resolve(text).row;
+    } catch {
+      // The caller resolves the name again when all stores are open, and gets the error then.
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,165 @@
+/** Creates new stores: root stores, and children of other stores. */
+import { assertAdmin } from "@lattice/kernel/internal";
+import {
+  decodeIntention,
+  FUTURE_MS_MAX,
+  HybridClock,
+  LatticeError,
+  storeIdOf,
+  reason,
+  reasonOf,
+  withOutcome,
+  type Clock,
+  type Hash,
+  type Intention,
+  type Random,
+  type Signer,
+} from "@lattice/model";
+import { createGenesis, type Store } from "@lattice/kernel";
+import { weaver } from "@lattice/proto";
+import { describeVoid } from "@lattice/systemstore";
+import type { ClockRepair } from "../features/clocks/clock-repair.ts";
+import type { Adoption } from "./adoption.ts";
+import { derivedGenesis } from "./derived-genesis.ts";
+import type { Drafts, MarkDraft } from "./drafts.ts";
+import type { NodeName } from "../node-name.ts";
+import type { RootClocks } from "../features/clocks/root-clocks.ts";
+import type { Entry, StoreCatalog } from "./store-catalog.ts";
+import { checkStoreName } from "./store-name.ts";
+import type { Stores } from "./stores.ts";
+import type { Upgrades } from "../features/upgrade/upgrade.ts";
+import type { ClockWarnings } from "../features/clocks/clock-warnings.ts";
+
+export interface StoreFactoryOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly signer: Signer;
+  readonly catalog: StoreCatalog;
+  readonly clocks: RootClocks;
+  readonly stores: Stores;
+  readonly adoption: Adoption;
+  readonly drafts: Drafts;
+  readonly upgrades: Upgrades;
+  readonly name: NodeName;
+  readonly clockRepair: ClockRepair;
+  readonly clockWarnings: ClockWarnings;
+}
+
+export interface NewStore {
+  readonly name: string;
+  readonly type: string;
+  /** Undefined for a root store. */
+  readonly parent: Store | undefined;
+}
+
+export type CreateStore = (wanted: NewStore) => Promise<Entry>;
+
+export class StoreFactory {
+  readonly #options: StoreFactoryOptions;
+
+  constructor(options: StoreFactoryOptions) {
+    this.#options = options;
+  }
+
+  async create(wanted: NewStore): Promise<Entry> {
+    checkStoreName(wanted.name);
+    if (wanted.parent !== undefined) return await this.#create(wanted);
+    return await this.draft((create) => create(wanted));
+  }
+
+  /** Returns the child with a derived id, and creates it unless the parent lists it. See `derivedGenesis`. */
+  async ensureChild({ name, type: typeName, parent }: NewStore & { readonly parent: Store }): Promise<Entry> {
+    const { catalog, stores, adoption, upgrades, clockRepair } = this.#options;
+    checkStoreName(name);
+    parent.gate.assert("use");
+    await clockRepair.notice();
+    const child = {
+      parent: parent.history.genesis.intention,
+      name,
+      type: stores.type(typeName),
+      generation: 0,
+    };
+    let genesis = derivedGenesis(child);
+    while (isDestroyed(catalog.rootOf(parent)?.store, genesis.hash))
+      genesis = derivedGenesis({ ...child, generation: ++child.generation });
+    const isListed = (): boolean => parent.system.child(genesis.hash) !== undefined;
+    if (!isListed()) {
+      assertAdmin(parent, "create a child store");
+      const childAdd = { genesisBody: genesis.body, genesisSignature: genesis.signature!, alias: name };
+      await parent.submitSystem({ oneofKind: "childAdd", childAdd });
+      // If another call was first, this op has no effect, which is fine.
+      if (!isListed()) assertAccepted(parent);
+    }
+    // Unlike a new store, this one may have earlier writes of this node.
+    const entry = await adoption.adopt(parent, genesis);
+    await upgrades.followRoots();
+    return entry;
+  }
+
+  /** The stores that `build` creates appear when it resolves, or never. */
+  draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
+    return this.#options.drafts.build((mark) => build((wanted) => this.#create(wanted, mark)));
+  }
+
+  async #create({ name, type: typeName, parent }: NewStore, mark?: MarkDraft): Promise<Entry> {
+    const { signer, random, stores, upgrades, clockRepair } = this.#options;
+    const type = stores.type(typeName);
+    parent?.gate.assert("use");
+    await clockRepair.notice();
+    if (parent !== undefined) assertAdmin(parent, "create a child store");
+    const hlc = this.#clockOfGenesis(parent);
+    const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash });
+    if (mark !== undefined) await mark(storeIdOf((decodeIntention(genesis.body) as Intention).hash));
+    if (parent !== undefined) {
+      const { body, signature } = genesis;
+      const childAdd = { genesisBody: body, genesisSignature: signature!, alias: name };
+      // The parent comes first: other nodes would never find a child that it does not list.
+      await parent.submitSystem({ oneofKind: "childAdd", childAdd });
+      assertAccepted(parent);
+    }
+    const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
+      // The parent lists the child already, so a retry would create a second one.
+      throw parent === undefined
+        ? error
+        : withOutcome(
+            error,
+            "written",
+            reason`the store is created, but not open here yet: ${reasonOf(error)}`,
+          );
+    });
+    if (parent === undefined && name !== "") {
+      await entry.store!.submitSystem({ oneofKind: "setName", setName: { name } });
+    }
+    if (parent === undefined) await this.#options.name.publish(entry.store!);
+    // The new store does not wait like the others, because it cannot have earlier writes.
+    else await Promise.all([upgrades.followRoot(entry.store!), upgrades.followRoots()]);
+    return entry;
+  }
+
+  #clockOfGenesis(parent: Store | undefined): HybridClock {
+    const { clock, catalog, clocks } = this.#options;
+    const aheadMs = this.#options.clockWarnings.aheadMs();
+    // A genesis can never be redated, unlike later writes, so its time must be one that other members accept.
+    if (aheadMs > FUTURE_MS_MAX)
+      return new HybridClock({
+        now: () => clock.now() - aheadMs,
+        after: (ms, callback) => clock.after(ms, callback),
+      });
+    const above = parent && catalog.entryOf(parent);
+    // A new root store does not share the clock of another one, which may be far ahead.
+    return above ? clocks.of(above.row).hlc : new HybridClock(clock);
+  }
+}
+
+function isDestroyed(root: Store | undefined, child: Hash): boolean {
+  return (
+    root?.system.hasLevelOps() === true && root.system.statusOf(child)?.status === weaver.Status.DESTROYED
+  );
+}
+
+/** Throws if the last op was rejected. Nodes write system ops before they judge them, so that all judge alike. */
+function assertAccepted(store: Store): void {
+  const reason = store.system.voidReason(store.history.local.ownTip().id);
+  if (reason !== undefined && reason !== "")
+    throw new LatticeError("permission-denied", describeVoid(reason));
+}

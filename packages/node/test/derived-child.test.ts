@@ -1,0 +1,26 @@
+import { kvstore } from "@lattice/kvstore";
+import { sha256, toHex, utf8, type Hlc } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import { derivedGenesis } from "../src/stores/derived-genesis.ts";
+import { createRoot, Mesh } from "./mesh.ts";
+
+describe("a child with a derived id", () => {
+  it("has the same genesis in every release", () => {
+    const parent = { hash: sha256(utf8("parent")), timestamp: (1n << 56n) as Hlc };
+    expect(toHex(derivedGenesis({ parent, name: "docs", type: kvstore, generation: 0 }).hash)).toBe(
+      "418ef8314d7508a2b96762ca06591b02f75aef70eda72937e32b3cb83eac0368",
+    );
+  });
+
+  it("gets a successor when it is destroyed", async () => {
+    await using mesh = new Mesh();
+    const node = await mesh.node("ann");
+    const wanted = { name: "docs", type: kvstore.type, parent: await createRoot(node) };
+    const first = await node.ensureChild(wanted);
+    await node.lifecycle.setStatus(first, "destroyed");
+    const second = await node.ensureChild(wanted);
+    expect(second.row.id).not.toEqual(first.row.id);
+    expect((await node.ensureChild(wanted)).row.id).toEqual(second.row.id);
+    expect(node.resolve("docs").row.id).toEqual(second.row.id);
+  });
+});

@@ -1,0 +1,98 @@
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { FakeClock } from "@lattice/testkit";
+import { expect, it } from "vitest";
+import { exported, imported, type File } from "../backups.ts";
+import { codeOf, createRoot, get, join2, Mesh, put } from "../mesh.ts";
+
+const HOUR_MS = 3_600_000;
+const { signal } = new AbortController();
+
+const countOf = ({ batches }: File): number => batches.flatMap(({ bodies }) => bodies).length;
+
+it("members without a connection converge through files, with new child stores", async () => {
+  await using mesh = new Mesh();
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const notes = await createRoot(ann);
+  const his = await join2(ann, notes, ben);
+  await ann.sync(notes);
+  mesh.network.cut(ann.self, ben.self);
+  await ann.createStore({ name: "child", type: "", parent: notes });
+  await put(notes, "k", "hers");
+  await put(his, "k", "his");
+  const there = await exported(ann);
+  expect(await imported(ben, there)).toEqual([]);
+  await put(ben.open("child"), "k", "below");
+  const back = await exported(ben, { since: there.header });
+  expect(countOf(back)).toBe(2);
+  await imported(ann, back);
+  expect(notes.digest()).toEqual(his.digest());
+  expect(await get(ann.open("child"), "k")).toBe("below");
+});
+
+it("the check refuses a child store's export until the root lists the child and its writers", async () => {
+  await using mesh = new Mesh();
+  const [ann, ben, copy] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("copy")];
+  const notes = await createRoot(ann);
+  await imported(copy, await exported(ann));
+  await ann.createStore({ name: "child", type: "", parent: notes });
+  const early = await ann.exporter.begin(ann.open("child"), { acceptAhead: false, signal });
+  expect(() => copy.importer.check(early.header)).toThrow('does not list "child" yet');
+  await imported(copy, await exported(ann));
+  await join2(ann, notes, ben);
+  await imported(ben, await exported(ann));
+  await put(ben.open("child"), "k", "his");
+  const { header } = await ben.exporter.begin(ben.open("child"), { acceptAhead: false, signal });
+  expect(() => copy.importer.check(header)).toThrow('does not know all writers of "child"');
+  await imported(copy, await exported(ann));
+  expect(() => copy.importer.check(header)).not.toThrow();
+});
+
+it("a restored node cannot write in the middle of an import, and increments are exact after a fork", async () => {
+  await using mesh = new Mesh();
+  const ann = await mesh.node("ann");
+  await put(await createRoot(ann), "k", "1");
+  const first = await exported(ann);
+  for (const value of ["2", "3"]) await put(ann.open("notes"), "k", value);
+  const second = await exported(ann, { since: first.header });
+  await ann.close();
+  cpSync(join(mesh.directoryOf("ann"), "identity.key"), join(mesh.directoryOf("new"), "identity.key"));
+  const restored = await mesh.node("new");
+  expect(await imported(restored, first)).toEqual([]);
+  const notes = restored.open("notes");
+  await put(notes, "branch", "1");
+  await expect(
+    restored.importer.add(second.header.stores[0]!, second.batches[0]!, AbortSignal.abort()),
+  ).rejects.toThrow("abort");
+  expect(await codeOf(put(notes, "branch", "2"))).toBe("unavailable");
+  await imported(restored, second);
+  expect(notes.log.forkCount()).toBe(1);
+  const third = await exported(restored, { since: second.header });
+  expect(countOf(third)).toBe(1);
+  expect(countOf(await exported(restored, { since: third.header }))).toBe(0);
+
+  const reader = await mesh.node("reader");
+  await expect(imported(reader, { ...first, batches: [] })).rejects.toThrow("are missing");
+  for (const file of [first, second, third, first]) await imported(reader, file);
+  expect(reader.open("notes").digest()).toEqual(notes.digest());
+});
+
+it("writes that are dated ahead leave only on request, and then stay offered", async () => {
+  const clock = new FakeClock();
+  await using mesh = new Mesh();
+  const [ann, ben] = [await mesh.node("ann", { clock }), await mesh.node("ben", { clock: new FakeClock() })];
+  const notes = await createRoot(ann);
+  clock.jump(HOUR_MS);
+  await put(notes, "k", "1");
+  const { id } = notes.replica.ownTip();
+  clock.jump(-HOUR_MS);
+  await expect(exported(ann)).rejects.toThrow("1 hour ahead");
+  expect(notes.replica.offered.has(id)).toBe(false);
+  const file = await exported(ann, { acceptAhead: true });
+  await put(notes, "k", "2");
+  expect(notes.replica.offered.has(id)).toBe(true);
+  await ann.rebuild(ann.resolve("notes"));
+  await put(ann.open("notes"), "k", "3");
+  expect(ann.open("notes").replica.offered.has(id)).toBe(true);
+  await expect(imported(ben, file)).rejects.toThrow("ahead of this node's clock");
+});

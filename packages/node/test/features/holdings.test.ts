@@ -1,0 +1,98 @@
+import { cpSync, rmSync } from "node:fs";
+import type { Store } from "@lattice/kernel";
+import { equalBytes, systemClock } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import type { Node } from "../../src/index.ts";
+import { AWAY_MS } from "../../src/limits.ts";
+import { codeOf, createRoot, join2, Mesh, put } from "../mesh.ts";
+
+async function heldCount(
+  node: Node,
+  store: Store,
+  limit: { timeoutMs?: number; signal?: AbortSignal } = {},
+): Promise<number> {
+  return (await node.holdings.wait(store, ({ length }) => length >= 2, { timeoutMs: 60_000, ...limit }))
+    .length;
+}
+
+describe("who holds what", () => {
+  it("is known across restarts, and members that are away do not hold back the stable frontier", async () => {
+    await using mesh = new Mesh();
+    const [first, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const before = await createRoot(first);
+    await join2(first, before, bob);
+    await put(before, "a", "1");
+    expect(await heldCount(first, before)).toBe(2);
+    const sharedSeq = before.replica.ownTip().seq;
+    await bob.close();
+    for (const key of "bcd") await put(before, key, "2");
+    expect(await heldCount(first, before, { timeoutMs: 0 })).toBe(1);
+    const waiting = heldCount(first, before);
+    await first.close();
+    expect(await waiting).toBe(1);
+
+    let aheadMs = 0;
+    const ann = await mesh.node("ann", { clock: { ...systemClock, now: () => Date.now() + aheadMs } });
+    const store = ann.open("notes");
+    expect(ann.seenMs(bob.self)).toBeGreaterThan(0);
+    expect(ann.holdings.of(store)).toMatchObject({
+      unconfirmedCount: 3,
+      members: [{ lackedCount: 3, hasOwnWrites: false, isOnline: false, isAway: false }],
+      stableFrontier: [{ seq: sharedSeq }],
+    });
+    aheadMs = AWAY_MS + 60_000;
+    expect(ann.holdings.of(store)).toMatchObject({
+      members: [{ isAway: true }],
+      stableFrontier: [{ seq: sharedSeq + 3 }],
+    });
+    aheadMs = 0;
+
+    const stop = new AbortController();
+    const [cancelled, patient] = [
+      codeOf(heldCount(ann, store, { signal: stop.signal })),
+      heldCount(ann, store),
+    ];
+    stop.abort();
+    await mesh.node("bob");
+    expect([await cancelled, await patient]).toEqual(["cancelled", 2]);
+    expect(ann.holdings.of(store)).toMatchObject({
+      unconfirmedCount: 0,
+      members: [{ lackedCount: 0, hasOwnWrites: true }],
+    });
+  });
+
+  it("does not mistake the writes of a restored backup for those that it lost", async () => {
+    await using mesh = new Mesh();
+    const [first, bob, cid] = [await mesh.node("ann"), await mesh.node("bob"), await mesh.node("cid")];
+    const before = await createRoot(first);
+    for (const node of [bob, cid]) await join2(first, before, node);
+    const sharedSeq = before.replica.ownTip().seq;
+    await first.close();
+    const [stores, backup] = [`${mesh.directoryOf("ann")}/stores`, mesh.directoryOf("backup")];
+    cpSync(stores, backup, { recursive: true });
+    const second = await mesh.node("ann");
+    for (const key of "ab") await put(second.open("notes"), key, "lost");
+    await second.holdings.wait(second.open("notes"), ({ length }) => length === 3, { timeoutMs: 60_000 });
+    await Promise.all([second.close(), bob.close(), cid.close()]);
+    rmSync(stores, { recursive: true });
+    cpSync(backup, stores, { recursive: true });
+
+    const ann = await mesh.node("ann");
+    const store = ann.open("notes");
+    const confirmedSeq = ({ self }: Node): number | undefined =>
+      ann.holdings
+        .confirmed(store)
+        .find(({ member }) => equalBytes(member, self))!
+        .seqs.find(({ author }) => equalBytes(author, ann.self))?.seq;
+    await put(store, "c", "forked");
+    expect(await heldCount(ann, store, { timeoutMs: 0 })).toBe(1);
+    expect(confirmedSeq(bob)).toBeUndefined();
+    await mesh.node("bob");
+    expect(await heldCount(ann, store)).toBe(2);
+    await ann.sync(store);
+    await ann.holdings.wait(store, ({ length }) => length === 2, { timeoutMs: 60_000 });
+    // Both branches are here now. One of them has a write that cid lacks, with a lower number than those that it has.
+    expect(confirmedSeq(bob)).toBeGreaterThanOrEqual(sharedSeq + 2);
+    expect(confirmedSeq(cid)).toBe(sharedSeq);
+  });
+});

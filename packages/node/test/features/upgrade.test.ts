@@ -1,0 +1,132 @@
+import type { KvStoreClient } from "@lattice/kvstore";
+import { kvstore } from "@lattice/kvstore";
+import { STORE_LEVEL } from "@lattice/kernel";
+import { sha256 } from "@lattice/model";
+import { sync } from "@lattice/proto";
+import type { StoreType } from "@lattice/store";
+import { JOIN_PROTOCOL } from "@lattice/sync";
+import { Role } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import { createRoot, eventually, get, join2, Mesh, put, until } from "../mesh.ts";
+
+/** A later version of the type. Values that begin with "2" need its schema. */
+const newer: StoreType<KvStoreClient> = {
+  ...kvstore,
+  schema: 2,
+  firstSchema: 2,
+  schemaOf: ({ writes }: { writes: { value?: Uint8Array }[] }) =>
+    writes.some(({ value }) => value?.[0] === 0x32) ? 2 : 1,
+};
+
+const older: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
+
+describe("an upgrade", () => {
+  it("lists which members would have to wait, and which are ready", async () => {
+    await using mesh = new Mesh();
+    const [ann, bob, eve] = [
+      await mesh.node("ann", { types: [newer] }),
+      await mesh.node("bob", { types: [newer] }),
+      await mesh.node("eve", { types: [older] }),
+    ];
+    const store = await createRoot(ann);
+    await join2(ann, store, bob);
+    await join2(ann, store, eve);
+    const readiness = () => {
+      const { members } = ann.planUpgrade(store);
+      return members.map((each) => each.readiness).sort();
+    };
+    // A new store uses the schema of its creator.
+    expect(ann.planUpgrade(store).schema).toEqual({ from: 2, to: 2 });
+    await eventually(() => readiness().join() === "ready,waiting");
+  });
+
+  it("raises the schema and the level permanently, and the level of all child stores", async () => {
+    await using mesh = new Mesh();
+    const ann = await mesh.node("ann");
+    const store = await createRoot(ann);
+    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
+    const plan = ann.planUpgrade(store);
+    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: STORE_LEVEL }, 0]);
+    await ann.upgrade(store);
+    const { store: later } = await ann.createStore({ name: "later", type: "", parent: child });
+    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([1, 1, 1]);
+    expect((await ann.upgrade(store)).level).toEqual({ from: 1, to: 1 });
+    // Another admin has upgraded, and only the change to the root has arrived yet.
+    const other = await createRoot(ann, "other");
+    const { store: below } = await ann.createStore({ name: "below", type: "", parent: other });
+    await other.raise({ level: 1 });
+    await ann.createStore({ name: "next", type: "", parent: other });
+    expect(below!.system.levelNow()).toBe(1);
+    await put(later!, "k", "v");
+    expect(await get(later!, "k")).toBe("v");
+  });
+
+  it("requires an admin", async () => {
+    await using mesh = new Mesh();
+    const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const shared = await join2(ann, await createRoot(ann), bob, Role.WRITER);
+    await expect(bob.upgrade(shared)).rejects.toMatchObject({
+      code: "permission-denied",
+      message: "a writer cannot upgrade the store, which needs the role admin: ask an admin or an owner",
+    });
+    expect(shared.system.levelNow()).toBe(0);
+  });
+});
+
+describe("a new member whose software is too old", () => {
+  it("is told so before its invite is used", async () => {
+    await using mesh = new Mesh();
+    const ann = await mesh.node("ann");
+    const store = await createRoot(ann);
+    await ann.upgrade(store);
+    const { token } = await ann.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const old = mesh.signer("old");
+    const transport = mesh.network.transport(old.publicKey);
+    const { decodeInviteToken } = await import("@lattice/systemstore");
+    const { secret, genesisHash, inviter, addresses } = decodeInviteToken(token);
+    const channel = await transport.open(inviter, JOIN_PROTOCOL, { addresses });
+    // Release 0.1 sends no level.
+    const request = { version: 1, genesisHash, secret, nodeName: "old", addresses: [], level: 0 };
+    await channel.send(sync.JoinRequest.toBinary(request));
+    const answer = await channel.frames[Symbol.asyncIterator]().next();
+    expect(sync.JoinReply.fromBinary(answer.value).reply).toEqual({
+      oneofKind: "refused",
+      refused: {
+        code: "permission-denied",
+        message: "this store needs a newer Lattice: update, then join again",
+      },
+    });
+    const invite = store.system.invite(sha256(secret))!;
+    expect(invite.usedBy).toHaveLength(0);
+    await channel.close();
+  });
+});
+
+describe("nodes with different versions of a store type", () => {
+  it("report when they show different states", async () => {
+    await using mesh = new Mesh();
+    const [ann, eve] = [await mesh.node("ann"), await mesh.node("eve", { types: [older] })];
+    const store = await createRoot(ann);
+    const old = await join2(ann, store, eve);
+    await put(store, "k", "1");
+    await until([old], async () => (await get(old, "k")) === "1");
+    await ann.close();
+    const updated = await mesh.node("ann", { types: [newer] });
+    const again = updated.open("notes");
+    await expect(put(again, "k", "2")).rejects.toThrow("an admin can upgrade the store");
+    expect((await updated.sync(again)).map(({ same, error }) => [same, error])).toEqual([[true, ""]]);
+    await updated.upgrade(again);
+    await put(again, "k", "2");
+    const [synced] = await updated.sync(again);
+    expect(synced).toMatchObject({
+      same: true,
+      error: expect.stringContaining("shows old values") as string,
+    });
+    await expect(get(old, "k")).rejects.toMatchObject({ code: "unsupported-schema" });
+    await updated.sync(again);
+    expect(updated.warnings().join()).toContain("shows old values");
+    await eve.close();
+    const caughtUp = (await mesh.node("eve", { types: [newer] })).open("notes");
+    expect(await get(caughtUp, "k")).toBe("2");
+  });
+});

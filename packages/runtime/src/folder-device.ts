@@ -1,0 +1,30 @@
+/** A device that keeps its stores in a folder. */
+import type { Device } from "@lattice/handle";
+import { LocalDevice } from "@lattice/handle/host";
+import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { eraseIdentity } from "./data-directory.ts";
+import { openRuntime, type Runtime } from "./open-runtime.ts";
+import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
+
+/** The options of `openRuntime`, such as `listen`. */
+export type FolderDeviceOptions = Omit<RuntimeOptions, "dataDirectory">;
+
+/**
+ * Opens nothing yet. The node starts with the first call, which throws as `openRuntime` does, and frees the folder when
+ * the last handle closes.
+ */
+export function folderDevice(folder: string, options: FolderDeviceOptions = {}): Device {
+  if (typeof folder !== "string")
+    throw new LatticeError(
+      "invalid-argument",
+      `folderDevice needs the path of a folder, not ${kindOf(folder)}`,
+    );
+  checkOptions("folderDevice", options, {});
+  const all = { ...options, dataDirectory: folder };
+  checkRuntimeOptions(all);
+  return deviceIn(folder, () => openRuntime(all));
+}
+
+export function deviceIn(folder: string, start: () => Promise<Runtime>): LocalDevice {
+  return new LocalDevice({ start, erase: () => eraseIdentity(folder) });
+}

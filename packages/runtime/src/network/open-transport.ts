@@ -1,0 +1,64 @@
+import { LatticeError, type Reason } from "@lattice/model";
+import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport } from "@lattice/net";
+import type { Inventory } from "@lattice/node";
+import { browserListening, rememberBrowserPorts, type BrowserOptions } from "./browser-ports.ts";
+import type { NetworkReport } from "./network-report.ts";
+
+/** How a node meets other members (docs/network.md). */
+export interface NetworkOptions {
+  /** Default: all interfaces, with IPv4 and IPv6, on the port used last. */
+  readonly listen?: readonly ListenAddress[];
+  /** Outside addresses that lead to this node, such as a forwarded port, as `HOST[:PORT]`, multiaddrs or `wss://` URLs. */
+  readonly announce?: readonly string[];
+  /** Whether pages may connect as members. Default: false. */
+  readonly browsers?: boolean | BrowserOptions;
+  /** Whether to find members on the local network by multicast. Default: true, unless `LATTICE_DISCOVERY` is `off`. */
+  readonly discovery?: boolean;
+  /** Whether to ask the router to forward the node's port. Default: true, unless `LATTICE_PORT_MAPPING` is `off`. */
+  readonly portMapping?: boolean;
+  /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
+  readonly relayQuotaBytes?: number;
+}
+
+const EVERYWHERE: readonly ListenAddress[] = [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
+
+export async function openTransport(
+  seed: Uint8Array,
+  inventory: Inventory,
+  options: NetworkOptions & { readonly onWarning: (warning: Reason) => void; readonly report: NetworkReport },
+): Promise<Transport> {
+  const {
+    listen = EVERYWHERE,
+    announce = [],
+    browsers = false,
+    onWarning,
+    report,
+    discovery = isOn("LATTICE_DISCOVERY"),
+    portMapping = isOn("LATTICE_PORT_MAPPING"),
+  } = options;
+  // Peers remember the node's address, so it tries to keep its port.
+  const port = Number(inventory.setting("port") ?? 0);
+  const transport = await openLibp2pTransport({
+    seed,
+    listen: listen.map((address) => ({ port, ...address })),
+    announce,
+    browsers:
+      browsers === false
+        ? undefined
+        : { ...browserListening(browsers === true ? {} : browsers, inventory), onWarning },
+    discovery,
+    onDiscovery: (outcome) => report.noteDiscovery(outcome),
+    portMapping,
+    onPortMapping: (outcome) => report.notePortMapping(outcome),
+  });
+  const bound = parseEndpoint(transport.traversal?.listening[0] ?? "")?.port;
+  if (bound !== undefined && bound !== port) await inventory.putSetting("port", String(bound));
+  await rememberBrowserPorts(transport, inventory, announce);
+  return transport;
+}
+
+function isOn(variable: string): boolean {
+  const value = process.env[variable] || "on";
+  if (value === "on" || value === "off") return value === "on";
+  throw new LatticeError("invalid-argument", `${variable} is "${value}"; use "on" or "off"`);
+}
