@@ -1,25 +1,7 @@
-/** Limits of the API. */
+/** Limits of a node's services. */
 
-/** Largest request or reply. A page of intentions fits, each with up to 1 MiB of operations. */
-export const MESSAGE_BYTES_MAX = 8 << 20;
-/** Largest accepted descriptor set: far above any real service, and below the largest message. */
-export const DESCRIPTORS_BYTES_MAX = 4 << 20;
 /** A pipeline stops after the reply that exceeds this, which leaves room for a page of any store. */
 export const PIPELINE_REPLY_BYTES = 256 << 10;
-/** Largest frame of an export file. A batch has at most 2 MiB of intentions. */
-export const EXPORT_FRAME_BYTES_MAX = 4 << 20;
 /** How long `Wait` waits for other members: by default, and at most. */
 export const WAIT_MS = 30_000;
 export const WAIT_MS_MAX = 7 * 24 * 3_600_000;
-/** Longest error message, in characters. */
-export const ERROR_TEXT_LENGTH_MAX = 1024;
-/** Longest error message in gRPC trailers, where one character can need 12 bytes. */
-export const ERROR_TEXT_BYTES_MAX = 4 << 10;
-/** Message and details of an error in gRPC trailers. Many clients drop trailers above 8 KiB completely. */
-export const ERROR_BYTES_MAX = 7 << 10;
-/** How long `close` waits for clients to receive pending replies. */
-export const CLOSE_GRACE_MS = 1_000;
-/** How long `connect` waits for the program on the socket to speak HTTP/2. */
-export const CONNECT_TIMEOUT_MS = 5_000;
-/** Longest pause between attempts to reconnect. gRPC's default of 120 s is meant for the internet. */
-export const RECONNECT_BACKOFF_MS_MAX = 1_000;

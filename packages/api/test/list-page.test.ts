@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { pageOf } from "../src/services/list-page.ts";
+import { pageOf } from "../src/list-page.ts";
 
 const keyOf = (item: number): Uint8Array => new Uint8Array([item >> 8, item & 255]);
 

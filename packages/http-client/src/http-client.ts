@@ -15,9 +15,10 @@ import {
   decodeMessage,
   encodeMessage,
   replyStream,
+  unanswered,
   type Caller,
   type LatticeClient,
-} from "@lattice/api/calling";
+} from "@lattice/rpc/calling";
 import { LatticeError } from "@lattice/model/errors";
 import type { CallOptions } from "@lattice/store/methods";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
@@ -70,7 +71,7 @@ class HttpCaller implements Caller {
     try {
       return decodeMessage(method.O, new Uint8Array(await response.arrayBuffer()), "internal");
     } catch (error) {
-      throw this.#failure(error, signal!);
+      throw unanswered(this.#failure(error, signal!), method);
     }
   }
 
@@ -88,7 +89,7 @@ class HttpCaller implements Caller {
         for await (const event of readEvents(response.body!)) {
           attempts.succeeded();
           if (event.type === "end") return;
-          if (event.type === "problem") throw decodeProblem(event.data, NO_PROBLEM);
+          if (event.type === "problem") throw decodeProblem(event.data, noProblem());
           position = event.id;
           yield decodeMessage(method.O, base64decode(event.data), "internal");
         }
@@ -114,6 +115,7 @@ class HttpCaller implements Caller {
   ): Promise<Response> {
     if (signal.aborted) throw abortError(signal);
     const body = encodeMessage(method.I, method.I.create(request), "invalid-argument");
+    let problem: LatticeError;
     try {
       const response = await this.#fetch(`${this.#url}/api/${method.service.typeName}/${method.name}`, {
         method: "POST",
@@ -125,10 +127,13 @@ class HttpCaller implements Caller {
       });
       const isNode = response.headers.get("content-type")?.startsWith(accept) === true;
       if (response.ok && isNode) return response;
-      throw decodeProblem(await response.text(), noNode(response.status));
+      // A proxy that answers by itself may have passed the call on.
+      problem = decodeProblem(await response.text(), unanswered(noNode(response.status), method));
     } catch (error) {
-      throw this.#failure(error, signal);
+      const failure = this.#failure(error, signal);
+      throw isRefused(error) ? failure : unanswered(failure, method);
     }
+    throw problem;
   }
 
   #failure(error: unknown, signal: AbortSignal): LatticeError {
@@ -143,10 +148,17 @@ class HttpCaller implements Caller {
   }
 }
 
-const NO_PROBLEM = { code: "internal", message: "the node ended the stream without saying why" } as const;
+function noProblem(): LatticeError {
+  return new LatticeError("internal", "the node ended the stream without saying why");
+}
 
-function noNode(status: number) {
-  return { code: "unavailable", message: `this is not a Lattice node: status ${status}` } as const;
+function noNode(status: number): LatticeError {
+  return new LatticeError("unavailable", `this is not a Lattice node: status ${status}`);
+}
+
+/** Whether `fetch` has sent nothing. Node says so; browsers do not. */
+function isRefused(error: unknown): boolean {
+  return (error as { cause?: { code?: unknown } } | undefined)?.cause?.code === "ECONNREFUSED";
 }
 
 /** Retries with exponential backoff, until `withinMs` have passed without a success. */

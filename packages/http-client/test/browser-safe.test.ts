@@ -23,13 +23,13 @@ test("a web page can load the client, errors, messages and the reflection of sto
     export { httpClient } from "@lattice/http-client";
     export { LatticeError } from "@lattice/model/errors";
     export { serviceInfoOf } from "@lattice/store/methods";
-    export { messageTypesOf } from "@lattice/api/reflecting";
-    export * from "@lattice/api/calling";
+    export { messageTypesOf } from "@lattice/rpc/reflecting";
+    export * from "@lattice/rpc/calling";
   `);
   expect(text).toContain("text/event-stream");
   expect(text).not.toMatch(/\bBuffer\.|\bprocess\.(env|platform)|from "node:/);
 });
 
 test("a module that needs Node.js is detected", async () => {
-  await expect(bundleForBrowser('export * from "@lattice/api";')).rejects.toThrow("Could not resolve");
+  await expect(bundleForBrowser('export * from "@lattice/rpc";')).rejects.toThrow("Could not resolve");
 });

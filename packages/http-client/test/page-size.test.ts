@@ -22,6 +22,7 @@ test("a page with the client is small, and contains neither modules of Node.js n
   expect(packagesOf(Object.keys(metafile.inputs))).toEqual([
     "@protobuf-ts/runtime",
     "@protobuf-ts/runtime-rpc",
+    "eventsource-parser",
   ]);
   expect(gzipSync(outputFiles[0]!.contents, { level: 9 }).length).toBeLessThanOrEqual(PAGE_BYTES_MAX);
 });

@@ -1,5 +1,5 @@
 /** Handles calls to `/api/SERVICE/METHOD`. */
-import { setPosition } from "@lattice/api";
+import { setPosition } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import type { BodyReader } from "./body-reader.ts";
 import { deadlineOf } from "./deadline.ts";
@@ -15,11 +15,12 @@ import {
   requestEncoding,
   requireEventStream,
   type Encoding,
-} from "./media.ts";
-import { decodeBody, decodeQuery, encodeBody } from "./message-codec.ts";
+} from "./encoding/media.ts";
+import { decodeBody, decodeQuery, encodeBody } from "./encoding/message-codec.ts";
 import { HttpError, type Problem } from "./problem.ts";
 import { sendStream } from "./stream.ts";
 import { waitOf } from "./wait-header.ts";
+import { warnIn } from "./warning-header.ts";
 
 export const API_PATH = "/api/";
 
@@ -61,6 +62,7 @@ export class Api {
       signal: deadline.signal,
       store: exchange.query.get("store") ?? "",
       wait: waitOf(exchange),
+      onWarnings: warnIn(exchange),
     };
     if (endpoint.method.serverStreaming) {
       resume(exchange, endpoint, message);

@@ -1,7 +1,7 @@
 /** Reads request bodies into memory. Limits the size of each body and of all bodies together. */
 import { LatticeError } from "@lattice/model";
 import type { IncomingMessage } from "node:http";
-import type { Compression } from "./compression.ts";
+import type { Compression } from "./encoding/compression.ts";
 import { header, type Exchange } from "./exchange.ts";
 import { DISCARD_BYTES_MAX } from "./limits.ts";
 import { HttpError } from "./problem.ts";

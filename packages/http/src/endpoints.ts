@@ -8,19 +8,21 @@ import {
   SUMMARY_OPTION,
   type AnyServiceHandlers,
   type LatticeHandlers,
-} from "@lattice/api";
-import { LatticeError } from "@lattice/model";
+} from "@lattice/rpc";
+import { LatticeError, reason, reasonOf, withOutcome } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
-import type { WaitWish } from "./wait-header.ts";
+import type { WaitOptions } from "./wait-header.ts";
 
 export interface EndpointCall {
   readonly signal: AbortSignal;
   /** Name or id of the store; only for methods of a store type. */
   readonly store: string;
   /** Methods that only read ignore it. */
-  readonly wait?: WaitWish | undefined;
+  readonly wait?: WaitOptions | undefined;
+  /** Gets the warnings of the store, for which the replies of a store type have no field. */
+  readonly onWarnings?: (warnings: readonly string[]) => void;
 }
 
 export interface Endpoint {
@@ -113,6 +115,11 @@ function storeEndpoint(
 ): Endpoint {
   const dynamicMethod = (name: string): MethodInfo =>
     handlers.dynamic.service.methods.find((each) => each.name === name)!;
+  // `Call` runs both queries and commands, and only a command is unsafe to repeat after a timeout.
+  const callMethod: MethodInfo = {
+    ...dynamicMethod("Call"),
+    idempotency: isSafe ? "NO_SIDE_EFFECTS" : undefined,
+  };
   const resolve = handlers.store.service.methods.find(({ name }) => name === "Resolve")!;
   const waitMethod = handlers.store.service.methods.find(({ name }) => name === "Wait")!;
   const waitFor = async (
@@ -146,10 +153,11 @@ function storeEndpoint(
     async unary(request, call) {
       const wrapped = await callOf(request, call);
       await waitFor(call, { dryRun: true });
-      const reply = await callUnary(handlers.dynamic, dynamicMethod("Call"), wrapped, {
-        signal: call.signal,
+      const reply = await callUnary(handlers.dynamic, callMethod, wrapped, { signal: call.signal });
+      call.onWarnings?.((reply as daemon.CallReply).warnings);
+      await waitFor(call, { dryRun: false, files: filesIn(request) }).catch((error: unknown) => {
+        throw unconfirmed(LatticeError.from(error));
       });
-      await waitFor(call, { dryRun: false, files: filesIn(request) });
       return decode(reply);
     },
     async *stream(request, call) {
@@ -160,6 +168,12 @@ function storeEndpoint(
       for await (const event of events) yield decode(event);
     },
   };
+}
+
+/** Returns the error of a wait that follows a write. If the wait has run out, its text says already that the write stays. */
+function unconfirmed(error: LatticeError): LatticeError {
+  const prefix = "written" in error.details ? "" : "written here, but not confirmed: ";
+  return withOutcome(error, "written", reason`${prefix}${reasonOf(error)}`);
 }
 
 /** By convention, a request names its file in the field `file`. */

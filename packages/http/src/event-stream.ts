@@ -6,11 +6,11 @@
  *     is empty, so that the browser does not send an old one when it reconnects.
  *  2. A complete stream ends with `end` or `problem`.
  */
-import { hasPosition, positionOf } from "@lattice/api";
+import { hasPosition, positionOf } from "@lattice/rpc";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import { RECONNECT_MS } from "./limits.ts";
-import { EVENT_STREAM, type Encoding } from "./media.ts";
-import { encodeEvent } from "./message-codec.ts";
+import { EVENT_STREAM, type Encoding } from "./encoding/media.ts";
+import { encodeEvent } from "./encoding/message-codec.ts";
 import { problemOf } from "./problem.ts";
 import type { StreamFormat } from "./stream.ts";
 

@@ -6,8 +6,8 @@ import {
   type AnyServiceHandlers,
   type LatticeHandlers,
   type Tracing,
-} from "@lattice/api";
-import type { Log } from "@lattice/model";
+} from "@lattice/rpc";
+import type { Log, Wording } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { Api, API_PATH } from "./api.ts";
 import { BodyReader, discardRest } from "./body-reader.ts";
@@ -15,16 +15,16 @@ import type { Calls } from "./calls.ts";
 import { Connect, isConnect, sendConnectFailure } from "./connect/connect.ts";
 import { Endpoints } from "./endpoints.ts";
 import { exchangeOf, header, requireMethod, sendJson, sendText, type Exchange } from "./exchange.ts";
-import { Guard } from "./guard.ts";
+import { Guard } from "./access/guard.ts";
 import type { HttpLimits } from "./limits.ts";
 import { HttpMetrics } from "./metrics/http-metrics.ts";
 import { formatMetrics, METRICS_TYPE, type Metric } from "./metrics/metric.ts";
 import { ProcessMetrics } from "./metrics/process-metrics.ts";
 import { openApiOf } from "./openapi/document.ts";
 import { sendProblem, type Problem } from "./problem.ts";
-import type { Secrets } from "./secrets.ts";
-import { setSecurityHeaders } from "./security-headers.ts";
-import { SESSION_PATH, Sessions } from "./session.ts";
+import type { Secrets } from "./access/secrets.ts";
+import { setSecurityHeaders } from "./access/security-headers.ts";
+import { SESSION_PATH, Sessions } from "./access/session.ts";
 import { StaticFiles } from "./static-files.ts";
 import { isNavigation, keyAddressOf, requireKeyAddress, type KeyAddress } from "./values/key-address.ts";
 import { Values } from "./values/values.ts";
@@ -42,12 +42,13 @@ export interface FrontOptions {
   readonly pageDirectory?: string | undefined;
   readonly tracing?: Tracing | undefined;
   readonly log?: Log | undefined;
+  readonly wording?: Wording | undefined;
   readonly version: string;
   readonly limits: HttpLimits;
 }
 
 /** The state of a request while it is handled. */
-interface Asking {
+interface RequestState {
   /**
    * Label for metrics and the log. It never contains text from the client, so the number of labels is
    * bounded.
@@ -72,9 +73,9 @@ export class Front implements Disposable {
   #openApi: object | undefined;
 
   constructor(options: FrontOptions) {
-    const { port, secrets, handlers, types, health = new Health(), limits } = options;
+    const { secrets, handlers, types, health = new Health(), limits } = options;
     this.#options = options;
-    this.#guard = new Guard(port, secrets);
+    this.#guard = new Guard(options);
     this.#page = new StaticFiles(options.pageDirectory);
     this.#sessions = new Sessions(this.#guard, secrets);
     const own: readonly AnyServiceHandlers[] = [handlers.node, handlers.store, handlers.dynamic];
@@ -89,19 +90,19 @@ export class Front implements Disposable {
 
   /** Never rejects. */
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const asking: Asking = { route: "none", isStream: false, problem: undefined };
-    this.#watch(request, response, asking);
+    const state: RequestState = { route: "none", isStream: false, problem: undefined };
+    this.#watch(request, response, state);
     try {
       setSecurityHeaders(response);
       this.#guard.checkHost(request);
       this.#guard.checkOrigin(request);
-      await this.#route(exchangeOf(request, response), asking);
+      await this.#route(exchangeOf(request, response), state);
     } catch (error) {
       discardRest(request);
-      asking.problem = isConnect(request)
+      state.problem = isConnect(request)
         ? sendConnectFailure(request, response, error)
-        : sendProblem(response, error, { asText: isLookedAt(request) });
-      if (asking.problem.code === "internal") this.#logFault(asking, error);
+        : sendProblem(response, error, { asText: isForPeople(request) });
+      if (state.problem.code === "internal") this.#logFault(state, error);
     }
   }
 
@@ -109,7 +110,7 @@ export class Front implements Disposable {
     this.#processMetrics[Symbol.dispose]();
   }
 
-  #watch(request: IncomingMessage, response: ServerResponse, asking: Asking): void {
+  #watch(request: IncomingMessage, response: ServerResponse, state: RequestState): void {
     const sinceMs = performance.now();
     // The client has disconnected, so there is nothing to report.
     response.on("error", () => undefined);
@@ -117,14 +118,14 @@ export class Front implements Disposable {
     response.on("close", () => {
       // When the server closes, each connection ends after its last response.
       if (this.#options.calls.isClosed) request.socket.end();
-      this.#noteAnswer(request, response, { ...asking, durationMs: performance.now() - sinceMs });
+      this.#noteAnswer(request, response, { ...state, durationMs: performance.now() - sinceMs });
     });
   }
 
   #noteAnswer(
     { method }: IncomingMessage,
     response: ServerResponse,
-    { route, isStream, problem, durationMs }: Asking & { durationMs: number },
+    { route, isStream, problem, durationMs }: RequestState & { durationMs: number },
   ): void {
     // Without a response, the client disconnected first.
     const status = response.headersSent ? response.statusCode : 499;
@@ -138,54 +139,54 @@ export class Front implements Disposable {
     });
   }
 
-  #logFault({ route }: Asking, error: unknown): void {
+  #logFault({ route }: RequestState, error: unknown): void {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
     const stack = cause instanceof Error ? cause.stack : undefined;
     this.#options.log?.("error", "a request failed inside the node", { route, stack });
   }
 
-  async #route(exchange: Exchange, asking: Asking): Promise<void> {
+  async #route(exchange: Exchange, state: RequestState): Promise<void> {
     const address = keyAddressOf(exchange);
     if (address !== undefined) {
       // The answer depends on these headers.
       exchange.response.setHeader("vary", "accept, sec-fetch-dest");
-      if (!isNavigation(exchange)) return await this.#answerValue(exchange, address, asking);
+      if (!isNavigation(exchange)) return await this.#answerValue(exchange, address, state);
     }
     const { path, query } = exchange;
     if (path === "/healthz") {
-      asking.route = "healthz";
+      state.route = "healthz";
       await this.#options.whenStarted?.();
       this.#sendHealth(exchange);
     } else if (path === "/metrics") {
-      asking.route = "metrics";
+      state.route = "metrics";
       this.#guard.checkCaller(exchange.request);
       await this.#options.whenStarted?.();
       this.#sendMetrics(exchange);
     } else if (path.startsWith(API_PATH)) {
-      asking.route = "api";
+      state.route = "api";
       this.#guard.checkCaller(exchange.request);
-      await this.#answerApi(exchange, asking);
+      await this.#answerApi(exchange, state);
     } else if (isConnect(exchange.request)) {
-      asking.route = "connect";
+      state.route = "connect";
       this.#guard.checkCaller(exchange.request);
-      await this.#answerCall(exchange, this.#connect, asking);
+      await this.#answerCall(exchange, this.#connect, state);
     } else if (path === "/" && query.has("token")) {
-      asking.route = "link";
+      state.route = "link";
       this.#sessions.visit(exchange);
     } else {
-      asking.route = "page";
+      state.route = "page";
       requireKeyAddress(exchange);
       this.#page.serve(exchange);
     }
   }
 
-  async #answerValue(exchange: Exchange, address: KeyAddress, asking: Asking): Promise<void> {
-    asking.route = "value";
+  async #answerValue(exchange: Exchange, address: KeyAddress, state: RequestState): Promise<void> {
+    state.route = "value";
     this.#guard.checkCaller(exchange.request);
     await this.#run(exchange, (signal) => this.#values.handle(exchange, address, signal));
   }
 
-  async #answerApi(exchange: Exchange, asking: Asking): Promise<void> {
+  async #answerApi(exchange: Exchange, state: RequestState): Promise<void> {
     const { path } = exchange;
     if (path === SESSION_PATH) {
       this.#sessions.handle(exchange);
@@ -197,18 +198,18 @@ export class Front implements Disposable {
       });
       sendJson(exchange, this.#openApi);
     } else {
-      await this.#answerCall(exchange, this.#api, asking);
+      await this.#answerCall(exchange, this.#api, state);
     }
   }
 
-  async #answerCall(exchange: Exchange, protocol: Api | Connect, asking: Asking): Promise<void> {
+  async #answerCall(exchange: Exchange, protocol: Api | Connect, state: RequestState): Promise<void> {
     const endpoint = protocol.endpoint(exchange);
     const { service, name, serverStreaming } = endpoint.method;
-    asking.route = `${service.typeName}/${name}`;
-    asking.isStream = serverStreaming;
+    state.route = `${service.typeName}/${name}`;
+    state.isStream = serverStreaming;
     if (serverStreaming) this.#streams += 1;
     try {
-      asking.problem = await this.#run(exchange, (signal) => protocol.call(exchange, endpoint, signal));
+      state.problem = await this.#run(exchange, (signal) => protocol.call(exchange, endpoint, signal));
     } finally {
       if (serverStreaming) this.#streams -= 1;
     }
@@ -242,6 +243,6 @@ export class Front implements Disposable {
 }
 
 /** Whether a person will see the response in a browser, outside the API. */
-function isLookedAt({ url = "", headers }: IncomingMessage): boolean {
+function isForPeople({ url = "", headers }: IncomingMessage): boolean {
   return !url.startsWith(API_PATH) && headers.accept?.includes("text/html") === true;
 }

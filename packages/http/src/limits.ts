@@ -1,5 +1,5 @@
 /** Limits of the HTTP server. */
-import { MESSAGE_BYTES_MAX } from "@lattice/api";
+import { MESSAGE_BYTES_MAX } from "@lattice/rpc";
 
 /** Largest binary body: the largest message. */
 export const BINARY_BYTES_MAX = MESSAGE_BYTES_MAX;

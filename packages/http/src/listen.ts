@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { LatticeError } from "@lattice/model";
+import { advice, LatticeError, reason, type ErrorCode } from "@lattice/model";
 
 /** Maximum number of attempts if the system chooses the port. */
 const ATTEMPTS_MAX = 8;
@@ -48,21 +48,15 @@ async function listen(server: Server, host: string, port: number): Promise<void>
 }
 
 function cannotListen(cause: NodeJS.ErrnoException, port: number): LatticeError {
-  const instead = "choose another port with --web PORT, or turn HTTP off with --no-web";
+  const instead = advice("other-web-port", "choose another port, or turn HTTP off");
+  const failure = (code: ErrorCode, what: string): LatticeError =>
+    new LatticeError(code, reason`${what} ${instead}`, { cause });
   switch (cause.code) {
     case "EADDRINUSE":
-      return new LatticeError("in-use", `port ${port} is in use by another program: ${instead}`, { cause });
+      return failure("in-use", `port ${port} is in use by another program:`);
     case "EACCES":
-      return new LatticeError("permission-denied", `no permission to serve on port ${port}: ${instead}`, {
-        cause,
-      });
+      return failure("permission-denied", `no permission to serve on port ${port}:`);
     default:
-      return new LatticeError(
-        "unavailable",
-        `cannot serve on port ${port}: error ${cause.code}; ${instead}`,
-        {
-          cause,
-        },
-      );
+      return failure("unavailable", `cannot serve on port ${port}: error ${cause.code};`);
   }
 }

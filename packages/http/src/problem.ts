@@ -3,7 +3,7 @@
  * and in process.
  */
 import { STATUS_CODES, type ServerResponse } from "node:http";
-import { HTTP_STATUS_OF_CODE, callError, oneLine } from "@lattice/api";
+import { HTTP_STATUS_OF_CODE, callError, oneLine } from "@lattice/rpc";
 import { LatticeError, type ErrorCode, type LatticeErrorOptions } from "@lattice/model";
 
 export interface Problem {
@@ -13,7 +13,7 @@ export interface Problem {
   readonly code: ErrorCode;
   /** One line: what is wrong and what to do. */
   readonly detail: string;
-  /** Whether the same call may succeed later without any change. */
+  /** Whether the same call may succeed later without any change, and is safe to repeat. */
   readonly retry: boolean;
   readonly details?: Readonly<Record<string, string>>;
 }

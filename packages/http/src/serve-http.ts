@@ -7,8 +7,8 @@
  *  3. `close` takes at most `CLOSE_GRACE_MS`, whatever clients and handlers do.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { Health, LatticeHandlers, Tracing } from "@lattice/api";
-import { systemClock, type Log } from "@lattice/model";
+import type { Health, LatticeHandlers, Tracing } from "@lattice/rpc";
+import { systemClock, type Log, type Wording } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { Calls } from "./calls.ts";
 import { Front } from "./front.ts";
@@ -23,7 +23,7 @@ import {
 } from "./limits.ts";
 import { listenOnLoopback, type Listening } from "./listen.ts";
 import type { Metric } from "./metrics/metric.ts";
-import { Secrets } from "./secrets.ts";
+import { Secrets } from "./access/secrets.ts";
 
 export interface ServeHttpOptions {
   /** With 0, the system chooses a port. */
@@ -50,6 +50,8 @@ export interface ServeHttpOptions {
   readonly pageDirectory?: string | undefined;
   readonly tracing?: Tracing | undefined;
   readonly log?: Log | undefined;
+  /** The words that tell the operator how to sign in. Default: neutral words. */
+  readonly wording?: Wording | undefined;
   readonly limits?: Partial<HttpLimits>;
 }
 
@@ -69,9 +71,9 @@ export async function serveHttp(options: ServeHttpOptions): Promise<HttpServer> 
   const calls = new Calls(limits.callsMax);
   const secrets = new Secrets(options.token, () => systemClock.now());
   // The handler needs the port, which is known only after listening. Earlier requests wait for it.
-  const { promise: fronted, resolve } = Promise.withResolvers<Front>();
+  const { promise: whenFront, resolve } = Promise.withResolvers<Front>();
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> =>
-    (await fronted).handle(request, response);
+    (await whenFront).handle(request, response);
   const listening = await listenOnLoopback(options.port, () =>
     makeServer((request, response) => void handle(request, response), limits),
   );

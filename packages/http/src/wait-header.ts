@@ -3,10 +3,10 @@ import type { daemon } from "@lattice/proto";
 import { header, textHeader, type Exchange } from "./exchange.ts";
 import { HttpError } from "./problem.ts";
 
-export type WaitWish = Pick<daemon.WaitRequest, "members" | "timeoutMs">;
+export type WaitOptions = Pick<daemon.WaitRequest, "members" | "timeoutMs">;
 
 /** Returns undefined without the header `lattice-wait`. Throws status 400. */
-export function waitOf(exchange: Exchange): WaitWish | undefined {
+export function waitOf(exchange: Exchange): WaitOptions | undefined {
   const members = textHeader(exchange, "lattice-wait");
   const timeout = header(exchange, "lattice-wait-timeout-ms");
   if (timeout !== undefined && (members === undefined || !/^[1-9]\d{0,14}$/.test(timeout)))

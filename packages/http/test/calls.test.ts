@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { describe, expect, test } from "vitest";
-import { HTTP_STATUS_OF_CODE } from "@lattice/api";
+import { HTTP_STATUS_OF_CODE } from "@lattice/rpc";
 import { ERROR_CODES, LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { BINARY_BYTES_MAX, JSON_BYTES_MAX } from "../src/limits.ts";

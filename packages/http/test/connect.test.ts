@@ -3,7 +3,7 @@ import { createFileRegistry, fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { Code, ConnectError, createClient, type CallOptions, type Interceptor } from "@connectrpc/connect";
 import { compressionBrotli, compressionGzip, createConnectTransport } from "@connectrpc/connect-node";
-import { describeService } from "@lattice/api";
+import { describeService } from "@lattice/rpc";
 import { kvstore, kvstoreV1 } from "@lattice/kvstore";
 import { ERROR_CODES, LatticeError, type ErrorCode } from "@lattice/model";
 import { daemon } from "@lattice/proto";

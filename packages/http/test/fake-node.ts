@@ -7,7 +7,7 @@ import {
   type LatticeClient,
   type LatticeHandlers,
   type ServiceHandlers,
-} from "@lattice/api";
+} from "@lattice/rpc";
 import { httpClient, type HttpClientOptions } from "@lattice/http-client";
 import { LatticeError } from "@lattice/model";
 import { DynamicStoreServiceClient, NodeServiceClient, StoreServiceClient } from "@lattice/proto";

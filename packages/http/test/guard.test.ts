@@ -168,7 +168,7 @@ describe("the cookie", () => {
       status: 401,
       type: "text/plain; charset=utf-8",
     });
-    expect(text).toBe('this link was already used or has expired: get a new one with "lattice node link"\n');
+    expect(text).toBe("this link was already used or has expired: get a new one from the node\n");
     expect((await served.ask(NODE_STATUS, { headers })).json).toMatchObject({ status: 401 });
   });
 

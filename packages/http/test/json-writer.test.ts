@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { daemon } from "@lattice/proto";
 import { expect, test } from "vitest";
-import { toJson } from "../src/json-writer.ts";
+import { toJson } from "../src/encoding/json-writer.ts";
 
 const bytes = fc.uint8Array({ maxLength: 40 });
 

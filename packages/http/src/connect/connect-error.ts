@@ -3,7 +3,7 @@
  * `LatticeError`, because Connect has fewer codes.
  */
 import type { ServerResponse } from "node:http";
-import { callError, GRPC_STATUS_OF_CODE, oneLine } from "@lattice/api";
+import { callError, GRPC_STATUS_OF_CODE, oneLine } from "@lattice/rpc";
 import { MessageType, ScalarType } from "@protobuf-ts/runtime";
 import { HttpError, problemOf, type Problem } from "../problem.ts";
 

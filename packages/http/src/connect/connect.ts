@@ -5,16 +5,17 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { LatticeError } from "@lattice/model";
 import type { ApiOptions } from "../api.ts";
-import { COMPRESSION_NAMES, compressionNamed, type Compression } from "../compression.ts";
+import { COMPRESSION_NAMES, compressionNamed, type Compression } from "../encoding/compression.ts";
 import { deadlineAfter } from "../deadline.ts";
 import type { Endpoint } from "../endpoints.ts";
 import { decodePercent, header, requireMethod, sendBytes, textHeader, type Exchange } from "../exchange.ts";
 import { TIMEOUT_MS_MAX } from "../limits.ts";
-import { BODY_BYTES_MAX, essence, queryEncoding, type Encoding } from "../media.ts";
-import { decodeBody, encodeBody } from "../message-codec.ts";
+import { BODY_BYTES_MAX, mediaTypeOf, queryEncoding, type Encoding } from "../encoding/media.ts";
+import { decodeBody, encodeBody, exact } from "../encoding/message-codec.ts";
 import { HttpError, problemOf, type Problem } from "../problem.ts";
 import { sendStream } from "../stream.ts";
 import { waitOf } from "../wait-header.ts";
+import { warnIn } from "../warning-header.ts";
 import { sendConnectError } from "./connect-error.ts";
 import { endWithError, ENVELOPE_HEAD_BYTES, envelopeStream, openEnvelope } from "./envelope.ts";
 
@@ -37,7 +38,7 @@ export function sendConnectFailure(
   response: ServerResponse,
   error: unknown,
 ): Problem {
-  const type = essence(request.headers["content-type"] ?? "");
+  const type = mediaTypeOf(request.headers["content-type"] ?? "");
   const isStream = Object.values<string>(STREAM_TYPES).includes(type);
   if (!isStream || (error instanceof HttpError && [405, 415].includes(error.status)))
     return sendConnectError(response, error);
@@ -74,14 +75,19 @@ export class Connect {
     checkVersion(exchange);
     using deadline = deadlineAfter(timeoutMsOf(exchange), signal);
     const { message, encoding } = await this.#requestOf(exchange, endpoint);
-    const call = { signal: deadline.signal, store: storeOf(exchange, endpoint), wait: waitOf(exchange) };
+    const call = {
+      signal: deadline.signal,
+      store: storeOf(exchange, endpoint),
+      wait: waitOf(exchange),
+      onWarnings: warnIn(exchange),
+    };
     if (isStream) {
       const format = envelopeStream(STREAM_TYPES[encoding], method.O, encoding);
       const { heartbeatMs, stallMs } = this.#options;
       const options = { format, heartbeatMs, stallMs, signal: deadline.signal };
       return await sendStream(exchange.response, endpoint.stream(message, call), options);
     }
-    const reply = encodeBody(method.O, await endpoint.unary(message, call), encoding);
+    const reply = encodeBody(method.O, await endpoint.unary(message, call), exact(encoding));
     sendBytes(exchange, UNARY_TYPES[encoding], reply);
     return undefined;
   }
@@ -95,7 +101,7 @@ export class Connect {
         ? messageInQuery(exchange)
         : await this.#messageInBody(exchange, serverStreaming);
     const body = await this.#options.bodies.decompress(data, compression, BODY_BYTES_MAX[encoding]);
-    return { message: decodeBody(I, body, encoding), encoding };
+    return { message: decodeBody(I, body, exact(encoding)), encoding };
   }
 
   async #messageInBody(exchange: Exchange, isStream: boolean): Promise<SentMessage> {
@@ -136,7 +142,7 @@ function messageInQuery(exchange: Exchange): SentMessage {
 
 /** Throws status 415. */
 function encodingOf(exchange: Exchange, types: Readonly<Record<Encoding, string>>): Encoding {
-  const type = essence(header(exchange, "content-type") ?? "");
+  const type = mediaTypeOf(header(exchange, "content-type") ?? "");
   if (type === types.json) return "json";
   if (type === types.binary) return "binary";
   const offered = Object.values(types);

@@ -1,9 +1,9 @@
 /** Messages in streams of the Connect protocol: a byte of flags, the length in 4 bytes, and the data. */
 import { LatticeError } from "@lattice/model";
 import type { IMessageType } from "@protobuf-ts/runtime";
-import { IDENTITY, type Compression } from "../compression.ts";
-import type { Encoding } from "../media.ts";
-import { encodeBody } from "../message-codec.ts";
+import { IDENTITY, type Compression } from "../encoding/compression.ts";
+import type { Encoding } from "../encoding/media.ts";
+import { encodeBody, exact } from "../encoding/message-codec.ts";
 import type { StreamFormat } from "../stream.ts";
 import { connectErrorOf } from "./connect-error.ts";
 
@@ -46,7 +46,7 @@ export function envelopeStream(
 ): StreamFormat {
   return {
     contentType,
-    event: (message) => envelope(0, encodeBody(type, message, encoding)),
+    event: (message) => envelope(0, encodeBody(type, message, exact(encoding))),
     end: () => envelope(END, "{}"),
     failure: endWithError,
   };

@@ -2,7 +2,7 @@
 import { Histogram } from "./histogram.ts";
 import { counter, gauge, type Metric } from "./metric.ts";
 
-export interface Asked {
+export interface RequestSample {
   /**
    * A method, such as `lattice.daemon.v1.NodeService/GetStatus`, or another fixed name; never text from the
    * client.
@@ -18,7 +18,7 @@ export class HttpMetrics {
   readonly #counts = new Map<string, { route: string; status: number; count: number }>();
   readonly #durations = new Histogram();
 
-  note({ route, status, durationMs, isStream }: Asked): void {
+  note({ route, status, durationMs, isStream }: RequestSample): void {
     const key = `${status} ${route}`;
     let counted = this.#counts.get(key);
     if (counted === undefined) this.#counts.set(key, (counted = { route, status, count: 0 }));

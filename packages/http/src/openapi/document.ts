@@ -1,7 +1,7 @@
 /** Generates `/api/openapi.json` from the same reflection data that routes the calls. */
 import { ERROR_CODES } from "@lattice/model";
 import type { Endpoint, Endpoints } from "../endpoints.ts";
-import { EVENT_STREAM, MEDIA_TYPES } from "../media.ts";
+import { EVENT_STREAM, MEDIA_TYPES } from "../encoding/media.ts";
 import { Schemas, type Schema } from "./schema.ts";
 
 const PROBLEM_TYPE = "application/problem+json";
@@ -119,7 +119,10 @@ const PROBLEM: Schema = {
     status: { type: "integer", minimum: 400, maximum: 599 },
     code: { type: "string", enum: ERROR_CODES },
     detail: { type: "string", description: "What is wrong and what to do, in one line." },
-    retry: { type: "boolean", description: "Whether the same call may succeed later." },
+    retry: {
+      type: "boolean",
+      description: "Whether the same call may succeed later, and is safe to repeat.",
+    },
     details: { type: "object", additionalProperties: { type: "string" } },
   },
 };

@@ -1,5 +1,6 @@
 /** Generates the schemas of messages in protobuf's JSON form. */
-import { HELP_OPTION } from "@lattice/api";
+import { HELP_OPTION } from "@lattice/rpc";
+import { jsonFormOf } from "@lattice/rpc/reflecting";
 import {
   MessageType,
   RepeatType,
@@ -12,6 +13,8 @@ import {
 
 /** A JSON Schema (2020-12), as in OpenAPI 3.1. */
 export type Schema = Readonly<Record<string, unknown>>;
+
+const JSON_SCHEMAS = { object: { type: "object", additionalProperties: true }, value: {} } as const;
 
 /** Collects the schemas of all referenced messages. */
 export class Schemas {
@@ -51,7 +54,8 @@ export class Schemas {
 
   #fieldSchema(field: FieldInfo): Schema {
     if (field.kind === "map") return { type: "object", additionalProperties: this.#value(field.V) };
-    const value = this.#value(field);
+    const form = jsonFormOf(field);
+    const value = form === undefined ? this.#value(field) : JSON_SCHEMAS[form];
     if (field.repeat !== RepeatType.NO) return { type: "array", items: value };
     const isNullable = field.kind === "message" && field.oneof === undefined;
     return isNullable ? { anyOf: [value, { type: "null" }] } : value;

@@ -2,7 +2,7 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { fileTooLarge, smallOrStream, uploadFile } from "@lattice/api/files";
+import { fileTooLarge, smallOrStream, uploadFile } from "@lattice/rpc/files";
 import { FILE_BYTES_MAX, INLINE_BYTES_MAX, LatticeError, type FileRef } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { BodyReader } from "../body-reader.ts";

@@ -2,12 +2,13 @@
 import { LatticeError, sha256, toHex, type FileRef } from "@lattice/model";
 import type { BodyReader } from "../body-reader.ts";
 import { isNotModified } from "../conditions.ts";
-import { compressionNamed, IDENTITY } from "../compression.ts";
+import { compressionNamed, IDENTITY } from "../encoding/compression.ts";
 import { deadlineOf } from "../deadline.ts";
 import type { EndpointCall, Endpoints } from "../endpoints.ts";
 import { header, requireMethod, type Exchange } from "../exchange.ts";
 import { HttpError } from "../problem.ts";
 import { waitOf } from "../wait-header.ts";
+import { warnIn } from "../warning-header.ts";
 import { selectBytes } from "./byte-range.ts";
 import { FileValues } from "./file-values.ts";
 import { versionOf, type KeyAddress } from "./key-address.ts";
@@ -55,7 +56,7 @@ export class Values {
     requireMethod(exchange, "GET", "HEAD", "PUT", "DELETE");
     const version = versionOf(exchange);
     using deadline = deadlineOf(exchange, signal);
-    const call = { store, signal: deadline.signal, wait: waitOf(exchange) };
+    const call = { store, signal: deadline.signal, wait: waitOf(exchange), onWarnings: warnIn(exchange) };
     const { method } = exchange.request;
     if (method === "PUT" || method === "DELETE") await this.#write(exchange, key, call);
     else await this.#read(exchange, { key, version }, call);
@@ -110,7 +111,7 @@ export class Values {
     response.end();
   }
 
-  /** If another write comes between the look at the heads and this one, the conditions are evaluated again. */
+  /** If another write comes after the heads were read and before this one, the conditions are evaluated again. */
   async #writeIf({ method, request, conditions }: Write, call: EndpointCall): Promise<object> {
     let refused: { readonly condition: string; readonly error: LatticeError } | undefined;
     for (;;) {

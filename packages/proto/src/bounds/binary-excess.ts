@@ -76,6 +76,7 @@ class BinaryScan {
     }
   }
 
+  /* oxlint-disable typescript/no-deprecated -- a peer can still send groups */
   #unknown(wireType: WireType): void {
     if (wireType !== WireType.StartGroup) return this.#skip(wireType, "elements");
     this.#count("elements");
@@ -83,6 +84,7 @@ class BinaryScan {
     for (let inner; (inner = this.#reader.tag()[1]) !== WireType.EndGroup;) this.#unknown(inner);
     this.#tally.depth -= 1;
   }
+  /* oxlint-enable typescript/no-deprecated */
 
   #skip(wireType: WireType, kind: "elements" | "fields"): void {
     this.#count(kind);

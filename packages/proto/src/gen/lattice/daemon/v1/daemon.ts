@@ -1207,7 +1207,7 @@ export interface StoreStatus {
      */
     cutCount: number;
     /**
-     * The writes that each member holds. Absent if the node runs the first release.
+     * The writes that each member holds. Absent if the node runs release 0.1.
      *
      * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
      */
@@ -1991,7 +1991,7 @@ export interface Peer {
      */
     by: string;
     /**
-     * The version of its software in its last session with this node, or "first release"; empty if unknown.
+     * The version of its software in its last session with this node; empty if unknown.
      *
      * @generated from protobuf field: string software = 16
      */
@@ -2002,6 +2002,12 @@ export interface Peer {
      * @generated from protobuf field: bool outranked = 17
      */
     outranked: boolean;
+    /**
+     * Set if its software is too old for revocations and archives.
+     *
+     * @generated from protobuf field: optional bool outdated = 18
+     */
+    outdated?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RoleRequest
@@ -2143,7 +2149,7 @@ export interface RoleReply {
      */
     openInviteCount: number;
     /**
-     * The store will need a newer Lattice than the first release. This cannot be undone.
+     * The store will need a newer Lattice than 0.1. This cannot be undone.
      *
      * @generated from protobuf field: bool raises_fence = 9
      */
@@ -2232,7 +2238,7 @@ export interface ArchiveReply {
      */
     store?: Store;
     /**
-     * Members that run the first release. The store stays open there until they update.
+     * Members that run release 0.1. The store stays open there until they update.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 2
      */
@@ -2854,7 +2860,7 @@ export interface Method {
      */
     summary: string;
     /**
-     * The lowest role that may call it. Empty in a cluster and in the first release.
+     * The lowest role that may call it. Empty in a cluster and in release 0.1.
      *
      * @generated from protobuf field: string role = 4
      */
@@ -4157,7 +4163,8 @@ class Peer$Type extends MessageType<Peer> {
             { no: 14, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 15, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 18, name: "outdated", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

@@ -169,7 +169,7 @@ export interface Hello {
      */
     frontierDigest: Uint8Array;
     /**
-     * The highest store level that this node supports. The first release does not send it.
+     * The highest store level that this node supports. Release 0.1 does not send it.
      *
      * @generated from protobuf field: uint32 level = 5
      */
@@ -900,7 +900,7 @@ export interface InviteToken {
      */
     expiresMs: bigint;
     /**
-     * Other admins, which can also admit. The first release ignores this field and the next.
+     * Other admins, which can also admit. Release 0.1 ignores this field and the next.
      *
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses admins = 7
      */

@@ -136,7 +136,7 @@ export interface SystemOp {
     } | {
         oneofKind: "revoke";
         /**
-         * The first release does not know the following ones.
+         * Release 0.1 does not know the following ones.
          *
          * @generated from protobuf field: lattice.weaver.v1.Revoke revoke = 9
          */

@@ -1,0 +1,9 @@
+/** Uploads and downloads the content of files through any client. Runs in browsers. */
+export {
+  downloadFile,
+  fileTooLarge,
+  smallOrStream,
+  uploadFile,
+  type DownloadOptions,
+  type UploadOptions,
+} from "@lattice/rpc/files";

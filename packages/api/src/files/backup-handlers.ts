@@ -1,0 +1,68 @@
+/** Implements the methods of `StoreService` for export files. The node never opens a file itself. */
+import { equalBytes, LatticeError } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { daemon, type StoreServiceClient } from "@lattice/proto";
+import { ExportWriter, type Handlers } from "@lattice/rpc";
+import { gatherFiles } from "./exported-files.ts";
+import { toStore } from "../stores/store-message.ts";
+
+type BackupHandlers = Pick<
+  Handlers<StoreServiceClient>,
+  "export" | "checkImport" | "import" | "finishImport"
+>;
+
+export function backupHandlers(node: Node): BackupHandlers {
+  return {
+    export: (request, { signal }) => exportParts(node, request, signal),
+    checkImport: async (header) => {
+      node.importer.check(header);
+      return {};
+    },
+    import: async ({ target, batch }, { signal }) => {
+      if (target === undefined || batch === undefined)
+        throw new LatticeError("invalid-argument", "an import needs a target and a batch");
+      return { newCount: BigInt(await node.importer.add(target, batch, signal)) };
+    },
+    finishImport: async (header) => {
+      const { entry, warnings } = await node.importer.finish(header);
+      return { store: toStore(node, entry), warnings };
+    },
+  };
+}
+
+async function* exportParts(
+  node: Node,
+  { store, ...options }: daemon.ExportRequest,
+  signal: AbortSignal,
+): AsyncIterable<Partial<daemon.ExportPart>> {
+  await node.noticeClock();
+  const { header, parts, batches, signer, warnings } = await node.exporter.begin(node.open(store), {
+    ...options,
+    signal,
+  });
+  const files: AsyncIterable<Uint8Array>[] = [];
+  for (const [at, target] of header.stores.entries()) {
+    const earlier = options.since?.stores.find(({ genesis }) => equalBytes(genesis, target.genesis))?.files;
+    const gathered = await gatherFiles(parts[at]!, { earlier: earlier ?? new Uint8Array(0), signal });
+    target.files = gathered.prefixes;
+    header.missing.push(...gathered.missing);
+    files.push(gathered.blobs);
+  }
+  const { missing } = header;
+  warnings.push(...missing.map((text) => `the export lacks ${text}`));
+  const writer = new ExportWriter();
+  const totalCount = header.stores.reduce((sum, each) => sum + each.intentionCount, 0n);
+  let intentionCount = 0n;
+  yield { data: writer.header(header), totalCount, warnings, missing };
+  for await (const batch of batches) {
+    intentionCount += BigInt(batch.bodies.length);
+    yield { data: writer.batch(batch), intentionCount, totalCount };
+  }
+  for (const [storeIndex, blobs] of files.entries()) {
+    for await (const blob of blobs) {
+      const batch = daemon.ExportBatch.create({ storeIndex });
+      yield { data: writer.batch({ ...batch, chunks: [blob] }), intentionCount, totalCount };
+    }
+  }
+  yield { data: writer.signature(signer), intentionCount, totalCount };
+}

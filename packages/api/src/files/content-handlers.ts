@@ -1,0 +1,57 @@
+/**
+ * Moves the content of files in and out, one chunk at a time: the node never opens a client's file itself. Pages serve
+ * these handlers too; see `internal.ts`.
+ */
+import type { StoreFiles } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { isFileRef, LatticeError, type FileRef } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+
+export async function putChunk(
+  node: Node,
+  { store, data }: daemon.PutChunkRequest,
+): Promise<daemon.PutChunkReply> {
+  const files = await node.filesToWrite(node.open(store));
+  return { hash: await files.addBlob(data) };
+}
+
+export async function putFile(
+  node: Node,
+  { store, size, chunkHashes }: daemon.PutFileRequest,
+): Promise<FileRef> {
+  const files = await node.filesToWrite(node.open(store));
+  return await files.addFile(size, chunkHashes);
+}
+
+export async function* readFile(
+  node: Node,
+  { store: text, file: given, offset, length }: daemon.ReadFileRequest,
+  signal: AbortSignal,
+): AsyncIterable<daemon.FilePart> {
+  await node.whenSwitched(text);
+  const [store, file] = [node.open(text), checkedFile(given)];
+  store.gate.assert("use");
+  if (offset > file.size)
+    throw new LatticeError("invalid-argument", `the offset is beyond the file's ${file.size} bytes`);
+  const end = length === 0n || offset + length > file.size ? file.size : offset + length;
+  const { fetcher } = await filesOf(node, store);
+  for await (const data of fetcher.read(file, { start: Number(offset), end: Number(end), signal }))
+    yield { data };
+}
+
+export async function freeFiles(node: Node, { store }: daemon.StoreRequest): Promise<daemon.FreeFilesReply> {
+  const files = await filesOf(node, node.open(store));
+  return { size: BigInt(await files.free()) };
+}
+
+export async function filesOf({ files }: Node, store: Store): Promise<StoreFiles> {
+  if (files === undefined)
+    throw new LatticeError("unimplemented", "this node keeps no files: use another member");
+  return await files.of(store);
+}
+
+export function checkedFile(file: FileRef | undefined): FileRef {
+  if (file !== undefined && isFileRef(file)) return file;
+  throw new LatticeError("invalid-argument", "a file needs a hash of 32 bytes and a size of at most 1 GiB");
+}

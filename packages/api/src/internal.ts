@@ -1,0 +1,11 @@
+/**
+ * The handlers that the leading tab of a page serves too, so that a page and a daemon check and answer alike. This entry
+ * promises nothing to other programs.
+ *
+ * Each handler is a function of a node and a plain request. Its file imports the daemon's messages only as types, because
+ * their classes would make every page much larger.
+ */
+export { call, methodOf, subscribe } from "./calls/call-handlers.ts";
+export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
+export { toStore } from "./stores/store-message.ts";
+export { changeRole } from "./members/change-role.ts";

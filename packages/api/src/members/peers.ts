@@ -1,0 +1,140 @@
+/** Implements the methods about other members and the connections to them. */
+import {
+  advice,
+  bytesKey,
+  equalBytes,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+  reason,
+  sizeText,
+  toHex,
+  type PubKey,
+} from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { roleName, type Member, type SystemState } from "@lattice/systemstore";
+import type { WithReasons } from "@lattice/rpc";
+import { findMember } from "./find-member.ts";
+import { pageOf, type PageOptions } from "../list-page.ts";
+import { toMemberReceipt } from "./receipts-reply.ts";
+
+export function listPeers(node: Node, store: Store, paging: PageOptions): WithReasons<daemon.ListPeersReply> {
+  node.holdings.poll(store);
+  const live = new Set(node.livePeers(store).map(bytesKey));
+  const copies = copyTexts(node, store);
+  const forks = Map.groupBy(store.history.local.forks(), ({ author }) => bytesKey(author));
+  const members = node.membersOf(store);
+  const { items, next } = pageOf(members.members(), ({ key }) => key, paging);
+  const peers = items.map(({ key, name, role }) => {
+    const self = equalBytes(key, node.self);
+    return {
+      peer: key,
+      name,
+      role: roleName(role),
+      ...grantOf(members, key),
+      software: node.softwareOf(key),
+      ...(node.isOutdated(key) && { outdated: true }),
+      self,
+      outranked: store.roster.can(node.self, "admin") && store.roster.outranks(node.self, key),
+      live: self || live.has(bytesKey(key)),
+      same: self || node.isInSync(store, key),
+      seenMs: BigInt(node.seenMs(key)),
+      copy: copies.get(bytesKey(key)) ?? "",
+      forkCount: forks.get(bytesKey(key))?.length ?? 0,
+      addresses: [...(self ? node.addresses() : node.addressesOf(key))],
+      ...(self ? { route: "", relayed: "" } : connectionOf(node, store, key)),
+    };
+  });
+  const former = paging.cursor.length > 0 ? [] : members.formerMembers();
+  return { peers, next, former: former.map((member) => toFormer(members, member)) };
+}
+
+/** By `bytesKey`. A child that is still opening counts as unconfirmed. */
+function copyTexts(node: Node, store: Store): Map<string, string> {
+  if (node.departures.stateOf(store)?.kind === "left") return new Map();
+  const { open, closed } = node.familyOf(store);
+  const children = [
+    ...open.slice(1).map((part) => ({ path: part.path, copies: node.holdings.copies(part.store) })),
+    ...closed.map(({ path }) => ({ path, copies: new Map() })),
+  ];
+  const { members } = node.holdings.of(store);
+  return new Map(
+    members.map((member) => [
+      bytesKey(member.key),
+      toMemberReceipt(member, { children, nowMs: node.nowMs }).summary,
+    ]),
+  );
+}
+
+function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMember {
+  const { kind, by } = members.lastChangeOf(key)!;
+  const reason = kind === "cut" ? "cut" : equalBytes(by, key) ? "left" : "removed";
+  return { peer: key, name, reason, ...grantOf(members, key) };
+}
+
+function grantOf(members: SystemState, member: PubKey): Pick<daemon.Peer, "sinceMs" | "by"> {
+  const { id, by } = members.lastChangeOf(member)!;
+  return {
+    sinceMs: BigInt(hlcToMs(idTimestamp(id))),
+    by: equalBytes(by, member) ? "" : members.memberName(by) || toHex(by).slice(0, 8),
+  };
+}
+
+function connectionOf(
+  node: Node,
+  store: Store,
+  peer: PubKey,
+): Pick<WithReasons<daemon.Peer>, "route" | "relayed" | "problem"> {
+  const { route, steps } = node.diagnosis.ofConnection(store, peer);
+  const problem = steps.find(({ verdict }) => verdict === "problem");
+  const { usedBytes, quotaBytes } = node.relayUsage(peer);
+  return {
+    route,
+    relayed: usedBytes === 0 ? "" : `${sizeText(usedBytes)} of ${sizeText(quotaBytes)}`,
+    ...(problem && { problem }),
+  };
+}
+
+export async function why(
+  node: Node,
+  request: daemon.WhyRequest,
+  signal: AbortSignal,
+): Promise<WithReasons<daemon.WhyReply>> {
+  await node.noticeClock();
+  const store = node.open(request.store);
+  const all = node.membersOf(store).members();
+  assertNotFormer(node.membersOf(store), request.member);
+  const chosen = request.member === "" ? all : [findMember(request.member, all, "check")];
+  const members = chosen
+    .filter(({ key }) => !equalBytes(key, node.self))
+    .map(async ({ key, name }) => ({
+      peer: key,
+      name,
+      ...(await node.diagnosis.examine(store, key, signal)),
+    }));
+  return { members: await Promise.all(members), steps: node.diagnosis.ofStore(store) };
+}
+
+function assertNotFormer(members: SystemState, name: string): void {
+  const hasName = (member: Member): boolean => name !== "" && member.name === name;
+  if (!members.members().some(hasName) && members.formerMembers().some(hasName))
+    throw new LatticeError(
+      "failed-precondition",
+      reason`${name} is no longer a member, so it does not sync: ${advice("readmit-to-sync", "readmit it first")}`,
+    );
+}
+
+export async function connectPeer(
+  node: Node,
+  address: string,
+  signal: AbortSignal,
+): Promise<daemon.ConnectPeerReply> {
+  const peer = await node.connect(address, { signal });
+  const found = node
+    .entries()
+    .flatMap(({ store }) => store?.system.members() ?? [])
+    .find(({ key }) => equalBytes(key, peer));
+  return { peer, name: found?.name ?? "", member: found !== undefined };
+}

@@ -1,0 +1,156 @@
+/** Implements `StoreService.Wait`. */
+import { advice, bytesKey, counted, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Node, OpenPart, Waited } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { Member } from "@lattice/systemstore";
+import type { WithReasons } from "@lattice/rpc";
+import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
+import { checkedFile, filesOf } from "../files/content-handlers.ts";
+import { findMember, memberLabel } from "./find-member.ts";
+import { toMemberReceipt } from "./receipts-reply.ts";
+
+/** Longer numbers are the start of a key. */
+const COUNT = /^-?\d{1,7}$/;
+const EXPLAINED_COUNT_MAX = 3;
+
+/** The members that must hold a write. */
+interface Quorum {
+  /** Includes this node and the named members. */
+  readonly count: number;
+  /** By `bytesKey`. Includes this node. */
+  readonly named: ReadonlySet<string>;
+}
+
+export async function waitForMembers(
+  node: Node,
+  request: daemon.WaitRequest,
+  signal: AbortSignal,
+): Promise<WithReasons<daemon.WaitReply>> {
+  const store = node.open(request.store);
+  const quorum = parseQuorum(request.members, node.membersOf(store).members(), node.self);
+  const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
+  if (timeoutMs > WAIT_MS_MAX)
+    throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
+  const files = request.files.map(checkedFile);
+  if (request.dryRun) return { holders: [], warnings: [] };
+  // It throws if the store cannot hold files.
+  if (files.length > 0) await filesOf(node, store);
+  const { closed, absent } = request.oneWrite ? { closed: [], absent: [] } : node.familyOf(store);
+  const [unopened] = closed;
+  if (unopened !== undefined && quorum.count > 1)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`the store "${unopened.path}" is not open: ${unopened.problem}`,
+    );
+  const shortfall = (holders: readonly PubKey[]): number => quorum.count - heldCount(quorum, holders);
+  const scope = request.oneWrite ? "write" : "family";
+  const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
+  const failed = parts.find(({ short }) => short !== undefined);
+  if (failed !== undefined)
+    throw failureOf(node, failed, { quorum, isTop: failed.store === store, oneWrite: request.oneWrite });
+  const hasAll = (key: PubKey): boolean =>
+    parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
+  return {
+    holders: parts[0]!.holders.filter(hasAll),
+    warnings: [
+      ...parts.slice(1).flatMap(({ path, store: part }) =>
+        node.holdings
+          .of(part)
+          .members.filter(({ key, isAbsent }) => isAbsent && quorum.named.has(bytesKey(key)))
+          .map(
+            (member) =>
+              `${memberLabel(member)} does not keep "${path}", in which this node has no writes to wait for`,
+          ),
+      ),
+      ...absent.map(({ path }) => `"${path}" is not on this node, so the wait does not cover it`),
+      ...parts
+        .filter(({ uncoveredFileCount }) => uncoveredFileCount > 0)
+        .map(
+          ({ path, uncoveredFileCount: count }) =>
+            reason`${counted(count, "file")} in "${path}" may have no second copy; the wait covers only files on this node: see ${advice("list-files", "the list of files")}`,
+        ),
+    ],
+  };
+}
+
+function failureOf(
+  node: Node,
+  part: OpenPart & Waited,
+  { quorum, isTop, oneWrite }: { quorum: Quorum; isTop: boolean; oneWrite: boolean },
+): LatticeError {
+  const { store, path, short, holders, full } = part;
+  const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
+  const details = { written: "true", held, wanted };
+  const place = isTop ? "" : ` in "${path}"`;
+  if (short === "writes") {
+    const why = explain(node, store, { quorum, holders });
+    const text = oneWrite
+      ? `written here, held by ${held} of ${wanted}: ${why}; the write stays and syncs later, so do not repeat it`
+      : `the writes${place} are held by ${held} of ${wanted}: ${why}; they stay and sync later, so you can wait again`;
+    return new LatticeError("timeout", text, { details });
+  }
+  const start = `${oneWrite ? "written here, but " : ""}only ${held} of ${wanted} members hold the content of the files${place}`;
+  const names = full.map((key) => memberLabel({ key, name: node.membersOf(store).memberName(key) }));
+  const text =
+    full.length === 0
+      ? reason`a transfer that has begun goes on: see ${advice("list-files", "the list of files")}, or ${advice("wait-longer", "wait longer")}`
+      : `there is no room for them on ${names.join(", ")}: free some space there, or wait for another member`;
+  return new LatticeError(full.length === 0 ? "timeout" : "unavailable", reason`${start}; ${text}`, {
+    details,
+  });
+}
+
+function parseQuorum(words: readonly string[], members: readonly Member[], self: PubKey): Quorum {
+  const named = new Set([bytesKey(self)]);
+  let count = 1;
+  for (const word of words.length === 0 ? ["all"] : words) {
+    if (word === "all") for (const { key } of members) named.add(bytesKey(key));
+    else if (COUNT.test(word)) count = Math.max(count, checkedCount(Number(word), members));
+    else named.add(bytesKey(findMember(word, members, "wait for").key));
+  }
+  return { count: Math.max(count, named.size), named };
+}
+
+function checkedCount(count: number, members: readonly Member[]): number {
+  if (count < 1)
+    throw new LatticeError(
+      "invalid-argument",
+      `cannot wait for ${count} members; use 2 for this node and one other`,
+    );
+  if (count <= members.length) return count;
+  throw new LatticeError(
+    "failed-precondition",
+    reason`cannot wait for ${count} members: the store has ${counted(members.length, "member")}; ${advice("invite", "invite another")}`,
+  );
+}
+
+/** Other members cannot take the place of a named one. */
+function heldCount({ count, named }: Quorum, holders: readonly PubKey[]): number {
+  const namedCount = holders.filter((key) => named.has(bytesKey(key))).length;
+  return namedCount + Math.min(holders.length - namedCount, count - named.size);
+}
+
+function explain(
+  node: Node,
+  store: Store,
+  { quorum, holders }: { quorum: Quorum; holders: readonly PubKey[] },
+): string {
+  if (!node.entries().some((entry) => entry.store === store)) return "the store was closed";
+  const held = new Set(holders.map(bytesKey));
+  const wouldHelp = (key: PubKey): boolean =>
+    heldCount(quorum, [...holders, key]) > heldCount(quorum, holders);
+  const missing = node.holdings
+    .of(store)
+    .members.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
+  const texts = missing
+    .slice(0, EXPLAINED_COUNT_MAX)
+    .map(
+      (member) =>
+        `${memberLabel(member)} ${toMemberReceipt(member, { children: [], nowMs: node.nowMs }).summary}`,
+    );
+  return [
+    ...texts,
+    ...(missing.length > texts.length ? [`and ${missing.length - texts.length} more`] : []),
+  ].join("; ");
+}

@@ -1,0 +1,128 @@
+/** Implements `NodeService`. */
+import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reason } from "@lattice/model";
+import { daemon, NodeServiceClient } from "@lattice/proto";
+import type { Entry, Node, NodeEvent, NodeEventKind } from "@lattice/node";
+import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
+import { connectPeer } from "./members/peers.ts";
+import { toStore } from "./stores/store-message.ts";
+
+/** Facts about the process that the node does not know. */
+export interface ProcessFacts {
+  readonly dataDirectory: string;
+  readonly version: string;
+  readonly pid: number;
+  /** Problems found at startup, one line each. */
+  readonly warnings?: readonly Reason[];
+  /** The state of port mapping and discovery. */
+  readonly network?: () => WithReasons<daemon.WhyStep>[];
+  /** Returns a link that opens the web page once; undefined if the node has no page. */
+  readonly webLink?: () => string | undefined;
+  /** Undefined if no cluster is configured. */
+  readonly clusters?: ClusterView | undefined;
+}
+
+export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<NodeServiceClient> {
+  return implementService(NodeServiceClient, {
+    getStatus: async () => {
+      await node.noticeClock();
+      return {
+        publicKey: node.self,
+        name: node.name,
+        dataDirectory: facts.dataDirectory,
+        version: facts.version,
+        storeCount: node.entries().length,
+        addresses: [...node.addresses()],
+        peerCount: node.livePeers().length,
+        pid: facts.pid,
+        startedMs: BigInt(node.startedMs),
+        warnings: [...(facts.warnings ?? []), ...node.warnings()],
+        clockAheadMs: BigInt(Math.round(node.clockAheadMs())),
+        network: facts.network?.() ?? [],
+      };
+    },
+    setName: async ({ name }) => {
+      await node.setName(name);
+      return {};
+    },
+    listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
+    events: ({ resume }, { signal }) =>
+      toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
+    join: ({ token }, { signal }) => toProgress(node, node.join(token, { signal })),
+    connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
+    webLink: async () => {
+      const link = facts.webLink?.();
+      if (link === undefined) {
+        throw new LatticeError(
+          "failed-precondition",
+          reason`this node has no web page: ${advice("serve-web", "start it with HTTP on")}`,
+        );
+      }
+      return { link };
+    },
+    clusterStatus: async () => {
+      if (facts.clusters === undefined) return {};
+      return { endpoints: [...facts.clusters.endpoints], members: [...(await facts.clusters.members())] };
+    },
+  });
+}
+
+const { NodeEvent_Kind: EventKind, JoinProgress_Stage: Stage } = daemon;
+
+const KINDS: Readonly<Record<NodeEventKind, daemon.NodeEvent_Kind>> = {
+  "store-opened": EventKind.STORE_OPENED,
+  "store-failed": EventKind.STORE_FAILED,
+  "peer-connected": EventKind.PEER_CONNECTED,
+  "peer-disconnected": EventKind.PEER_DISCONNECTED,
+  synced: EventKind.SYNCED,
+  fork: EventKind.FORK,
+  "member-joined": EventKind.MEMBER_JOINED,
+  "disk-full": EventKind.DISK_FULL,
+  "disk-recovered": EventKind.DISK_RECOVERED,
+  "projection-paused": EventKind.PROJECTION_PAUSED,
+  gap: EventKind.GAP,
+};
+
+const STAGES = {
+  connecting: Stage.CONNECTING,
+  admitted: Stage.ADMITTED,
+  syncing: Stage.SYNCING,
+  done: Stage.DONE,
+} as const;
+
+const NONE = new Uint8Array(0);
+
+async function* toEvents(node: Node, events: AsyncIterable<NodeEvent>) {
+  for await (const { kind, timeMs, storeId, peer, text, seq } of events) {
+    yield {
+      kind: KINDS[kind],
+      timeMs: BigInt(timeMs),
+      storeId: storeId ?? NONE,
+      peer: peer ?? NONE,
+      text,
+      resume: concatBytes(u64be(node.startedMs), u64be(seq)),
+    };
+  }
+}
+
+/** If the node has restarted since, returns -1, which is not a valid position. */
+function resumedSeq(node: Node, resume: Uint8Array): number | undefined {
+  if (resume.length === 0) return undefined;
+  if (resume.length !== 16) throw new LatticeError("invalid-argument", "resume: invalid position");
+  return readSeqBe(resume.subarray(0, 8)) === node.startedMs ? readSeqBe(resume.subarray(8)) : -1;
+}
+
+async function* toProgress(node: Node, steps: ReturnType<Node["join"]>) {
+  for await (const { stage, entry, intentionCount, warnings: caveats = [] } of steps) {
+    const warnings = entry?.store === undefined ? [] : node.storeWarnings(entry.store);
+    yield {
+      stage: STAGES[stage],
+      intentionCount: BigInt(intentionCount),
+      warnings: [...warnings, ...caveats],
+      ...storeOf(node, entry),
+    };
+  }
+}
+
+function storeOf(node: Node, entry: Entry | undefined) {
+  return entry === undefined ? {} : { store: toStore(node, entry) };
+}

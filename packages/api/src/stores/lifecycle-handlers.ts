@@ -1,0 +1,71 @@
+/** Implements the methods of `StoreService` that archive or destroy a store, or remove it from this node. */
+import { storeIdOf } from "@lattice/model";
+import type { LifecycleStatus, Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
+import { toStore } from "./store-message.ts";
+import { toReadiness } from "./upgrade-store.ts";
+
+type StatusHandler = (request: daemon.StoreRequest) => Promise<WithReasons<daemon.ArchiveReply>>;
+
+export interface LifecycleHandlers {
+  readonly leave: (
+    request: daemon.StoreRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<WithReasons<daemon.Store>>;
+  readonly archive: StatusHandler;
+  readonly unarchive: StatusHandler;
+  readonly destroy: StatusHandler;
+  readonly delete: (
+    request: daemon.DeleteStoreRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<daemon.DeleteStoreReply>;
+  readonly syncChildren: (request: daemon.SyncChildrenRequest) => Promise<daemon.SyncChildrenReply>;
+}
+
+export function lifecycleHandlers(node: Node): LifecycleHandlers {
+  return {
+    leave: async ({ store }, { signal }) => {
+      const opened = node.open(store);
+      await node.departures.leave(opened, { signal });
+      return toStore(node, node.entryOf(opened));
+    },
+    archive: ({ store }) => setStatus(node, store, "archived"),
+    unarchive: ({ store }) => setStatus(node, store, "active"),
+    destroy: ({ store }) => setStatus(node, store, "destroyed"),
+    delete: async ({ store, force }, { signal }) => {
+      await node.lifecycle.delete(node.resolve(store), { force, signal });
+      return {};
+    },
+    syncChildren: async ({ store, pattern }) => {
+      const opened = node.open(store);
+      if (pattern !== "") await node.lifecycle.syncChildren(opened, pattern);
+      const children = node.lifecycle.childrenOf(opened);
+      return {
+        pattern: node.entryOf(opened).row.children ?? "all",
+        children: children.map(({ name, firstName, isWanted, isHere, genesisHash }) => ({
+          name,
+          firstName,
+          wanted: isWanted,
+          here: isHere,
+          storeId: storeIdOf(genesisHash),
+        })),
+      };
+    },
+  };
+}
+
+async function setStatus(
+  node: Node,
+  text: string,
+  status: LifecycleStatus,
+): Promise<WithReasons<daemon.ArchiveReply>> {
+  const store = node.open(text);
+  await node.lifecycle.setStatus(node.entryOf(store), status);
+  const members = node.membersOf(store);
+  const outdated = members.memberKeys().filter((peer) => node.isOutdated(peer));
+  return {
+    store: toStore(node, node.entryOf(store)),
+    outdated: outdated.map((peer) => toReadiness(members, { peer, readiness: "waiting" })),
+  };
+}

@@ -1,0 +1,71 @@
+/** Implements `StoreService.Verify`: the log, the state and the files of a store and of all stores below it. */
+import type { Store } from "@lattice/kernel";
+import { advice, equalBytes, reason, say, type PubKey, type Reason } from "@lattice/model";
+import { checkFiles, type Node } from "@lattice/node";
+import { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
+import { memberLabel } from "../members/find-member.ts";
+
+type Reply = WithReasons<daemon.VerifyReply>;
+
+const { PeerDigest_Verdict: Verdict } = daemon;
+
+const VERDICTS = {
+  same: Verdict.SAME,
+  "other-set": Verdict.OTHER_SET,
+  different: Verdict.DIFFERENT,
+  partial: Verdict.PARTIAL,
+  unreachable: Verdict.UNREACHABLE,
+} as const;
+
+export async function verifyFamily(node: Node, top: Store, signal: AbortSignal): Promise<Reply> {
+  const reply = await verifyOne(node, top, signal);
+  const { open, closed, absent } = node.familyOf(top);
+  for (const part of open) {
+    const { store, path } = part;
+    if (store !== top) reply.problems.push(...problemsOf(await verifyOne(node, store, signal), path));
+    const { fileCount, problems, warnings } = await checkFiles(node.files, part, signal);
+    reply.fileCount += fileCount;
+    reply.problems.push(...problems);
+    reply.warnings.push(...warnings);
+  }
+  reply.childCount = open.length - 1;
+  reply.problems.push(...closed.map(({ path, problem }) => reason`"${path}" is not open: ${problem}`));
+  reply.warnings.push(...absent.map(({ path }) => `the store "${path}": not on this node`));
+  return reply;
+}
+
+async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise<Reply> {
+  const members = node.membersOf(store);
+  const { intentionCount, stateDigest, rebuiltDigest, reasons, peers } = await node.verify(store, {
+    signal,
+  });
+  return {
+    ...daemon.VerifyReply.create(),
+    intentionCount: BigInt(intentionCount),
+    stateDigest,
+    rebuiltDigest,
+    problems: [...reasons],
+    peers: peers.map(({ peer, verdict }) => ({
+      peer,
+      name: members.memberName(peer),
+      verdict: VERDICTS[verdict],
+    })),
+  };
+}
+
+/** For a child, whose digests and peers the reply has no place for. */
+function problemsOf({ problems, stateDigest, rebuiltDigest, peers }: Reply, path: string): Reason[] {
+  const isWrong = problems.length === 0 && !equalBytes(stateDigest, rebuiltDigest);
+  const different = peers.filter(({ verdict }) => verdict === Verdict.DIFFERENT);
+  return [
+    ...problems,
+    ...(isWrong
+      ? [reason`the state does not match the log: ${advice("rebuild", "rebuild the store")} there`]
+      : []),
+    ...different.map(
+      ({ peer, name }) =>
+        `${memberLabel({ key: peer as PubKey, name: say(name) })} has the same intentions but a different state`,
+    ),
+  ].map((text) => reason`"${path}": ${text}`);
+}

@@ -1,3 +1,0 @@
-/** Health checks and reflection for any gRPC server, without the rest of the API, so that it starts fast. */
-export { Health } from "./health.ts";
-export { Reflection } from "./reflection.ts";

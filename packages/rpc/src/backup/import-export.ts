@@ -1,0 +1,45 @@
+/** Sends an export file to a node, one batch at a time. */
+import type { daemon } from "@lattice/proto";
+import type { LatticeClient } from "../client/client.ts";
+import { ExportReader } from "./export-file.ts";
+
+export interface ImportOptions {
+  readonly signal?: AbortSignal;
+  /** Called after each batch with the number of intentions so far. */
+  readonly onProgress?: (intentionCount: number) => void;
+}
+
+export interface Imported {
+  /** The first store of the file. The others are below it. */
+  readonly store: daemon.Store;
+  readonly intentionCount: number;
+  /** Intentions that the node did not have. */
+  readonly newCount: number;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Resolves when the node has all of the file on disk. Can be repeated after an error. If the file is damaged,
+ * the part before the damage stays imported; call `verifyExport` first to avoid that.
+ */
+export async function importExport(
+  client: Pick<LatticeClient, "store">,
+  file: AsyncIterable<Uint8Array>,
+  { onProgress, ...call }: ImportOptions = {},
+): Promise<Imported> {
+  await using reader = new ExportReader(file);
+  const header = await reader.header();
+  await client.store.checkImport(header, call);
+  let intentionCount = 0;
+  let newCount = 0;
+  for (let batch = await reader.batch(header); batch !== undefined; batch = await reader.batch(header)) {
+    // The list of files can be long, and only a later export needs it.
+    const target = { ...header.stores[batch.storeIndex]!, files: new Uint8Array(0) };
+    const reply = await client.store.import({ target, batch }, call);
+    newCount += Number(reply.newCount);
+    intentionCount += batch.bodies.length;
+    onProgress?.(intentionCount);
+  }
+  const { store, warnings } = await client.store.finishImport(header, call);
+  return { store: store!, intentionCount, newCount, warnings };
+}

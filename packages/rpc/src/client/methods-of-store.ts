@@ -1,0 +1,94 @@
+/**
+ * Typed methods for one store, over any client.
+ */
+import { checkOptions, kindOf } from "@lattice/model/check-options";
+import { LatticeError } from "@lattice/model/errors";
+import { idText } from "@lattice/model/id-text";
+import {
+  checkingRequests,
+  serviceInfoOf,
+  type CallOptions,
+  type Methods,
+  type ServiceClass,
+} from "@lattice/store/methods";
+import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
+import type { LatticeClient } from "./client.ts";
+
+export interface StoreOfType<Client> {
+  /** The store's name, its id as bytes or text, or a unique prefix of the id. */
+  readonly store: string | Uint8Array;
+  /**
+   * The client class of the store's type, such as `KvStoreClient`. A wrong type is noticed only when a method
+   * is called.
+   */
+  readonly service: ServiceClass<Client>;
+  /** Gets each warning that comes with a reply, for example that this node was removed and its writes do not count. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
+}
+
+export interface EncodedCall {
+  readonly store: string;
+  /** As in the `.proto`, such as `Put`. */
+  readonly method: string;
+  readonly message: Uint8Array;
+  readonly stale?: boolean;
+}
+
+/** The part of `DynamicStoreService` that the methods of a store need. */
+export interface EncodedCalls {
+  call(request: EncodedCall, options?: CallOptions): Promise<{ message: Uint8Array }>;
+  subscribe(request: EncodedCall, options?: CallOptions): AsyncIterable<{ message: Uint8Array }>;
+}
+
+/** Throws `invalid-argument` if an argument has the wrong type. */
+export function methodsOfStore<Client>(
+  client: Pick<LatticeClient, "dynamic">,
+  options: StoreOfType<Client>,
+): Methods<Client> {
+  checkOptions("the client of methodsOfStore", client, { dynamic: "object" });
+  checkOptions("methodsOfStore", options, { service: "function", onWarning: "function?" });
+  const { store, service, onWarning } = options;
+  const dynamic: EncodedCalls = {
+    async call(request, callOptions) {
+      const reply = await client.dynamic.call(request, callOptions);
+      if (onWarning !== undefined) for (const warning of reply.warnings) onWarning(warning);
+      return reply;
+    },
+    subscribe: (request, callOptions) => client.dynamic.subscribe(request, callOptions),
+  };
+  return methodsOver(dynamic, storeText(store), serviceInfoOf(service));
+}
+
+/** The same for any way to send encoded calls, without checks of the arguments. */
+export function methodsOver<Client>(
+  dynamic: EncodedCalls,
+  store: string,
+  service: ServiceInfo,
+): Methods<Client> {
+  const methods = service.methods.map((method) => {
+    const { I, O, name, localName, serverStreaming } = method;
+    const requestOf = (request: object, { stale }: CallOptions = {}) => ({
+      store,
+      method: name,
+      message: I.toBinary(I.create(request)),
+      ...(stale === true && { stale }),
+    });
+    const call = async (request: object, options?: CallOptions): Promise<object> =>
+      O.fromBinary((await dynamic.call(requestOf(request, options), options)).message);
+    const subscribe = async function* (request: object, options?: CallOptions): AsyncIterable<object> {
+      for await (const { message } of dynamic.subscribe(requestOf(request, options), options))
+        yield O.fromBinary(message);
+    };
+    return [localName, checkingRequests<CallOptions>(method, serverStreaming ? subscribe : call)] as const;
+  });
+  return Object.fromEntries(methods) as Methods<Client>;
+}
+
+function storeText(store: unknown): string {
+  if (typeof store === "string") return store;
+  if (store instanceof Uint8Array) return idText(store);
+  throw new LatticeError(
+    "invalid-argument",
+    `methodsOfStore: store must be the name or id of a store, not ${kindOf(store)}`,
+  );
+}
