@@ -1,5 +1,5 @@
 /** The command `deletePrefix`. It reads the keys of each write just before it submits that write. */
-import { LatticeError } from "@lattice/model";
+import { advice, LatticeError, reason } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
 import { checkKeyBound, writeBytes } from "./check-request.ts";
 import { REMOVAL } from "./content.ts";
@@ -12,7 +12,7 @@ import type {
 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS } from "./kv-op.ts";
 import { BATCH_BYTES_MAX, DELETE_STEP_COUNT_MAX } from "./limits.ts";
-import { prefixRange, type KeyRange } from "./page.ts";
+import { prefixRange, type KeyRange } from "./pagination.ts";
 import { count, shownRows } from "./queries.ts";
 import { readRegisters } from "./registers/register-tables.ts";
 import { headsOf, replace, submit } from "./submit-writes.ts";
@@ -35,7 +35,7 @@ function askFirst(context: Context, prefix: Uint8Array): DeletePrefixReply {
   if (found.count === 0n) return found;
   throw new LatticeError(
     "failed-precondition",
-    `this would delete ${keysText(found.count)} with the prefix ${formatBytes(prefix)}: --yes continues`,
+    reason`this would delete ${keysText(found.count)} with the prefix ${formatBytes(prefix)}: ${advice("field", "the option yes", "yes")} continues`,
     { details: { count: String(found.count) } },
   );
 }

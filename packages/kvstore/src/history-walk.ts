@@ -1,7 +1,8 @@
 /**
  * Visits the writes of a key, latest first. The walk starts at the key's heads and follows what each write
  * supersedes. Every other write that counts was superseded by a later one, so the walk finds all that the DAG still
- * contains. Nothing supersedes a dormant write, so each of these leads to the one before it instead.
+ * contains. Nothing supersedes a dormant write, which a revocation has cut, so each of these leads to the dormant one
+ * before it instead.
  *
  * A write leads only to older ones, so the walk never meets a write twice, and `pending` is its whole state.
  */

@@ -5,7 +5,7 @@ import { checkKey } from "./check-request.ts";
 import type { Head, HistoryReply, HistoryRequest, KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { HistoryWalk } from "./history-walk.ts";
 import { HISTORY_PENDING_COUNT_MAX, PAGE_BYTES_MAX } from "./limits.ts";
-import { pageCount } from "./page.ts";
+import { pageCount } from "./pagination.ts";
 import { headMessage } from "./queries.ts";
 
 export function history(context: QueryContext<KvOp>, { key, limit, cursor }: HistoryRequest): HistoryReply {

@@ -1,3 +1,9 @@
+/**
+ * `core:kvstore`: keys and values that any writer can change at any time, also offline.
+ *
+ * A write names the writes of its key that it replaces. Concurrent writes do not name each other, so both stay, as a
+ * conflict, and all nodes show the same one until somebody writes the key again. registers/registers.ts has the rules.
+ */
 import { registerIndexes } from "./registers/register-indexes.ts";
 import { headFiles } from "./registers/head-files.ts";
 import { readRegisters, registerTables } from "./registers/register-tables.ts";
@@ -12,13 +18,14 @@ import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-o
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
 import { recreate } from "./recreate.ts";
-import { watch } from "./watch.ts";
+import { watch } from "./watch/watch.ts";
+import { KVSTORE_TYPE } from "./type-name.ts";
 
-/** The first release knows only schema 1, and would take a file for an empty value. */
+/** Release 0.1 knows only schema 1, and would take a file for an empty value. */
 const FILES_SCHEMA = 2;
 
 export const kvstore = defineStore({
-  type: "core:kvstore",
+  type: KVSTORE_TYPE,
   schema: FILES_SCHEMA,
   firstSchema: 1,
   schemaOf: (op) => (namesFile(op) ? FILES_SCHEMA : 1),

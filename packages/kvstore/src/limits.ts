@@ -39,7 +39,9 @@ export const HISTORY_PENDING_COUNT_MAX = 1024;
 export const RESUME_KEY_COUNT_MAX = 16_384;
 export const RESUME_OP_COUNT_MAX = 65_536;
 /** Keys of the initial state that a watch remembers, to avoid sending them twice. */
-export const TOLD_COUNT_MAX = 65_536;
+export const SENT_COUNT_MAX = 65_536;
+/** How often a batched watch sends the keys that were written meanwhile, before it says that the state is complete. */
+export const CATCH_UP_ROUND_COUNT_MAX = 4;
 
 /** Older writes in which the search for a version looks for a second match, so that a recent version is found fast. */
 export const VERSION_RIVAL_COUNT_MAX = 1000;

@@ -3,10 +3,13 @@
  * in process, on a node, over a socket and in browsers.
  */
 import { LatticeError } from "@lattice/model/errors";
+import type { Live } from "@lattice/store/live";
 import type { CallOptions, Methods } from "@lattice/store/methods";
 import type { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
-import { WatchEvent_Kind as Kind, type File, type WatchEvent } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { WatchEvent_Kind as Kind, type File, type KeyChange } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { LiveMap } from "./live-map.ts";
 import { decodeText, encodeText, encodeValue, type MapValue } from "./map-value.ts";
+import { changesIn } from "./watch/watch-changes.ts";
 
 /** Selects keys. Default: all. */
 export interface MapRange {
@@ -28,7 +31,7 @@ export interface MapChange {
   readonly conflicted: boolean;
 }
 
-/** A key that got different values at several places at once. */
+/** A key that got different values on several devices at once. */
 export interface MapConflict {
   readonly key: string;
   /**
@@ -53,6 +56,7 @@ export function mapOf(methods: Methods<KvStoreClient>): KvMap {
 /** Use `mapOf` to get one. */
 export class KvMap {
   readonly #methods: Methods<KvStoreClient>;
+  readonly #lives = new Set<LiveMap>();
 
   constructor(methods: Methods<KvStoreClient>) {
     this.#methods = methods;
@@ -60,7 +64,8 @@ export class KvMap {
 
   /** Stores text and bytes unchanged, and everything else as JSON. Ends a conflict of the key. */
   async set(key: string, value: MapValue, options?: CallOptions): Promise<void> {
-    await this.#methods.put({ key: encodeText("key", key), value: encodeValue(key, value) }, options);
+    const request = { key: encodeText("key", key), value: encodeValue(key, value) };
+    await this.#show(key, request.value, this.#methods.put(request, options));
   }
 
   /** Undefined if there is no such key. Throws `failed-precondition` if the value is not text. */
@@ -96,7 +101,8 @@ export class KvMap {
 
   /** Returns whether there was something to delete. Ends a conflict of the key. */
   async delete(key: string, options?: CallOptions): Promise<boolean> {
-    return (await this.#methods.delete({ key: encodeText("key", key) }, options)).hash.length > 0;
+    const deleted = this.#methods.delete({ key: encodeText("key", key) }, options);
+    return (await this.#show(key, undefined, deleted)).hash.length > 0;
   }
 
   /** All keys and their values in the order of the keys. If a value is not text, reading it throws. */
@@ -124,7 +130,7 @@ export class KvMap {
     /** After a gap, the keys that the store has not repeated yet. */
     let missing = new Set<string>();
     try {
-      for await (const event of this.#methods.watch({ prefix }, options)) {
+      for await (const event of this.#methods.watch({ prefix, batched: true }, options)) {
         if (event.kind === Kind.GAP) missing = new Set(present);
         if (event.kind === Kind.READY) {
           for (const key of missing) {
@@ -133,18 +139,29 @@ export class KvMap {
           }
           missing.clear();
         }
-        if (event.kind !== Kind.PUT && event.kind !== Kind.DELETE) continue;
-        const key = decodeText(event.key);
-        if (key === undefined) continue;
-        missing.delete(key);
-        if (event.kind === Kind.PUT) present.add(key);
-        else present.delete(key);
-        yield changeOf(key, event);
+        for (const change of changesIn(event)) {
+          const key = decodeText(change.key);
+          if (key === undefined) continue;
+          missing.delete(key);
+          if (change.value === undefined) present.delete(key);
+          else present.add(key);
+          yield changeOf(key, change);
+        }
       }
     } catch (error) {
       // Some clients throw when the signal aborts, and others just end.
       if (range.signal?.aborted !== true) throw error;
     }
+  }
+
+  /**
+   * The keys and their texts as one value that stays current, for user interfaces. It changes once for each write, and shows
+   * `set` and `delete` of this map at once. Leaves out keys and values that are not text. A prefix gives the same object while
+   * it is in use.
+   */
+  live({ prefix = "" }: Pick<MapRange, "prefix"> = {}): Live<ReadonlyMap<string, string>> {
+    const known = [...this.#lives].find((each) => each.prefix === prefix);
+    return (known ?? new LiveMap(this.#methods, prefix, this.#lives)).live;
   }
 
   /** All keys in conflict. `set` and `delete` end a conflict. */
@@ -163,14 +180,19 @@ export class KvMap {
       cursor = page.next;
     }
   }
+
+  #show<Reply>(key: string, value: Uint8Array | undefined, written: Promise<Reply>): Promise<Reply> {
+    for (const live of this.#lives) live.show(key, value, written);
+    return written;
+  }
 }
 
 function rangeOf({ prefix = "", signal }: MapRange): { prefix: Uint8Array; options: CallOptions } {
   return { prefix: encodeText("prefix", prefix), options: signal === undefined ? {} : { signal } };
 }
 
-function changeOf(key: string, { kind, conflicted, value, file }: WatchEvent): MapChange {
-  if (kind === Kind.DELETE) return { key, value: undefined, conflicted };
+function changeOf(key: string, { conflicted, value, file }: KeyChange): MapChange {
+  if (value === undefined) return { key, value: undefined, conflicted };
   const text = file === undefined ? decodeText(value) : undefined;
   if (text !== undefined) return { key, value: text, conflicted };
   const change = { key, value: undefined, conflicted, ...(file === undefined ? { bytes: value } : { file }) };

@@ -39,7 +39,7 @@ import {
   type KeyRange,
   type KeyRow,
   type Page,
-} from "./page.ts";
+} from "./pagination.ts";
 
 type Context = QueryContext<KvOp>;
 

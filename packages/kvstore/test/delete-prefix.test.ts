@@ -22,7 +22,7 @@ describe("deletePrefix", () => {
     const { length } = on.log;
     await expect(on.methods.deletePrefix({ prefix })).rejects.toMatchObject({
       code: "failed-precondition",
-      message: 'this would delete 2 keys with the prefix "p/": --yes continues',
+      message: 'this would delete 2 keys with the prefix "p/": the option yes continues',
       details: { count: "2" },
     });
     expect(await on.methods.deletePrefix({ prefix: utf8("q") })).toEqual({ count: 0n });

@@ -176,6 +176,34 @@ describe("watch", () => {
     expect(await watching.take(2)).toEqual(["a=3", "c=1"]);
   });
 
+  it("does not repeat changes that any page of a large state has", async () => {
+    const alice = replica("alice");
+    alice.holdsChanges = true;
+    await alice.methods.batch({ writes: manyWrites(2500) });
+    const watching = new Watching(alice);
+    expect(await watching.until("ready")).toHaveLength(2501);
+    await put(alice, "1234", "new");
+    alice.flush();
+    expect(await watching.next()).toBe("1234=new");
+  });
+
+  it("sends batches on request, and completes a write that came between two pages", async () => {
+    const alice = replica("alice");
+    await alice.methods.batch({ writes: manyWrites(1500) });
+    const [mirror, sizes] = [new Map<string, string | undefined>(), [] as number[]];
+    for await (const { kind, batch } of alice.methods.watch({ batched: true })) {
+      if (kind === Kind.READY) break;
+      for (const { key, value } of batch!.changes) mirror.set(text(key), text(value));
+      const writes = [
+        { key: utf8("0"), delete: true },
+        { key: utf8("999"), value: utf8("new") },
+      ];
+      if (sizes.push(batch!.changes.length) === 1) await alice.methods.batch({ writes });
+    }
+    expect(sizes).toEqual([1000, 500, 2]);
+    expect([mirror.get("0"), mirror.get("999")]).toEqual([undefined, "new"]);
+  });
+
   it("sends no token before the whole state", async () => {
     const alice = replica("alice");
     await put(alice, "a", "1");
@@ -240,6 +268,10 @@ describe("watch", () => {
     );
   });
 });
+
+function manyWrites(length: number): { key: Uint8Array; value: Uint8Array }[] {
+  return Array.from({ length }, (_, at) => ({ key: utf8(`${at}`), value: utf8("old") }));
+}
 
 async function stateOf(on: KvReplica): Promise<Record<string, string>> {
   const { entries } = await on.methods.list({});

@@ -5,7 +5,7 @@
  *  1. The follower subscribes to changes before it reads the log, so it misses none.
  *  2. A slow follower gets what it missed from the log of intentions. It gets KIND_GAP only if that is too much or its
  *     position is unknown.
- *  3. Each entry is sent once. For this, the follower remembers the last `TOLD_COUNT_MAX` entries read from the state.
+ *  3. Each entry is sent once. For this, the follower remembers the last `SENT_COUNT_MAX` entries read from the state.
  *  4. A resume token marks a complete state: KIND_READY, KIND_GAP and the last entry of a change.
  */
 import { bytesKey, LatticeError } from "@lattice/model";
@@ -17,7 +17,7 @@ import {
   type FollowRequest,
   type LogOp,
 } from "./gen/lattice/logstore/v1/logstore.ts";
-import { MISSED_BYTES_MAX, MISSED_COUNT_MAX, PAGE_COUNT_DEFAULT, TOLD_COUNT_MAX } from "./limits.ts";
+import { MISSED_BYTES_MAX, MISSED_COUNT_MAX, PAGE_COUNT_DEFAULT, SENT_COUNT_MAX } from "./limits.ts";
 import {
   behind,
   checkCursor,
@@ -64,7 +64,7 @@ class Follower {
   readonly #context: Context;
   readonly #table: StateTableReader;
   /** Hashes of entries read from the state, which may also arrive as a change. */
-  readonly #told = new Set<string>();
+  readonly #sent = new Set<string>();
   /** Position after the last change that was sent completely. */
   token: Uint8Array = NO_TOKEN;
 
@@ -83,7 +83,7 @@ class Follower {
   }
 
   *tell(entries: readonly Entry[], position: Uint8Array): Iterable<FollowEvent> {
-    const news = entries.filter((entry) => !this.#told.delete(bytesKey(entry.hash)));
+    const news = entries.filter((entry) => !this.#sent.delete(bytesKey(entry.hash)));
     for (const [index, entry] of news.entries()) {
       yield entryEvent(entry, index === news.length - 1 ? position : this.token);
     }
@@ -124,14 +124,14 @@ class Follower {
       bytes += op.payload.content.length;
       if (count > MISSED_COUNT_MAX || bytes > MISSED_BYTES_MAX) return undefined;
       const entry = entryOfOp(this.#table, op);
-      if (entry !== undefined && !this.#told.has(bytesKey(entry.hash))) missed.push(entry);
+      if (entry !== undefined && !this.#sent.has(bytesKey(entry.hash))) missed.push(entry);
     }
     return missed;
   }
 
   #remember(entry: Entry): void {
-    if (this.#told.size >= TOLD_COUNT_MAX) this.#told.delete(this.#told.keys().next().value!);
-    this.#told.add(bytesKey(entry.hash));
+    if (this.#sent.size >= SENT_COUNT_MAX) this.#sent.delete(this.#sent.keys().next().value!);
+    this.#sent.add(bytesKey(entry.hash));
   }
 }
 

@@ -14,4 +14,4 @@ export const TAIL_COUNT_MAX = 100_000;
 export const MISSED_COUNT_MAX = 65_536;
 export const MISSED_BYTES_MAX = 16 << 20;
 /** Entries read from the state that a follower remembers, to avoid sending them twice. */
-export const TOLD_COUNT_MAX = 65_536;
+export const SENT_COUNT_MAX = 65_536;

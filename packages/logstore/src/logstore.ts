@@ -1,3 +1,9 @@
+/**
+ * `core:logstore`: an append-only log with many writers.
+ *
+ * Entries are sorted by time and author, so all nodes show the same order. An entry that was written offline can
+ * therefore appear before ones that a reader has already seen.
+ */
 import { defineStore } from "@lattice/store";
 import { applyAppend, ENTRIES, recreate, undoAppend } from "./entries.ts";
 import { follow } from "./follow.ts";

@@ -1,5 +1,6 @@
 /**
- * The rows of dormant writes, which lie among the graves. Core; no I/O. See registers.ts for their meaning.
+ * The rows of dormant writes: writes that a revocation has cut, and that no other write names. They are stored in the
+ * table of graves; registers.ts explains both. Core; no I/O.
  *
  *   graves  SHA-256(key) ‖ id ‖ 01 → the ids that it supersedes
  */

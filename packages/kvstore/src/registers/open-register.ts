@@ -16,7 +16,7 @@ import { addLoser, losersOf, removeLoser } from "./losers.ts";
 import { toRegister, type Register } from "./read-registers.ts";
 import type { Registers } from "./register-tables.ts";
 
-/** A side is undefined if the key has no write that counts. */
+/** `before` or `after` is undefined if the key has no write that counts. */
 export interface RegisterChange {
   readonly before: Register | undefined;
   readonly after: Register | undefined;
@@ -26,7 +26,7 @@ export class OpenRegister {
   readonly #registers: Registers;
   readonly #key: Uint8Array;
   readonly #before: Register | undefined;
-  /** An ordinary write does not need it. */
+  /** The hash of the key. It is computed on first use, because an ordinary write does not need it. */
   #hash: Hash | undefined;
   /** Undefined after the winner was removed. The next one is chosen at the end. */
   #winner: Head | undefined;

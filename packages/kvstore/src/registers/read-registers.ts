@@ -31,7 +31,7 @@ export function toRegister(losers: LoserReader, key: Uint8Array, row: Row): Regi
   };
 }
 
-/** One author can create any number of heads, so too many count as different without a look at them. */
+/** One author can create any number of heads, so beyond a limit they count as different without being compared. */
 function headsDiffer({ losers }: LoserReader, key: Uint8Array, { winner, loserCount }: Row): boolean {
   const bytes = loserCount * (winner.value?.length ?? 0);
   if (loserCount >= HEAD_COUNT_MAX || bytes > COMPARED_BYTES_MAX) return true;

@@ -34,7 +34,7 @@ export function openRegisters(tx: StateTx, name: string): Registers {
 
 let lastGraves = { of: "", name: "" };
 
-/** Every write needs this name, and a new string would be hashed again. */
+/** Remembers the last result, because every write looks up this table, and V8 would hash a new string each time. */
 function gravesOf(name: string): string {
   if (lastGraves.of !== name) lastGraves = { of: name, name: `${name}-graves` };
   return lastGraves.name;

@@ -1,5 +1,8 @@
 /**
- * The register engine: the state of each key in a store type with keys. Core; no I/O.
+ * Keeps each key as a multi-value register, so that concurrent writes are all kept instead of one being lost. Core; no I/O.
+ *
+ * A write names the writes of its key that it replaces. Those that nobody has replaced are the key's *heads*. Two nodes that
+ * write a key at once leave two heads, a conflict, until a later write names both.
  *
  * There are four tables, named after the first:
  *   rows     key → winner, number of losers

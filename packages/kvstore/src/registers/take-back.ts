@@ -1,4 +1,7 @@
-/** Takes a write back, as if it had never been applied. Core; no I/O. See registers.ts for the invariants. */
+/**
+ * Undoes one write, as if it had never been applied, when a revocation changes whether it counts. The writes that only it
+ * superseded become heads again. Core; no I/O. See registers.ts for the invariants.
+ */
 import { assert, type IntentionId } from "@lattice/model";
 import type { Registers } from "./register-tables.ts";
 import { distinct, OpenRegister } from "./open-register.ts";

@@ -544,6 +544,12 @@ export interface WatchRequest {
      * @generated from protobuf field: bytes resume = 3
      */
     resume: Uint8Array;
+    /**
+     * Asks for KIND_BATCH instead of KIND_PUT and KIND_DELETE, which is faster. An older node ignores it.
+     *
+     * @generated from protobuf field: bool batched = 4
+     */
+    batched: boolean;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.WatchEvent
@@ -575,6 +581,10 @@ export interface WatchEvent {
      * @generated from protobuf field: lattice.kvstore.v1.File file = 6
      */
     file?: File;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.KeyChanges batch = 7
+     */
+    batch?: KeyChanges;
 }
 /**
  * @generated from protobuf enum lattice.kvstore.v1.WatchEvent.Kind
@@ -607,7 +617,51 @@ export enum WatchEvent_Kind {
      *
      * @generated from protobuf enum value: KIND_GAP = 4;
      */
-    GAP = 4
+    GAP = 4,
+    /**
+     * Several keys of the state, or the keys of a write. Only on request.
+     *
+     * @generated from protobuf enum value: KIND_BATCH = 5;
+     */
+    BATCH = 5
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.KeyChanges
+ */
+export interface KeyChanges {
+    /**
+     * @generated from protobuf field: repeated lattice.kvstore.v1.KeyChange changes = 1
+     */
+    changes: KeyChange[];
+    /**
+     * The next event has more keys of the same write.
+     *
+     * @generated from protobuf field: bool has_more = 2
+     */
+    hasMore: boolean;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.KeyChange
+ */
+export interface KeyChange {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * Absent for a deletion.
+     *
+     * @generated from protobuf field: optional bytes value = 2
+     */
+    value?: Uint8Array;
+    /**
+     * @generated from protobuf field: bool conflicted = 3
+     */
+    conflicted: boolean;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 4
+     */
+    file?: File;
 }
 /**
  * The operation of an intention. Only the last write of each key in a batch counts.
@@ -2510,7 +2564,8 @@ class WatchRequest$Type extends MessageType<WatchRequest> {
         super("lattice.kvstore.v1.WatchRequest", [
             { no: 1, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
             { no: 2, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true, "lattice.options.v1.values": "List prefix entries.key" } },
-            { no: 3, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+            { no: 3, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
+            { no: 4, name: "batched", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<WatchRequest>): WatchRequest {
@@ -2518,6 +2573,7 @@ class WatchRequest$Type extends MessageType<WatchRequest> {
         message.prefix = new Uint8Array(0);
         message.key = new Uint8Array(0);
         message.resume = new Uint8Array(0);
+        message.batched = false;
         if (value !== undefined)
             reflectionMergePartial<WatchRequest>(this, message, value);
         return message;
@@ -2535,6 +2591,9 @@ class WatchRequest$Type extends MessageType<WatchRequest> {
                     break;
                 case /* bytes resume */ 3:
                     message.resume = reader.bytes();
+                    break;
+                case /* bool batched */ 4:
+                    message.batched = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2557,6 +2616,9 @@ class WatchRequest$Type extends MessageType<WatchRequest> {
         /* bytes resume = 3; */
         if (message.resume.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.resume);
+        /* bool batched = 4; */
+        if (message.batched !== false)
+            writer.tag(4, WireType.Varint).bool(message.batched);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2576,7 +2638,8 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
             { no: 3, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "file", kind: "message", T: () => File }
+            { no: 6, name: "file", kind: "message", T: () => File },
+            { no: 7, name: "batch", kind: "message", T: () => KeyChanges }
         ]);
     }
     create(value?: PartialMessage<WatchEvent>): WatchEvent {
@@ -2613,6 +2676,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
                 case /* lattice.kvstore.v1.File file */ 6:
                     message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
                     break;
+                case /* lattice.kvstore.v1.KeyChanges batch */ 7:
+                    message.batch = KeyChanges.internalBinaryRead(reader, reader.uint32(), options, message.batch);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2643,6 +2709,9 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
         /* lattice.kvstore.v1.File file = 6; */
         if (message.file)
             File.internalBinaryWrite(message.file, writer.tag(6, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.kvstore.v1.KeyChanges batch = 7; */
+        if (message.batch)
+            KeyChanges.internalBinaryWrite(message.batch, writer.tag(7, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2653,6 +2722,130 @@ class WatchEvent$Type extends MessageType<WatchEvent> {
  * @generated MessageType for protobuf message lattice.kvstore.v1.WatchEvent
  */
 export const WatchEvent = /* @__PURE__ */ new WatchEvent$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeyChanges$Type extends MessageType<KeyChanges> {
+    constructor() {
+        super("lattice.kvstore.v1.KeyChanges", [
+            { no: 1, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => KeyChange },
+            { no: 2, name: "has_more", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<KeyChanges>): KeyChanges {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.changes = [];
+        message.hasMore = false;
+        if (value !== undefined)
+            reflectionMergePartial<KeyChanges>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeyChanges): KeyChanges {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.kvstore.v1.KeyChange changes */ 1:
+                    message.changes.push(KeyChange.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* bool has_more */ 2:
+                    message.hasMore = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeyChanges, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.kvstore.v1.KeyChange changes = 1; */
+        for (let i = 0; i < message.changes.length; i++)
+            KeyChange.internalBinaryWrite(message.changes[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* bool has_more = 2; */
+        if (message.hasMore !== false)
+            writer.tag(2, WireType.Varint).bool(message.hasMore);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.KeyChanges
+ */
+export const KeyChanges = /* @__PURE__ */ new KeyChanges$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeyChange$Type extends MessageType<KeyChange> {
+    constructor() {
+        super("lattice.kvstore.v1.KeyChange", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "file", kind: "message", T: () => File }
+        ]);
+    }
+    create(value?: PartialMessage<KeyChange>): KeyChange {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.conflicted = false;
+        if (value !== undefined)
+            reflectionMergePartial<KeyChange>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeyChange): KeyChange {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* optional bytes value */ 2:
+                    message.value = reader.bytes();
+                    break;
+                case /* bool conflicted */ 3:
+                    message.conflicted = reader.bool();
+                    break;
+                case /* lattice.kvstore.v1.File file */ 4:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeyChange, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* optional bytes value = 2; */
+        if (message.value !== undefined)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.value);
+        /* bool conflicted = 3; */
+        if (message.conflicted !== false)
+            writer.tag(3, WireType.Varint).bool(message.conflicted);
+        /* lattice.kvstore.v1.File file = 4; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.KeyChange
+ */
+export const KeyChange = /* @__PURE__ */ new KeyChange$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class KvOp$Type extends MessageType<KvOp> {
     constructor() {

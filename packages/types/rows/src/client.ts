@@ -1,0 +1,23 @@
+/** The client and the rules that apps share with nodes, without the store itself. */
+export { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
+export * as rowsV1 from "./gen/lattice/rows/v1/rows.ts";
+export {
+  CHOICE_COUNT_MAX,
+  CONDITION_COUNT_MAX,
+  ELEMENT_BYTES_MAX,
+  FILE_LABEL_BYTES_MAX,
+  ID_BYTES_MAX,
+  NAME_BYTES_MAX,
+  ORDER_COUNT_MAX,
+  PRESENCE_BYTES_MAX,
+  QUERY_COUNT_MAX,
+  ROW_BYTES_MAX,
+  ROW_ENTRY_COUNT_MAX,
+  VALUE_BYTES_MAX,
+  VALUE_DEPTH_MAX,
+  WRITE_BYTES_MAX,
+} from "./limits.ts";
+export { checkFieldName, checkRowId, checkTableName } from "./names.ts";
+export * from "./query.ts";
+export { newRowId } from "./row-id.ts";
+export { ROWS_TYPE } from "./type-name.ts";

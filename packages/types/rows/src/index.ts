@@ -1,0 +1,2 @@
+export * from "./client.ts";
+export { rows } from "./rows.ts";

@@ -1,0 +1,71 @@
+/** Limits of core:rows, in bytes unless the name says otherwise. */
+
+/** The name of a table or a field. */
+export const NAME_BYTES_MAX = 64;
+/** With two names, an id fits into the name of a Yjs document. */
+export const ID_BYTES_MAX = 100;
+/** A value, as JSON. */
+export const VALUE_BYTES_MAX = 256 << 10;
+/** Arrays and objects within each other. */
+export const VALUE_DEPTH_MAX = 32;
+/** An element of a set, as JSON. */
+export const ELEMENT_BYTES_MAX = 512;
+/** The name of a file, and also its type. */
+export const FILE_LABEL_BYTES_MAX = 255;
+/** The names, values and elements of a row together. */
+export const ROW_BYTES_MAX = 512 << 10;
+/** The fields and elements of a row together. */
+export const ROW_ENTRY_COUNT_MAX = 4096;
+/** All changes of one write, encoded. */
+export const WRITE_BYTES_MAX = 1000 << 10;
+/** A value of presence, as JSON. */
+export const PRESENCE_BYTES_MAX = 8000;
+export const CLIENT_BYTES_MAX = 60;
+/** The rich texts of a row. */
+export const TEXT_COUNT_MAX = 64;
+/** The latest time that a `Date` can hold. */
+export const TIME_MS_MAX = 8.64e15;
+
+export const ORDER_COUNT_MAX = 8;
+export const CONDITION_COUNT_MAX = 64;
+/** The values of the operator `in`. */
+export const CHOICE_COUNT_MAX = 5000;
+export const QUERY_COUNT_MAX = 1000;
+
+/**
+ * Concurrent or malicious writes can take a row beyond its limits. Readers then get its first fields and elements, up to this
+ * weight. A row within its limits always weighs less.
+ */
+export const READ_WEIGHT_MAX = 1536 << 10;
+/** What an entry adds to the weight of a row besides its name and value: at least the write that a reply lists for it. */
+export const ENTRY_WEIGHT = 120;
+/** The heads of a field that readers compare. */
+export const VERSION_COUNT_MAX = 32;
+/** The versions of all conflicts of a row in a reply. */
+export const CONFLICTS_BYTES_MAX = 1 << 20;
+/** The rich texts of a row in a reply, as plain text. With the limits above, a row stays below gRPC's 4 MiB. */
+export const TEXTS_BYTES_MAX = 1 << 20;
+export const TIP_COUNT_MAX = 256;
+export const UNDO_BYTES_MAX = 3 << 20;
+export const PRESENCE_LIST_BYTES_MAX = 3 << 20;
+
+/** An event or a page has more only if it has a single row. */
+export const REPLY_BYTES_MAX = 1 << 20;
+export const EVENT_ROW_COUNT_MAX = 200;
+export const PAGE_COUNT_DEFAULT = 1000;
+export const PAGE_COUNT_MAX = 10_000;
+/** The tables, and the fields of each, that people see. */
+export const NAME_COUNT_MAX = 1000;
+
+/** A step of a stream with more touched rows is a gap. So is one that needs to read more. */
+export const STEP_ROW_COUNT_MAX = 500;
+export const STEP_BYTES_MAX = 8 << 20;
+/** The rows of all tables in the writes that a step looks through. */
+export const STEP_WRITE_COUNT_MAX = 5000;
+
+/** The rows in one write of an import or a copy. */
+export const BATCH_ROW_COUNT_MAX = 250;
+/** The work between two pauses. Reading a key of an index costs 1. */
+export const TURN_COST_MAX = 4000;
+/** The UTF-16 code units of a text that an index keeps. */
+export const SORTED_UNIT_COUNT_MAX = 48;

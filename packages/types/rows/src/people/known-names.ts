@@ -1,0 +1,90 @@
+/** People mistype names, and a node has no schema. So their methods accept only the names that rows have. Core; no I/O. */
+import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
+import type { StateReader } from "@lattice/store";
+import { checkTableName } from "../names.ts";
+import type { Condition, Scalar } from "../query.ts";
+import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selection.ts";
+import { fieldsOf, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
+import { kindOf } from "../state/indexes.ts";
+import { below, CELLS } from "../state/keys.ts";
+
+const ALLOW = advice("field", "the option new", "new");
+
+/** A table whose rows are all deleted is still known. */
+export function assertTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
+  checkTableName(table);
+  const [first] = read.table(CELLS).range({ ...below(table), limit: 1 });
+  if (first !== undefined) return;
+  const guess = didYouMean(table, tableNames(read));
+  const start = `there is no table "${table}"`;
+  throw new LatticeError(
+    "not-found",
+    mayCreate ? reason`${start}${guess || "."} To create it, pass ${ALLOW}` : start + guess,
+    { details: { unknown: "table" } },
+  );
+}
+
+export function assertField(read: StateReader, table: string, { field = "", mayCreate = false }): void {
+  if (kindsOf(read, table, field).size > 0 || rowCount(read, table) === 0) return;
+  const guess = didYouMean(
+    field,
+    fieldsOf(read, table).map(({ name }) => name),
+  );
+  const start = `"${table}" has no field "${field}"`;
+  throw new LatticeError(
+    "invalid-argument",
+    mayCreate ? reason`${start}${guess || "."} To add it, pass ${ALLOW}` : start + guess,
+    { details: { unknown: "field" } },
+  );
+}
+
+/** A value of another kind than in the other rows is usually a slip, and fails the app's schema. Any field may be null. */
+export function assertKind(
+  field: string,
+  kind: string,
+  { kinds, mayCreate = false }: { kinds: readonly string[]; mayCreate?: boolean },
+): void {
+  const held = kinds.filter((each) => each !== "null");
+  if (kind === "null" || held.length === 0 || held.includes(kind)) return;
+  const remedy = held.includes("string")
+    ? `write a text in double quotes, in a shell as '"12"'`
+    : "correct the value";
+  const start = `"${field}" holds ${held.map(pluralOf).join(" and ")}, not ${pluralOf(kind)}`;
+  const isList = !mayCreate && held.some((each) => each === "set" || each === "array");
+  throw new LatticeError(
+    "invalid-argument",
+    mayCreate
+      ? reason`${start}: ${remedy}, or pass ${ALLOW}`
+      : `${start}: ${isList ? 'use the operator "has"' : remedy}`,
+    { details: { unknown: "kind" } },
+  );
+}
+
+function pluralOf(kind: string): string {
+  return `${kind === "text" ? "rich text" : kind === "string" ? "text" : kind}s`;
+}
+
+export function assertSelectable(read: StateReader, { table, where, orderBy }: Selection): void {
+  assertTable(read, table);
+  for (const [field, condition] of Object.entries(where)) {
+    const kinds = field.startsWith("$") ? ["number"] : [...kindsOf(read, table, field).keys()];
+    if (kinds.includes("file") || kinds.includes("text")) continue;
+    for (const value of comparedValues(condition)) assertKind(field, kindOf(value), { kinds });
+  }
+  for (const field of [...Object.keys(where), ...orderBy.map(orderedField)]) {
+    if (BUILT_IN_FIELDS.includes(field)) continue;
+    assertField(read, table, { field });
+    const kinds = [...kindsOf(read, table, field).keys()];
+    if (kinds.length > 0 && kinds.every((kind) => kind === "file" || kind === "text"))
+      throw new LatticeError(
+        "invalid-argument",
+        `"${field}" holds files or rich texts, by which rows cannot be filtered or sorted`,
+      );
+  }
+}
+
+function comparedValues(condition: Condition): Scalar[] {
+  if (typeof condition !== "object" || condition === null) return [condition];
+  const { in: among = [], not, gt, gte, lt, lte } = condition;
+  return [...among, not, gt, gte, lt, lte].filter((value) => value !== undefined);
+}

@@ -1,0 +1,74 @@
+/**
+ * What a query means. Core; no I/O. Nodes select rows with these rules, and apps use them to place their own writes before a
+ * node has answered.
+ */
+
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export type Scalar = null | boolean | number | string;
+
+/** All that are given must hold. A range takes only values of the type of its bound. */
+export interface Operators {
+  readonly in?: readonly Scalar[];
+  readonly not?: Scalar;
+  readonly gt?: number | string;
+  readonly gte?: number | string;
+  readonly lt?: number | string;
+  readonly lte?: number | string;
+  /** An element of a set or an array. */
+  readonly has?: Scalar;
+  /** A part of a text, in upper or lower case. */
+  readonly contains?: string;
+}
+
+/** A scalar means "equal". A missing field equals null. */
+export type Condition = Scalar | Operators;
+
+/** Besides its fields, a row has `id`, `$created` and `$updated`. */
+export type Where = Readonly<Record<string, Condition>>;
+
+/** Returns the value of a field, of `id`, or of `$created` or `$updated` in milliseconds. */
+export type FieldReader = (name: string) => Json | undefined;
+
+export function matches(where: Where, read: FieldReader): boolean {
+  for (const name in where) if (!holds(where[name]!, read(name) ?? null)) return false;
+  return true;
+}
+
+export function holds(condition: Condition, value: Json): boolean {
+  if (typeof condition !== "object" || condition === null) return value === condition;
+  const { in: among, not, gt, gte, lt, lte, has, contains } = condition;
+  const from = (bound: Scalar): number => (typeof value === typeof bound ? compareValues(value, bound) : NaN);
+  return (
+    (among === undefined || among.includes(value as Scalar)) &&
+    (not === undefined || value !== not) &&
+    (gt === undefined || from(gt) > 0) &&
+    (gte === undefined || from(gte) >= 0) &&
+    (lt === undefined || from(lt) < 0) &&
+    (lte === undefined || from(lte) <= 0) &&
+    (has === undefined || (Array.isArray(value) && value.includes(has))) &&
+    (contains === undefined ||
+      (typeof value === "string" && value.toLowerCase().includes(contains.toLowerCase())))
+  );
+}
+
+/** A "-" before a name reverses its order. The id decides last, in the direction of the first name. */
+export function compareRows(orderBy: readonly string[], a: FieldReader, b: FieldReader): number {
+  for (const each of orderBy) {
+    const name = each.startsWith("-") ? each.slice(1) : each;
+    const order = compareValues(a(name) ?? null, b(name) ?? null);
+    if (order !== 0) return name === each ? order : -order;
+  }
+  const order = compareValues(a("id")!, b("id")!);
+  return orderBy[0]?.startsWith("-") === true ? -order : order;
+}
+
+/** Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code units. */
+export function compareValues(a: Json, b: Json): number {
+  const order = rankOf(a) - rankOf(b);
+  if (order !== 0 || typeof a === "object") return order;
+  return a < (b as typeof a) ? -1 : a > (b as typeof a) ? 1 : 0;
+}
+
+function rankOf(value: Json): number {
+  return value === null ? 0 : ["boolean", "number", "string", "object"].indexOf(typeof value) + 1;
+}

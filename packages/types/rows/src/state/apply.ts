@@ -1,0 +1,90 @@
+/** The ops of core:rows. Core; no I/O. */
+import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
+import { compareBytes, utf8 } from "@lattice/model";
+import { Refusal, type Op, type Seeing, type StateTx } from "@lattice/store";
+import * as documents from "@lattice/yjs/internal";
+import type { Birth, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import { documentOpOf } from "../text/document-name.ts";
+import { refusalOfOp } from "./check-op.ts";
+import { fileContent, REMOVED } from "./content.ts";
+import { entriesOf, IndexWriter, NOTHING } from "./indexes.ts";
+import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, rowKey } from "./keys.ts";
+import { isWritten, StoredRow, type Cell } from "./stored-row.ts";
+
+type Write = Op<RowsOp> & Seeing;
+
+/** Each event is the `rowKey` of a row that the op has touched. */
+export function apply(tx: StateTx, op: Write): string[] {
+  return applyRows(tx, op, false);
+}
+
+export function applyCut(tx: StateTx, op: Write): string[] {
+  return applyRows(tx, op, true);
+}
+
+function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
+  const refusal = refusalOfOp(op.id, op.payload);
+  if (refusal !== undefined) throw new Refusal(refusal);
+  const { rows } = op.payload;
+  // A range is slow after a write to its table, so all reads come before the writes or after them.
+  const before = rows.map((row) => (isWritten(tx, row) ? entriesOf(tx, new StoredRow(tx, row)) : undefined));
+  const cells = rows.map((row) => applyRow(tx, row, { op, isCut }));
+  const indexes = new IndexWriter(tx);
+  for (const [at, row] of rows.entries()) {
+    const all = before[at] === undefined ? cells[at]!.sort(([a], [b]) => compareBytes(a, b)) : undefined;
+    indexes.replace(before[at], entriesOf(tx, new StoredRow(tx, row, all)));
+  }
+  indexes.finish();
+  return rows.map(rowKey);
+}
+
+/** Returns the registers that it has written. A new row has no others. */
+function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut: boolean }): Cell[] {
+  const registers = openRegisters(tx, CELLS);
+  const cells: Cell[] = [];
+  const write = (key: Uint8Array, content: string, { supersedes }: Pick<RowWrite, "supersedes">) => {
+    const head = {
+      id: op.id,
+      author: op.author,
+      value: content === REMOVED ? undefined : utf8(content),
+      supersedes,
+    };
+    const { after } = (isCut ? applyCutWrite : applyWrite)(registers, key, head);
+    if (after !== undefined) cells.push([key, after]);
+    return after;
+  };
+  write(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
+  if (row.birth !== undefined) write(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
+  for (const cell of row.cells) {
+    const key = cellKey(row, cellOf(cell));
+    const after = write(key, cell.file === undefined ? cell.value : fileContent(cell.file), cell);
+    if (cell.element === "") continue;
+    if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
+    else tx.table(ELEMENTS).put(key, NOTHING);
+  }
+  for (const text of row.texts)
+    (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload: documentOpOf(row, text) });
+  return cells;
+}
+
+function birthContent({ generation, createdMs }: Birth): string {
+  return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
+}
+
+export function replaceIds({ rows }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {
+  const renamed = <Part extends Pick<RowWrite, "supersedes">>(part: Part): Part => ({
+    ...part,
+    supersedes: part.supersedes.map(newIdOf),
+  });
+  return {
+    rows: rows.map((row) => ({
+      ...renamed(row),
+      ...(row.birth && { birth: renamed(row.birth) }),
+      cells: row.cells.map(renamed),
+    })),
+  };
+}
+
+export function namesFile({ rows }: RowsOp): boolean {
+  return rows.some(({ cells }) => cells.some(({ file }) => file !== undefined));
+}

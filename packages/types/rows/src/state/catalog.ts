@@ -1,0 +1,41 @@
+/** The tables and fields that rows have now, from the index of counts. Core; no I/O. */
+import { readSeqBe, utf8 } from "@lattice/model";
+import type { StateReader } from "@lattice/store";
+import type { Field } from "../gen/lattice/rows/v1/rows.ts";
+import { NAME_COUNT_MAX } from "../limits.ts";
+import { COUNTS, NOTHING } from "./indexes.ts";
+import { below, rowNameOf, textOf } from "./keys.ts";
+
+export function rowCount(read: StateReader, table: string): number {
+  return readSeqBe(read.table(COUNTS).get(utf8(`${table}\0id\0string`)) ?? NOTHING);
+}
+
+/** Returns the number of rows for each kind that the field has. */
+export function kindsOf(read: StateReader, table: string, field: string): Map<string, number> {
+  const range = below(`${table}\0${field}`);
+  return new Map(
+    Array.from(read.table(COUNTS).range(range), ([key, count]) => [
+      textOf(key, range.gte.length),
+      readSeqBe(count),
+    ]),
+  );
+}
+
+export function fieldsOf(read: StateReader, table: string): Field[] {
+  return Array.from(read.table(COUNTS).range({ ...below(table), limit: NAME_COUNT_MAX }), ([key, count]) => {
+    const [, name = "", kind = ""] = textOf(key).split("\0");
+    return { name, kind, count: readSeqBe(count) };
+  }).filter(({ name }) => name !== "id");
+}
+
+export function tableNames(read: StateReader, prefix = ""): string[] {
+  const names: string[] = [];
+  for (let gte = utf8(prefix || "\0"); names.length < NAME_COUNT_MAX;) {
+    const [first] = read.table(COUNTS).range({ gte, limit: 1 });
+    const name = first && rowNameOf(textOf(first[0])).table;
+    if (name === undefined || !name.startsWith(prefix)) break;
+    names.push(name);
+    gte = below(name).lt;
+  }
+  return names;
+}

@@ -1,0 +1,53 @@
+/**
+ * Each rich text is a document of `lattice:yjs` in this store's tables. Its name has the table, the id, the generation of the
+ * row and the field, with tabs between them. Core; no I/O.
+ */
+import { utf8 } from "@lattice/model";
+import type { StateReader } from "@lattice/store";
+import { namesFrom, UPDATES, type DocumentOp } from "@lattice/yjs/internal";
+import type { TextWrite } from "../gen/lattice/rows/v1/rows.ts";
+import { TEXT_COUNT_MAX } from "../limits.ts";
+import { below, type RowName } from "../state/keys.ts";
+
+export interface Generation extends RowName {
+  readonly generation: number;
+}
+
+export function documentName({ table, id, generation }: Generation, field: string): string {
+  return `${table}\t${id}\t${generation}\t${field}`;
+}
+
+export function documentOpOf(
+  { table, id }: RowName,
+  { field, generation, ...change }: TextWrite,
+): DocumentOp {
+  return { ...change, name: documentName({ table, id, generation }, field) };
+}
+
+export function textWriteOf({ name, ...change }: DocumentOp): TextWrite {
+  const [, , generation, field = ""] = name.split("\t");
+  return { ...change, field, generation: Number(generation) };
+}
+
+export function hasTexts(read: StateReader): boolean {
+  return read.table(UPDATES).count() > 0;
+}
+
+export function textFieldsOf(read: StateReader, row: Generation): string[] {
+  const fields: string[] = [];
+  if (!hasTexts(read)) return fields;
+  const start = documentName(row, "");
+  for (const name of namesFrom(read, utf8(start))) {
+    if (!name.startsWith(start) || fields.push(name.slice(start.length)) === TEXT_COUNT_MAX) break;
+  }
+  return fields;
+}
+
+/** The id of the last write of each rich text of a row. */
+export function lastTextWrites(read: StateReader, row: Generation): Uint8Array[] {
+  return textFieldsOf(read, row).flatMap((field) => {
+    const range = below(documentName(row, field));
+    const last = read.table(UPDATES).range({ ...range, reverse: true, limit: 1 });
+    return Array.from(last, ([key]) => new Uint8Array(key.subarray(range.gte.length)));
+  });
+}

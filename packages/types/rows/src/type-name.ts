@@ -1,0 +1,2 @@
+/** It has a file of its own, so that a page can name the type without loading its code. */
+export const ROWS_TYPE = "core:rows";

@@ -1,0 +1,127 @@
+/** The method `Write`: the changes of an app, as one write. */
+import { bytesKey, equalBytes, LatticeError } from "@lattice/model";
+import {
+  Change_Kind,
+  type Change,
+  type Reference,
+  type WriteReply,
+  type WriteRequest,
+} from "../gen/lattice/rows/v1/rows.ts";
+import { parseJson, parseObject } from "../json.ts";
+import { checkFieldName } from "../names.ts";
+import { REMOVED } from "../state/content.ts";
+import { rowKey, type RowName } from "../state/keys.ts";
+import { contentsOf, elementOf } from "./contents.ts";
+import { RowDraft, type Scope } from "./row-draft.ts";
+import { submitDrafts, type Context } from "./submit.ts";
+import { foreignWrites, undoOf } from "./undo.ts";
+
+export async function write(context: Context, { changes }: WriteRequest): Promise<WriteReply> {
+  let undo: Change[] = [];
+  await submitDrafts(context, () => {
+    const drafts = new Transaction(context).run(changes);
+    undo = undoOf(drafts, context);
+    return drafts;
+  });
+  return { undo };
+}
+
+class Transaction {
+  readonly #context: Context;
+  readonly #drafts = new Map<string, RowDraft>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** A change may also refer to a row that a later one inserts. */
+  run(changes: readonly Change[]): RowDraft[] {
+    const open: (readonly [from: RowDraft, to: Reference])[] = [];
+    for (const change of changes) {
+      const draft = this.#draft(change);
+      if (!this.#begin(draft, change)) continue;
+      this.#edit(draft, change);
+      for (const to of change.references) if (!this.#draft(to).exists) open.push([draft, to]);
+    }
+    for (const [from, to] of open) {
+      if (this.#draft(to).exists) continue;
+      throw new LatticeError(
+        "not-found",
+        `"${to.table}" has no row "${to.id}", to which ${from.label} refers`,
+      );
+    }
+    return [...this.#drafts.values()];
+  }
+
+  #draft(name: RowName): RowDraft {
+    const key = rowKey(name);
+    if (!this.#drafts.has(key)) this.#drafts.set(key, new RowDraft(this.#context.read, name));
+    return this.#drafts.get(key)!;
+  }
+
+  /** Returns whether the change goes on to the fields. */
+  #begin(draft: RowDraft, { kind, seen, expected }: Change): boolean {
+    switch (kind) {
+      case Change_Kind.UPDATE:
+        if (expected === undefined) draft.assertExists();
+        return draft.exists;
+      case Change_Kind.INSERT:
+      case Change_Kind.UPSERT:
+        if (expected !== undefined && kind === Change_Kind.INSERT && (draft.exists || draft.isDeleted))
+          return false;
+        if (kind === Change_Kind.INSERT || !draft.exists) draft.insert();
+        return true;
+      case Change_Kind.DELETE: {
+        const known = new Set(seen?.ids.map(bytesKey));
+        const others = expected === undefined ? [] : foreignWrites(draft.stored, this.#context);
+        if (others.every((id) => known.has(bytesKey(id)))) draft.delete();
+        return false;
+      }
+      case Change_Kind.RESTORE:
+        if (!draft.isDeleted) return false;
+        draft.restore();
+        return true;
+      default:
+        throw new LatticeError(
+          "unimplemented",
+          `this node knows no change of kind ${String(kind)}: update it`,
+        );
+    }
+  }
+
+  #edit(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {
+    const contents = contentsOf({ values: parseObject(fields, "the fields"), files, unset });
+    const wanted =
+      expected &&
+      contentsOf({ values: parseObject(expected.fields, "the expected fields"), files: expected.files });
+    const ofSeen = seen && seenScope(seen.ids, this.#context.author);
+    const set = (field: string, content: string): void => {
+      if (wanted === undefined) return draft.set(field, content, ofSeen);
+      const shown = wanted.get(field) ?? REMOVED;
+      if (draft.content(field) !== shown || draft.elements(field).size > 0) return;
+      draft.set(field, content, ofSeen ?? ((heads) => heads.filter((head) => head.content === shown)));
+    };
+    // In this order, one change can turn a value into a set, or a set into a value.
+    for (const [field, content] of contents) if (content === REMOVED) set(field, content);
+    for (const { field, add, remove } of sets) {
+      checkFieldName(field);
+      const parsed = (element: string): string =>
+        elementOf(field, parseJson(element, `an element of "${field}"`));
+      for (const element of remove) draft.remove(field, parsed(element));
+      // An app may repeat an upsert at each start, which must not write each time.
+      for (const element of add) draft[kind === Change_Kind.UPDATE ? "renew" : "add"](field, parsed(element));
+    }
+    for (const [field, content] of contents) if (content !== REMOVED) set(field, content);
+  }
+}
+
+/** Readers get equal heads as one version, so seeing one is seeing all. */
+function seenScope(ids: readonly Uint8Array[], author: Uint8Array): Scope {
+  const known = new Set(ids.map(bytesKey));
+  return (heads) => {
+    const seen = new Set(
+      heads.filter(({ head }) => known.has(bytesKey(head.id))).map(({ content }) => content),
+    );
+    return heads.filter(({ head, content }) => seen.has(content) || equalBytes(head.author, author));
+  };
+}

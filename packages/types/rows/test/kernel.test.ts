@@ -1,0 +1,62 @@
+/** Rows in real stores, whose changes are published late and whose state is rebuilt in steps. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { admit, openStore, revoke, syncStores, verifyStore } from "@lattice/kernel";
+import { expect, onTestFinished, test } from "vitest";
+import { rows } from "../src/index.ts";
+import { changeOf, fileNamed, INSERT } from "./replicas.ts";
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "lattice-rows-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+test("a saved store of schema 1 opens whole, and its log gives the same state again", async () => {
+  const directory = newDirectory();
+  for (const [folder, name] of Object.entries({ intentions: "log.db", state: "state.db" })) {
+    mkdirSync(join(directory, folder));
+    const saved = readFileSync(join(import.meta.dirname, `schema-1/${name}.gz`));
+    writeFileSync(join(directory, folder, name), gunzipSync(saved));
+  }
+  writeFileSync(join(directory, "identity.key"), new Uint8Array(32).fill(1), { mode: 0o600 });
+  await using store = await openStore({ directory, type: rows });
+  expect((await verifyStore(store)).problems).toEqual([]);
+  const all = (await store.methods.list({ table: "issues", orderBy: ["rank"] })).rows;
+  expect(all.map(({ fields }) => JSON.parse(fields))).toEqual([
+    { title: "Ann", rank: -1.5, more: { é: [null] }, labels: ["bug"] },
+    { title: "Second", rank: 2, body: "Hello" },
+  ]);
+  expect(all[0]).toMatchObject({
+    createdMs: 1_700_000_000_000,
+    conflicts: [{ field: "title", versions: [{ value: '"Ann"' }, { value: '"Ben"' }] }],
+    files: [fileNamed("a.png", 7)],
+  });
+});
+
+test("a long result lets other work run, and a revocation meanwhile is a gap", async () => {
+  await using ann = await openStore({ directory: newDirectory(), type: rows });
+  await using ben = await openStore({ directory: newDirectory(), type: rows, copyOf: ann });
+  await admit(ann, ben.author);
+  await syncStores(ann, ben);
+  const changes = Array.from({ length: 450 }, (_, n) => changeOf({ kind: INSERT, id: `r${n}` }));
+  await ann.methods.write({ changes });
+  await ben.methods.write({ changes: [changeOf({ kind: INSERT, id: "cut" })] });
+  await using cara = await openStore({ directory: newDirectory(), type: rows, copyOf: ann });
+  await admit(ann, cara.author);
+  await syncStores(ann, cara);
+  await revoke(ann, ben.author);
+  await syncStores(ben, cara);
+
+  const events = cara.methods.follow({ queries: [{ table: "t" }] })[Symbol.asyncIterator]();
+  expect((await events.next()).value.results[0].rows[0].id).toBe("cut");
+  let hasOtherWorkRun = false;
+  setImmediate(() => (hasOtherWorkRun = true));
+  await events.next();
+  expect(hasOtherWorkRun).toBe(true);
+  await syncStores(ann, cara);
+  expect((await events.next()).value).toMatchObject({ isGap: true });
+  expect(await cara.methods.count({ table: "t" })).toEqual({ count: 450 });
+});

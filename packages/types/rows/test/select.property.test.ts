@@ -1,0 +1,183 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import {
+  compareRows,
+  compareValues,
+  matches,
+  type FieldReader,
+  type Json,
+  type Where,
+} from "../src/index.ts";
+import { DELETE, firstStep, INSERT, replica, select, write, type Draft, type Replica } from "./replicas.ts";
+
+const LONG = "x".repeat(48);
+const texts = [
+  "",
+  "a",
+  "A",
+  "ab",
+  "a\0",
+  "a\0b",
+  "a\x01",
+  "a\x02",
+  "é",
+  "\uffff",
+  "😀",
+  "\ud83d",
+  LONG,
+  `${LONG}a`,
+  `${LONG}b`,
+];
+const bound = fc.constantFrom<string | number>(...texts, -1e9, -1.5, 0, 1, 2, 256, 1e300);
+const few = fc.constantFrom<string | number>("a", 1);
+const scalar = fc.oneof(bound, few, fc.constantFrom(null, true, false));
+const value: fc.Arbitrary<Json> = fc.oneof(
+  { weight: 9, arbitrary: scalar },
+  { weight: 1, arbitrary: fc.constantFrom<Json>([], ["a", 1], { a: 1 }) },
+);
+const fields = fc.record({ p: value, q: few, r: fc.oneof(few, scalar) }, { requiredKeys: [] });
+const id = fc.tuple(fc.constantFrom("", "😀", "\uffff", LONG), fc.nat(30)).map((parts) => parts.join(""));
+const row = fc.record({
+  id,
+  fields,
+  elements: fc.uniqueArray(fc.oneof(few, bound), { maxLength: 2 }),
+  isDeleted: fc.nat(7).map((n) => n === 0),
+});
+
+const name = fc.constantFrom("p", "p", "q", "r", "s", "id", "$created", "none");
+const operator = fc.oneof(
+  fc.record({ in: fc.array(fc.oneof(scalar, id), { maxLength: 10 }) }),
+  fc.record({ has: few }),
+  fc.record({ not: scalar }),
+  fc.record({ contains: fc.constant("a") }),
+  fc.dictionary(fc.constantFrom("gt", "gte", "lt", "lte"), bound, { maxKeys: 2 }),
+);
+const condition = fc.oneof(
+  few,
+  scalar,
+  operator,
+  operator,
+  fc.tuple(operator, operator).map(([a, b]) => ({ ...a, ...b })),
+);
+const query = fc.record({
+  where: fc.dictionary(name, condition, { maxKeys: 2 }) as fc.Arbitrary<Where>,
+  orderBy: fc.array(
+    fc.tuple(fc.constantFrom("", "-"), name).map((parts) => parts.join("")),
+    { maxLength: 2 },
+  ),
+  limit: fc.constantFrom(0, 1, 1, 2, 5),
+  defaults: fc.record({ p: value, q: few, s: fc.constant<Json>([]) }, { requiredKeys: [] }) as fc.Arbitrary<
+    Record<string, Json>
+  >,
+});
+
+test("queries, counts and pages give what the plain rules give", async () => {
+  const rows = fc.uniqueArray(row, { selector: (each) => each.id, maxLength: 40, size: "max" });
+  let pagedCount = 0;
+  await fc.assert(
+    fc.asyncProperty(rows, fc.array(query, { minLength: 15, maxLength: 15 }), async (all, queries) => {
+      const ann = replica("ann");
+      const drafts = all.map(({ id, fields, elements }): Draft => ({
+        kind: INSERT,
+        id,
+        fields,
+        sets: [{ field: "s", add: elements.map((each) => JSON.stringify(each)) }],
+      }));
+      await write(ann, ...drafts);
+      await write(ann, ...all.filter(({ isDeleted }) => isDeleted).map(({ id }) => ({ kind: DELETE, id })));
+      const plain = all
+        .filter(({ isDeleted }) => !isDeleted)
+        .map(({ id, fields, elements }) => ({
+          id,
+          $created: 1,
+          ...fields,
+          ...(elements.length > 0 && { s: elements.toSorted(compareValues) }),
+        }));
+      for (const { where, orderBy, limit, defaults } of queries) {
+        const expected = (given: object): Json[] =>
+          plain
+            .map(
+              (each): FieldReader =>
+                (field) =>
+                  ({ ...given, ...each } as Record<string, Json>)[field],
+            )
+            .filter((read) => matches(where, read))
+            .sort((a, b) => compareRows(orderBy, a, b))
+            .map((read) => read("id")!);
+        const request = {
+          table: "t",
+          where: JSON.stringify(where),
+          orderBy,
+          limit,
+          defaults: JSON.stringify(defaults),
+        };
+        const [result] = (await firstStep(ann, { queries: [request] }))[0]!.results;
+        const ids = expected(defaults);
+        expect(result!.rows.map((each) => each.id)).toEqual(ids.slice(0, limit || undefined));
+        expect(result!.hasMore).toBe(limit > 0 && ids.length > limit);
+        expect((await ann.methods.count(request)).count).toBe(ids.length);
+        const isKnown = (field: string): boolean => plain.some((each) => field.replace("-", "") in each);
+        if (!["id", ...Object.keys(where), ...orderBy].every(isKnown)) continue;
+        // List refuses a condition that fits no value of its field, as a person's mistake.
+        const paged = await pagesOf(ann, { ...request, limit: 2 * limit }).catch((error: unknown) => {
+          expect(error).toMatchObject({ details: { unknown: "kind" } });
+          return undefined;
+        });
+        if (paged !== undefined) expect(paged).toEqual(expected({}));
+        pagedCount += Number(paged !== undefined);
+      }
+    }),
+    { numRuns: 12 },
+  );
+  expect(pagedCount).toBeGreaterThan(0);
+});
+
+async function pagesOf(on: Replica, request: object): Promise<string[]> {
+  const ids: string[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const page = await on.methods.list({ ...request, cursor });
+    ids.push(...page.rows.map((each) => each.id));
+    cursor = page.next;
+  } while (cursor.length > 0);
+  return ids;
+}
+
+test("a filtered and sorted screen reads its own rows and a few hundred keys", async () => {
+  const ann = replica("ann");
+  const count = 2000;
+  const all = Array.from({ length: count }, (_, at) => ({
+    id: `i${at}`,
+    status: at % 3,
+    rank: (at * 7919) % count,
+    issue: at % 400,
+  }));
+  await write(ann, ...all.map(({ id, ...fields }) => ({ kind: INSERT, id, fields })));
+  const { reader } = ann.state;
+  const read = { rows: 0, keys: 0 };
+  const context = ann.streamContext();
+  const counted = <T>(found: T): T => {
+    read.keys += 1;
+    return found;
+  };
+  const table = (name: string) => {
+    const real = reader.table(name);
+    return {
+      count: () => real.count(),
+      get: (key: Uint8Array) => counted(real.get(key)),
+      has: (key: Uint8Array) => counted(real.has(key)),
+      *range(range?: object) {
+        read.rows += Number(name === "cells");
+        for (const entry of real.range(range)) yield name === "cells" ? entry : counted(entry);
+      },
+    };
+  };
+  ann.streamContext = () => ({ ...context, read: { table } });
+  expect(await select(ann, { where: '{"status":1}', orderBy: ["-rank"], limit: 60 })).toHaveLength(60);
+  expect(read.rows).toBe(61);
+  expect(read.keys).toBeLessThan(600);
+  Object.assign(read, { rows: 0, keys: 0 });
+  expect(await select(ann, { where: '{"issue":7}', orderBy: ["$created"] })).toHaveLength(5);
+  expect(read.rows).toBe(5);
+  expect(read.keys).toBeLessThan(20);
+});
