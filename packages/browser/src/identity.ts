@@ -1,6 +1,6 @@
 /** Moves the identity of a page, in the format of `lattice node identity export`, or ends it. */
+import { checkText } from "@lattice/handle";
 import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
-import { checkText } from "./check-arguments.ts";
 import { identityText, seedIn } from "./identity-text.ts";
 import { borrowing, type SiteOptions } from "./site-options.ts";
 
@@ -17,7 +17,7 @@ export async function publicKey(options: SiteOptions = {}): Promise<string> {
   return toHex(signerFromSeed(await seedOf("publicKey", options)).publicKey);
 }
 
-/** Returns the identity as text, encrypted if there is a passphrase. Whoever has it can write as this page. */
+/** Returns the identity as text, encrypted if there is a passphrase. Anyone who has it can write as this page. */
 export async function exportIdentity(options: IdentityOptions = {}): Promise<string> {
   checkOptions("exportIdentity", options, { passphrase: "string?" });
   return identityText(await seedOf("exportIdentity", options), options.passphrase);
@@ -39,7 +39,7 @@ export async function importIdentity(text: string, options: IdentityOptions = {}
 }
 
 /**
- * Deletes all copies and the identity, in all tabs, so that whoever joins next in this browser is another member. Without
+ * Deletes all copies and the identity, in all tabs, so that the next person who joins in this browser is another member. Without
  * `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.
  */
 export async function signOut(options: SignOutOptions = {}): Promise<void> {

@@ -10,8 +10,15 @@ export {
 } from "./identity.ts";
 export { takeInvite } from "./invite-link.ts";
 export { join, listStores, open, type JoinOptions, type OpenOptions } from "./join.ts";
-export type { StoreInfo } from "./member/find-store.ts";
-export type { JoinProgress } from "./member/join-once.ts";
-export type { StoreStatus } from "./member/store-status.ts";
-export type { ChildOptions, PageMap, PageStore, SignalOptions, StoreOf } from "./page-store.ts";
+export type {
+  Holding,
+  InviteOptions,
+  JoinProgress,
+  MemberInfo,
+  Role,
+  SignalOptions,
+  StoreInfo,
+  StoreStatus,
+} from "@lattice/handle";
+export type { ChildOptions, PageMap, PageStore, StoreOf } from "./page-store.ts";
 export type { SiteOptions } from "./site-options.ts";

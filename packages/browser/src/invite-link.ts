@@ -1,6 +1,5 @@
 /** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
-
-const FRAGMENT = /#(lattice(?:link)?1\w*)\s*$/i;
+import { inviteIn } from "@lattice/handle";
 
 /**
  * Returns the invite in the address of this page, and removes it from the address bar and from this entry of the
@@ -11,8 +10,4 @@ export function takeInvite(): string | undefined {
   const invite = inviteIn(location.href);
   if (invite !== undefined) history.replaceState(history.state, "", location.href.split("#", 1)[0]);
   return invite;
-}
-
-export function inviteIn(link: string): string | undefined {
-  return FRAGMENT.exec(link)?.[1];
 }

@@ -1,15 +1,12 @@
 /** The ways to a store: `join` the first time, `open` from then on. */
+import { checkText, keeping, type JoinProgress, type StoreInfo } from "@lattice/handle";
 import type { KvStoreClient } from "@lattice/kvstore";
 import { checkOptions } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
-import { checkedType, checkText } from "./check-arguments.ts";
-import { inviteIn, takeInvite } from "./invite-link.ts";
-import type { StoreInfo } from "./member/find-store.ts";
-import type { JoinProgress } from "./member/join-once.ts";
+import { checkedType } from "./check-arguments.ts";
+import { findIn, joinIn } from "./find-or-join.ts";
 import { storeOf, type StoreOf } from "./page-store.ts";
 import { borrowing, shareOf, type SiteOptions } from "./site-options.ts";
-import { keeping } from "./tab-share.ts";
-import { abortError } from "./tabs/calls.ts";
 
 export interface OpenOptions<Client> extends SiteOptions {
   /** Default: `kvstore`. */
@@ -33,22 +30,11 @@ export async function join<Client = KvStoreClient>(
 ): Promise<StoreOf<Client>> {
   checkText("the invite", invite);
   checkOptions("join", options, { name: "string?", onProgress: "function?" });
-  const { name, onProgress, signal } = options;
   const type = checkedType(options.type);
   const share = shareOf("join", options);
-  const request = { invite: inviteIn(invite) ?? invite, type: type.type, name };
-  if ("history" in globalThis && inviteIn(location.href) === request.invite) takeInvite();
-  return await keeping(share, async () => {
-    for await (const { store, ...progress } of share.calls.stream("join", request, { signal })) {
-      onProgress?.(progress);
-      if (store === undefined) continue;
-      // oxlint-disable-next-line no-console
-      if (store.warning) console.warn(`Lattice: ${store.warning}`);
-      askForPersistence();
-      return storeOf(share, store, type);
-    }
-    throw abortError(signal!);
-  });
+  return await keeping(share, async () =>
+    storeOf(share, await joinIn(share, invite, { ...options, type }), type),
+  );
 }
 
 /**
@@ -62,11 +48,9 @@ export async function open<Client = KvStoreClient>(
   if (store !== undefined) checkText("the name or id of the store", store);
   const share = shareOf("open", options);
   const type = checkedType(options.type);
-  return await keeping(share, async () => {
-    const info = await share.calls.request("find", { store, type: type.type }, { signal: options.signal });
-    askForPersistence();
-    return storeOf(share, info, type);
-  });
+  return await keeping(share, async () =>
+    storeOf(share, await findIn(share, store, { ...options, type }), type),
+  );
 }
 
 /** All stores of this page, parents before their children. */
@@ -74,10 +58,4 @@ export function listStores(options: SiteOptions = {}): Promise<StoreInfo[]> {
   return borrowing("listStores", options, ({ calls }) =>
     calls.request("list", undefined, { signal: options.signal }),
   );
-}
-
-/** Does not wait, because some browsers ask the user. The status has the answer. */
-function askForPersistence(): void {
-  const storage = navigator.storage as Partial<StorageManager> | undefined;
-  void storage?.persist?.().catch(() => undefined);
 }

@@ -1,8 +1,9 @@
-/** One user's share of the `Tab` of a database. The tab closes with its last share. */
-import { LatticeError } from "@lattice/model";
-import type { StoreType } from "@lattice/store";
+/** Counts the references to the `Tab` of a database. Each open store has a share, and the tab closes with the last one. */
+import { closedError, Share, type CalledType } from "@lattice/handle";
+import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
 import type { Calls } from "./tabs/calls.ts";
 import { Tab, type TabOptions } from "./tabs/tab.ts";
+import type { NamedType } from "./tabs/term.ts";
 
 interface Shared {
   readonly tab: Tab;
@@ -11,15 +12,13 @@ interface Shared {
 
 const sharedByDatabase = new Map<string, Shared>();
 
-export class TabShare {
+export class TabShare extends Share {
   readonly #options: TabOptions;
   readonly #shared: Shared;
-  readonly #closing = new AbortController();
-  readonly #writes = new Set<Promise<unknown>>();
-  #closed: Promise<void> | undefined;
   readonly calls: Calls;
 
   constructor(options: TabOptions) {
+    super();
     const known = sharedByDatabase.get(options.database);
     this.#options = options;
     this.#shared = known?.tab.isClosed === false ? known : { tab: new Tab(options), shareCount: 0 };
@@ -29,25 +28,18 @@ export class TabShare {
     this.calls = this.#shared.tab.calls;
   }
 
-  /** Returns a share that is closed on its own. */
-  another(type: StoreType): TabShare {
+  another(type: NamedType): TabShare {
     this.assertOpen();
     if (this.#shared.tab.isClosed) throw closedError();
     return new TabShare({ ...this.#options, types: [...this.#options.types, type] });
   }
 
-  /** Returns a signal for a read, which also aborts when this share closes. */
-  until(signal: AbortSignal | undefined): AbortSignal {
-    this.assertOpen();
-    return signal === undefined ? this.#closing.signal : AbortSignal.any([this.#closing.signal, signal]);
-  }
-
-  /** Runs a write, which `close` waits for. */
-  async writing<T>(write: () => Promise<T>): Promise<T> {
-    this.assertOpen();
-    const done = write();
-    this.#writes.add(done);
-    return await done.finally(() => this.#writes.delete(done));
+  /** A watch that starts again would not report the keys that were deleted meanwhile. */
+  override gapOf({ type, service }: CalledType, method: string): Uint8Array | undefined {
+    if (type !== KVSTORE_TYPE || method !== "Watch") return undefined;
+    // The type's own message is used, so that a page without a map does not load that code.
+    const event = service.methods.find(({ name }) => name === method)!.O;
+    return event.toBinary(event.fromJson({ kind: "KIND_GAP" }));
   }
 
   /** Waits for a call that replaces the identity, and then ends all shares of the tab. */
@@ -57,33 +49,7 @@ export class TabShare {
     await this.#shared.tab.close();
   }
 
-  assertOpen(): void {
-    this.#closing.signal.throwIfAborted();
-  }
-
-  /** Can be called twice. */
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
-  }
-
-  async #close(): Promise<void> {
-    this.#closing.abort(closedError());
-    await Promise.allSettled(this.#writes);
+  protected async release(): Promise<void> {
     if (--this.#shared.shareCount === 0) await this.#shared.tab.close();
-  }
-}
-
-function closedError(): LatticeError {
-  return new LatticeError("closed", "the store is closed: open it again");
-}
-
-/** Closes the share if `use` fails. */
-export async function keeping<T>(share: TabShare, use: () => Promise<T>): Promise<T> {
-  try {
-    return await use();
-  } catch (error) {
-    await share.close();
-    throw error;
   }
 }

@@ -2,24 +2,12 @@
 import { utf8 } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import { describeStorage } from "@lattice/testkit";
-import { IDBKeyRange, indexedDB } from "fake-indexeddb";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { SavedBlobs } from "../src/files/saved-blobs.ts";
-import { SMALL_BLOCK_COUNT_MAX } from "../src/limits.ts";
-import { Lease } from "../src/storage/lease.ts";
-import { SavedTables } from "../src/storage/saved-tables.ts";
+import { FILE_LIMITS } from "../src/limits.ts";
+import { keysOf, newDatabase, put, take, useFakeBrowser } from "./fake-browser.ts";
 
-beforeAll(() => void vi.stubGlobal("indexedDB", indexedDB).stubGlobal("IDBKeyRange", IDBKeyRange));
-afterAll(() => void vi.unstubAllGlobals());
-
-let count = 0;
-const newDatabase = (): string => `database ${++count}`;
-
-async function take(database: string) {
-  const onLost = vi.fn<() => void>();
-  const { lease, blocks } = await Lease.take({ database, tab: `tab ${++count}`, term: 0, onLost });
-  return { lease, blocks, onLost, file: new SavedTables(lease, "file", blocks) };
-}
+useFakeBrowser();
 
 const origins = new WeakMap<Storage, { database: string; tables: readonly string[] }>();
 
@@ -33,15 +21,6 @@ async function open(database: string, tables: readonly string[] = ["t"]): Promis
 function openAgain(storage: Storage): Promise<Storage> {
   const { database, tables } = origins.get(storage)!;
   return open(database, tables);
-}
-
-function put(storage: Storage, key: string, value: Uint8Array = utf8(key)): Promise<void> {
-  storage.transaction((table) => table("t").put(utf8(key), value));
-  return storage.flush();
-}
-
-function keysOf(storage: Storage): string[] {
-  return Array.from(storage.table("t").range(), ([key]) => new TextDecoder().decode(key));
 }
 
 describeStorage("the storage of a page", {
@@ -58,14 +37,16 @@ describe("blocks", () => {
     await put(storage, "large", new Uint8Array(200_000));
     storage.transaction((table) => table("t").delete(utf8("large")));
     for (let at = 0; at < 200; at++) await put(storage, `key ${at}`);
-    expect((await take(database)).blocks.length).toBeLessThanOrEqual(SMALL_BLOCK_COUNT_MAX + 1);
+    expect((await take(database)).blocks.length).toBeLessThanOrEqual(FILE_LIMITS.journalBlockCount + 1);
     expect(keysOf(await open(database))).toEqual(keysOf(storage));
   });
 
   it("drop outdated rows", async () => {
     const database = newDatabase();
-    const storage = await open(database);
+    const first = (await take(database)).file;
+    const storage = first.openDurable(["t"]);
     for (let at = 0; at < 30; at++) await put(storage, "key", new Uint8Array(500_000).fill(at));
+    await first.idle();
     const { file } = await take(database);
     expect(file.bytes).toBeLessThan(3_000_000);
     expect(file.openDurable(["t"]).table("t").get(utf8("key"))?.at(-1)).toBe(29);

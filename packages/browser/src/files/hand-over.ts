@@ -1,7 +1,8 @@
 /** Lets a node fetch the files that are only in this page, because the tab may close, and other pages cannot reach it. */
 import type { Files } from "@lattice/files";
+import { lacksOne } from "@lattice/handle/host";
 import type { Store } from "@lattice/kernel";
-import { toHex, type FileRef, type PubKey } from "@lattice/model";
+import { toHex, type FileRef } from "@lattice/model";
 import { HAND_OVER_DELAY_MS, HAND_OVER_ROUND_MS } from "../limits.ts";
 
 export class HandOver {
@@ -30,7 +31,7 @@ export class HandOver {
   }
 
   async #run(): Promise<void> {
-    const { copies, spreader } = await this.#files.of(this.#store);
+    const { copies, replicator } = await this.#files.of(this.#store);
     const files = await copies.onlyHere();
     const round = { hashes: files.map(hashOf).join(), ended: new AbortController() };
     if (round.hashes === this.#round?.hashes) return;
@@ -38,15 +39,11 @@ export class HandOver {
     this.#round = round;
     try {
       const limit = { timeoutMs: HAND_OVER_ROUND_MS, signal: round.ended.signal };
-      if (files.length > 0) await spreader.spread(files, { ...limit, shortfall: lacksOne });
+      if (files.length > 0) await replicator.replicate(files, { ...limit, shortfall: lacksOne });
     } finally {
       if (this.#round === round) this.#round = undefined;
     }
   }
-}
-
-export function lacksOne(holders: readonly PubKey[]): number {
-  return holders.length === 0 ? 1 : 0;
 }
 
 function hashOf({ hash }: FileRef): string {

@@ -1,3 +1,2 @@
 /** All that a page loads on demand for files. Import it only through `loadFiles`. */
 export { PageFiles } from "./page-files.ts";
-export { download, upload } from "./transfer.ts";

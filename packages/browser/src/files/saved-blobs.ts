@@ -48,7 +48,10 @@ export class SavedBlobs implements BlobStorage {
     return this.#lease.write("relaxed", ({ meta }) => void meta.delete(blobRange(this.#store, name)));
   }
 
-  /** Every write is strict, because no later transaction is bound to flush an earlier one. */
+  /**
+   * Nothing is left to flush: each write has the durability "strict", because a later transaction need not flush an
+   * earlier one.
+   */
   async flush(): Promise<void> {}
 
   /** A page fetches files in the background only if a member asks, and then leaves half of its quota alone. */

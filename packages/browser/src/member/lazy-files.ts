@@ -10,8 +10,7 @@ import type { Lease } from "../storage/lease.ts";
 /** Importing it from `@lattice/files` would load the protocol at once. */
 const FILES_PROTOCOL = "/lattice/files/1";
 
-/** A page imports no stores. */
-export class LazyFiles implements Omit<Files, "restore"> {
+export class LazyFiles implements Files {
   readonly #host: FilesHost;
   readonly #lease: Lease;
   readonly #stores = new Set<Store>();
@@ -26,16 +25,17 @@ export class LazyFiles implements Omit<Files, "restore"> {
     this.#lease = lease;
     this.#hadContent = hasContent;
     host.transport.handle(FILES_PROTOCOL, (channel) => {
-      this.load().then(
+      // The peer sees the channel fail, and asks again later.
+      this.#load().then(
         () => this.#serve!(channel),
         () => channel.abort(),
       );
     });
-    // Whoever needs the files reports it.
-    if (hasContent) this.load().catch(() => undefined);
+    // The next call that needs the files loads them again, and reports the error.
+    if (hasContent) this.#load().catch(() => undefined);
   }
 
-  async load(): Promise<PageFiles> {
+  async #load(): Promise<PageFiles> {
     const code = await loadFiles();
     if (this.#isClosed) throw new LatticeError("closed", "the store is closed");
     if (this.#loaded !== undefined) return this.#loaded;
@@ -45,23 +45,23 @@ export class LazyFiles implements Omit<Files, "restore"> {
   }
 
   async of(store: Store): Promise<StoreFiles> {
-    return await (await this.load()).of(store);
+    return await (await this.#load()).of(store);
   }
 
   async ifUsed(store: Store): Promise<StoreFiles | undefined> {
     return this.#loaded !== undefined || this.#hadContent
-      ? await (await this.load()).ifUsed(store)
+      ? await (await this.#load()).ifUsed(store)
       : undefined;
   }
 
   add(store: Store): void {
     this.#stores.add(store);
-    store.useFileHolder((file, signal) => this.hold(store, file, signal));
+    store.state?.useFileHolder((file, signal) => this.hold(store, file, signal));
     this.#loaded?.add(store);
   }
 
   async hold(store: Store, file: FileRef, signal: AbortSignal | undefined): Promise<boolean> {
-    return await (await this.load()).hold(store, file, signal);
+    return await (await this.#load()).hold(store, file, signal);
   }
 
   wake(store: Store, member?: PubKey): void {
@@ -70,6 +70,10 @@ export class LazyFiles implements Omit<Files, "restore"> {
 
   forgetHolder(store: Store, member: PubKey): void {
     this.#loaded?.forgetHolder(store, member);
+  }
+
+  async restore(store: Store, blobs: readonly Uint8Array[]): Promise<void> {
+    await (await this.#load()).restore(store, blobs);
   }
 
   async drop(store: Store): Promise<void> {

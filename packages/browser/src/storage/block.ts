@@ -1,4 +1,4 @@
-/** A record of IndexedDB with many rows. The blocks of a file, applied in order, give its tables. */
+/** A record of the journal, with many rows. The blocks of a file, applied in order to its runs, give its tables. */
 import { BLOCK_BYTES } from "../limits.ts";
 
 /** Rows by table and key (`bytesKey`). An undefined value deletes the row. */
@@ -10,7 +10,11 @@ export interface Block {
   /** The size of all keys and values. */
   readonly bytes: number;
   readonly sections: readonly Section[];
+  /** The number of rows in each table after this flush. Release 0.2 has no runs, and does not write it. */
+  readonly counts?: Counts;
 }
+
+export type Counts = ReadonlyMap<string, number>;
 
 interface Section {
   readonly table: string;
@@ -27,13 +31,16 @@ export function putChange(changes: Changes, table: string, key: string, value: U
   changes.get(table)!.set(key, value);
 }
 
-/** Returns blocks numbered from `seq` on. Their keys are sorted, which saves that work at each start. */
-export function encodeBlocks(changes: Changes, { file, seq }: Pick<Block, "file" | "seq">): Block[] {
+/** Returns at least one block, numbered from `seq` on. Their keys are sorted, which saves that work at each start. */
+export function encodeBlocks(
+  changes: Changes,
+  { file, seq, counts }: Required<Pick<Block, "file" | "seq" | "counts">>,
+): Block[] {
   const blocks: Block[] = [];
   let sections: Section[] = [];
   let bytes = 0;
   const endBlock = (): void => {
-    blocks.push({ file, seq: seq + blocks.length, bytes, sections });
+    blocks.push({ file, seq: seq + blocks.length, bytes, sections, counts });
     [sections, bytes] = [[], 0];
   };
   for (const [table, rows] of changes) {
@@ -48,7 +55,7 @@ export function encodeBlocks(changes: Changes, { file, seq }: Pick<Block, "file"
     }
     if (keys.length > 0) sections.push(encodeSection(table, keys, rows));
   }
-  if (sections.length > 0) endBlock();
+  if (sections.length > 0 || blocks.length === 0) endBlock();
   return blocks;
 }
 

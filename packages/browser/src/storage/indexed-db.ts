@@ -1,33 +1,59 @@
 /** IndexedDB with promises, and with the errors of Lattice. */
 import { LatticeError } from "@lattice/model";
 
-const VERSION = 1;
+/** Version 2 may have runs. Release 0.2 would not see them, and cannot open it. */
+export const VERSION = 2;
 
 export interface Stores {
-  /** Records of type `Block`. */
+  /** The journals and runs of all storages (block-file.ts). */
   readonly blocks: IDBObjectStore;
   /** The identity, which tab may write, and the content of files (blob-keys.ts). */
   readonly meta: IDBObjectStore;
 }
 
-export async function openDatabase(name: string): Promise<IDBDatabase> {
+/** Without `version`, it opens the database as it is, or creates one of the latest version. */
+export async function openDatabase(name: string, version?: number): Promise<IDBDatabase> {
   try {
-    const opening = indexedDB.open(name, VERSION);
-    opening.onupgradeneeded = () => {
-      opening.result.createObjectStore("blocks", { keyPath: ["file", "seq"] });
-      opening.result.createObjectStore("meta");
-    };
-    const database = await resultOf(opening);
-    if (database.objectStoreNames.contains("blocks")) return database;
+    const database = (await open(name, version)) ?? (await open(name, VERSION))!;
+    const isOurs = database.objectStoreNames.contains("blocks");
+    if (isOurs && database.version <= VERSION) return database;
     database.close();
-    throw new Error("another program uses that name");
+    if (!isOurs) throw new Error("another program uses that name");
+    throw new LatticeError(
+      "failed-precondition",
+      `a newer version of this page has written the database "${name}": reload the page`,
+    );
   } catch (cause) {
+    if (cause instanceof LatticeError) throw cause;
     throw new LatticeError(
       "failed-precondition",
       `cannot open the database "${name}" of this site (${LatticeError.from(cause).message}): allow the site to store data, or choose another with the option database`,
       { cause },
     );
   }
+}
+
+/** Returns undefined if there is neither a database nor a `version` to create it with. */
+function open(name: string, version: number | undefined): Promise<IDBDatabase | undefined> {
+  return new Promise((resolve, reject) => {
+    const opening = indexedDB.open(name, version);
+    let isMissing = false;
+    opening.onupgradeneeded = ({ oldVersion }) => {
+      isMissing = version === undefined;
+      if (isMissing) opening.transaction!.abort();
+      else if (oldVersion === 0) {
+        opening.result.createObjectStore("blocks", { keyPath: ["file", "seq"] });
+        opening.result.createObjectStore("meta");
+      }
+    };
+    opening.onsuccess = () => resolve(opening.result);
+    opening.onerror = (event) => {
+      // Firefox would also report it as an uncaught error.
+      event.preventDefault();
+      if (isMissing) resolve(undefined);
+      else reject(opening.error!);
+    };
+  });
 }
 
 /**

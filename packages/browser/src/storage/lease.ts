@@ -9,8 +9,8 @@
 import { LatticeError, SEED_BYTES, systemRandom } from "@lattice/model";
 import { TAB_COUNT_MAX } from "../limits.ts";
 import { blobRange } from "./blob-keys.ts";
-import type { Block } from "./block.ts";
-import { openDatabase, resultOf, transact, type Stores } from "./indexed-db.ts";
+import type { FileRecord } from "./file-record.ts";
+import { openDatabase, resultOf, transact, VERSION, type Stores } from "./indexed-db.ts";
 
 /** Each transaction checks and replaces this record. */
 interface Holder {
@@ -26,7 +26,7 @@ interface Contents {
   readonly before: Holder;
   readonly term: number;
   readonly seed: Uint8Array | undefined;
-  readonly blocks: Block[];
+  readonly blocks: FileRecord[];
 }
 
 export interface LeaseOptions {
@@ -41,28 +41,29 @@ export interface LeaseOptions {
 const NOBODY: Holder = { term: 0, tab: "", writeCount: 0, started: new Map() };
 
 export class Lease {
-  readonly #database: IDBDatabase;
+  #database: IDBDatabase;
+  /** Transactions wait for it. */
+  #reopening: Promise<void> | undefined;
   readonly #options: LeaseOptions;
   readonly #before: Holder;
   readonly #started: Map<string, number>;
   #writeCount = 0;
-  #isLost = false;
+  #isUnavailable = false;
   #isReset = false;
   readonly term: number;
   readonly seed: Uint8Array;
 
   private constructor(database: IDBDatabase, options: LeaseOptions, { before, term, seed }: Contents) {
-    this.#database = database;
+    this.#database = this.#watched(database);
     this.#options = options;
     this.#before = before;
     this.#started = new Map(before.started);
     this.term = term;
     this.seed = seed ?? systemRandom.bytes(SEED_BYTES);
-    database.onclose = database.onversionchange = () => this.#lose();
   }
 
-  /** Takes the lease from whoever has it, and reads all blocks. Creates an identity if there is none. */
-  static async take(options: LeaseOptions): Promise<{ lease: Lease; blocks: Block[] }> {
+  /** Takes the lease from its holder, and reads all records, but not their `Blob`s. Creates an identity if there is none. */
+  static async take(options: LeaseOptions): Promise<{ lease: Lease; blocks: FileRecord[] }> {
     const database = await openDatabase(options.database);
     try {
       const contents = await claim(database, options);
@@ -76,8 +77,12 @@ export class Lease {
     }
   }
 
-  get isLost(): boolean {
-    return this.#isLost;
+  get databaseName(): string {
+    return this.#options.database;
+  }
+
+  get isUnavailable(): boolean {
+    return this.#isUnavailable;
   }
 
   get isReset(): boolean {
@@ -107,13 +112,16 @@ export class Lease {
 
   /** Rejects with `in-use` if the lease is known to be lost. */
   async read<T>(body: (stores: Stores) => Promise<T>): Promise<T> {
-    if (this.#isLost) throw lostError();
+    if (this.#reopening !== undefined) await this.#reopening;
+    if (this.#isUnavailable) throw lostError();
     return await transact(this.#database, "read", body);
   }
 
   /** Rejects with `in-use` if the lease is lost, and with `disk-full`. Nothing is written then. */
   async write<T>(durability: "relaxed" | "strict", body: (stores: Stores) => T | Promise<T>): Promise<T> {
-    if (this.#isLost || this.#isReset) throw lostError();
+    if (this.#isReset) throw lostError();
+    if (this.#reopening !== undefined) await this.#reopening;
+    if (this.#isUnavailable) throw lostError();
     return await transact(this.#database, durability, async (stores) => {
       if (!this.#mayFollow(await holderIn(stores))) {
         this.#lose();
@@ -125,10 +133,39 @@ export class Lease {
     });
   }
 
+  /** Must precede the first run. Until then, tabs of release 0.2 can lead too. */
+  async upgrade(): Promise<void> {
+    if (this.#database.version === VERSION) return;
+    // A tab that is deposed must not close the database of the next leader.
+    await this.write("relaxed", () => undefined);
+    await (this.#reopening ??= this.#reopen());
+    if (this.#database.version !== VERSION)
+      throw new LatticeError("unavailable", "the browser cannot upgrade the database of this site");
+  }
+
   /** Transactions that have begun still commit. */
   close(): void {
-    this.#isLost = true;
+    this.#isUnavailable = true;
     this.#database.close();
+  }
+
+  async #reopen(): Promise<void> {
+    const name = this.#options.database;
+    this.#database.close();
+    try {
+      // An upgrade needs room. Without it, the old version goes on.
+      this.#database = this.#watched(await openDatabase(name, VERSION).catch(() => openDatabase(name)));
+      if (this.#isUnavailable) this.close();
+    } catch {
+      // The next leader opens the database again, and reports the error.
+      this.#lose();
+    }
+    this.#reopening = undefined;
+  }
+
+  #watched(database: IDBDatabase): IDBDatabase {
+    database.onclose = database.onversionchange = () => this.#lose();
+    return database;
   }
 
   #mayFollow({ term, tab, writeCount }: Holder): boolean {
@@ -138,7 +175,7 @@ export class Lease {
   }
 
   #lose(): void {
-    if (this.#isLost) return;
+    if (this.#isUnavailable) return;
     this.close();
     this.#options.onLost();
   }
@@ -163,7 +200,7 @@ async function read(stores: Stores, options: LeaseOptions): Promise<Contents> {
   const [before, seed, blocks] = await Promise.all([
     holderIn(stores),
     resultOf(stores.meta.get("seed") as IDBRequest<Uint8Array | undefined>),
-    resultOf(stores.blocks.getAll() as IDBRequest<Block[]>),
+    resultOf(stores.blocks.getAll() as IDBRequest<FileRecord[]>),
   ]);
   // With the time in it, the term also grows after the user has cleared the data of the site.
   return { before, seed, blocks, term: Math.max(Date.now(), before.term + 1, options.term + 1) };

@@ -3,21 +3,41 @@ import { LOG_TABLES, type StorePlace } from "@lattice/kernel";
 import { formatStoreId, LatticeError, type StoreId } from "@lattice/model";
 import { INVENTORY_TABLES } from "@lattice/node";
 import type { Storage } from "@lattice/storage";
+import { FILE_LIMITS, LOG_CACHE_BYTES_MAX, STATE_CACHE_BYTES_MAX } from "../limits.ts";
 import { blobRange } from "./blob-keys.ts";
-import type { Block } from "./block.ts";
+import type { FileRecord } from "./file-record.ts";
 import { resultOf } from "./indexed-db.ts";
 import type { Lease } from "./lease.ts";
+import { PageCache } from "./runs/page-cache.ts";
+import { loadBlobs } from "./runs/read-blob.ts";
+import { RunCopies } from "./runs/run-copies.ts";
 import { SavedTables } from "./saved-tables.ts";
 
 export class PageDisk {
   readonly #lease: Lease;
+  readonly #logCache = new PageCache(LOG_CACHE_BYTES_MAX);
+  readonly #stateCache: PageCache;
+  readonly #copies: RunCopies;
   readonly #files = new Map<string, SavedTables>();
   #removingBlobs: Promise<void> | undefined;
 
-  constructor(lease: Lease, blocks: readonly Block[]) {
+  private constructor(lease: Lease, records: readonly FileRecord[]) {
+    const copied = records.flatMap((record) =>
+      "data" in record && record.data instanceof Blob && isState(record.file) ? record.seq[0] : [],
+    );
     this.#lease = lease;
-    for (const [name, own] of Map.groupBy(blocks, ({ file }) => file))
-      this.#files.set(name, new SavedTables(lease, name, own));
+    this.#copies = new RunCopies(lease.databaseName, copied);
+    // Logs get no copies: they are larger, and are mostly read at their end.
+    this.#stateCache = new PageCache(STATE_CACHE_BYTES_MAX, this.#copies);
+    for (const [name, own] of Map.groupBy(records, ({ file }) => file)) this.#file(name, own);
+  }
+
+  /** Outside a worker, it reads all runs into memory. */
+  static async open(lease: Lease, records: readonly FileRecord[]): Promise<PageDisk> {
+    const disk = new PageDisk(lease, records);
+    const chunks = records.filter((record) => "data" in record);
+    await (disk.#stateCache.readsBlobs ? disk.#copies.open() : loadBlobs(chunks));
+    return disk;
   }
 
   openInventory(): Storage {
@@ -33,9 +53,9 @@ export class PageDisk {
     const [log, state] = [this.#file(`${text}/log`), this.#file(`${text}/state`)];
     return {
       name: `the browser's copy of store ${text}`,
-      exists: () => !log.isEmpty,
+      exists: () => log.bytes > 0,
       openLog: () => log.openDurable(LOG_TABLES),
-      openState: (tables) => state.openLazy(tables),
+      openState: (tables, options) => state.openLazy(tables, options?.onDamage),
       removeState: () => state.remove(),
       // No crash can tear the state, so the log need not note who has opened it.
       bootId: () => "",
@@ -46,7 +66,7 @@ export class PageDisk {
       remove: () => {
         state.remove();
         log.remove();
-        // Transactions end in order, so the last one stands for all.
+        // Transactions end in order, so the last one stands for all. If it fails, the content only takes up space.
         this.#removingBlobs = this.#lease
           .write("relaxed", ({ meta }) => void meta.delete(blobRange(text)))
           .catch(() => undefined);
@@ -57,13 +77,25 @@ export class PageDisk {
   /** Resolves when the states are saved and removed files are gone, as far as there is room. */
   async save(): Promise<void> {
     await Promise.all([...this.#files.values()].map((file) => file.save()));
-    await this.#removingBlobs;
+    await Promise.all([this.#removingBlobs, this.#copies.removed()]);
   }
 
-  #file(name: string): SavedTables {
-    if (!this.#files.has(name)) this.#files.set(name, new SavedTables(this.#lease, name, []));
+  /** The storages must be closed. */
+  async close(): Promise<void> {
+    await this.save();
+    this.#copies.close();
+  }
+
+  #file(name: string, records: readonly FileRecord[] = []): SavedTables {
+    const cache = isState(name) ? this.#stateCache : this.#logCache;
+    const options = { lease: this.#lease, cache, limits: FILE_LIMITS, name };
+    if (!this.#files.has(name)) this.#files.set(name, new SavedTables(options, records));
     return this.#files.get(name)!;
   }
+}
+
+function isState(name: string): boolean {
+  return name.endsWith("/state");
 }
 
 function refuseRebuild(): never {

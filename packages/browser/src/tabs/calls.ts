@@ -1,5 +1,6 @@
 /** The open calls of one tab. When the leader changes, they are sent to the new one. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, withOutcome } from "@lattice/model";
+import { abortError } from "@lattice/rpc/calling";
 import { STREAM_WINDOW_COUNT } from "../limits.ts";
 import type { Handlers } from "../member/member.ts";
 import type { ToCaller, ToLeader } from "./message.ts";
@@ -27,6 +28,7 @@ interface OpenCall {
   readonly argument: () => unknown;
   readonly onEvent?: (value: unknown) => void;
   readonly end: PromiseWithResolvers<unknown>;
+  wasSent?: boolean;
 }
 
 export class Calls {
@@ -103,7 +105,7 @@ export class Calls {
   receive(message: ToCaller): void {
     const call = this.#open.get(message.id);
     if (call === undefined) return;
-    // An earlier leader that reports a write as done is right.
+    // Ignores answers of an earlier leader, except that a write is done: that write is on disk, and must not be repeated.
     if (message.term !== this.#term && !(call.isWrite && message.kind === "done")) return;
     if (message.kind === "dropped") return this.#sendCall(message.id);
     if (message.kind === "event") return call.onEvent?.(message.value);
@@ -120,10 +122,20 @@ export class Calls {
     this.#open.clear();
   }
 
+  /** Rejects the calls that somebody waits for. Watches stay, for the next leader. */
+  failRequests(error: LatticeError): void {
+    for (const [id, { name, isWrite, onEvent, end, wasSent }] of this.#open) {
+      if (onEvent !== undefined && name !== "join") continue;
+      this.#open.delete(id);
+      end.reject(isWrite && wasSent === true ? withOutcome(error, "unknown") : error);
+    }
+  }
+
   #begin(call: OpenCall, signal: AbortSignal | undefined): { id: number; stop: () => void } {
     const id = ++this.#count;
     const abort = (): void => {
-      call.end.reject(abortError(signal!));
+      const error = abortError(signal!);
+      call.end.reject(call.isWrite && error.retry ? withOutcome(error, "unknown") : error);
       stop();
     };
     const stop = (): void => {
@@ -144,17 +156,11 @@ export class Calls {
     const call = this.#open.get(id);
     if (this.#term === undefined || call === undefined) return;
     const { name, isWrite, argument } = call;
+    call.wasSent = true;
     this.#send({ kind: "call", tab: this.#tab, id, term: this.#term, name, isWrite, argument: argument() });
   }
 
   #tell(kind: "more" | "cancel", id: number): void {
     if (this.#term !== undefined) this.#send({ kind, tab: this.#tab, id, term: this.#term });
   }
-}
-
-export function abortError({ reason }: AbortSignal): LatticeError {
-  if (reason instanceof LatticeError) return reason;
-  return (reason as Error | undefined)?.name === "TimeoutError"
-    ? new LatticeError("timeout", "the call took longer than its signal allows")
-    : new LatticeError("cancelled", "the call was cancelled");
 }

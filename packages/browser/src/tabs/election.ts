@@ -19,7 +19,7 @@ export class Election {
   #leading: { readonly deposed: AbortController; readonly done: Promise<void> } | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #missedCount = 0;
-  /** Doubles whenever this tab is deposed, so that two slow tabs do not depose each other for ever. */
+  /** Doubles whenever this tab is deposed, so that two slow tabs do not depose each other endlessly. */
   #missedMax = MISSED_PINGS_MAX;
   #isSettled = false;
   #isClosed = false;
@@ -38,7 +38,7 @@ export class Election {
     this.#isSettled = true;
   }
 
-  /** The leader has said goodbye. If there are locks, its lock decides who follows. */
+  /** The leading tab has announced that it closes. If there are locks, the tab that gets its lock follows it. */
   noteVacancy(): void {
     if (this.#locks === undefined) this.takeOver();
   }

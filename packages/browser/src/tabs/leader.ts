@@ -1,16 +1,19 @@
 /** Runs the member for one term, and answers the calls of all tabs, its own included. Service. */
-import { LatticeError, sha256, toHex } from "@lattice/model";
-import type { StoreType } from "@lattice/store";
+import { LatticeError, sha256, toHex, worded } from "@lattice/model";
+import { isStoreType } from "@lattice/store";
 import { STREAM_WINDOW_COUNT, TAB_SILENCE_MS_MAX } from "../limits.ts";
 import type { Member } from "../member/member.ts";
 import type { Lease } from "../storage/lease.ts";
-import type { Address, Call, ToCaller, ToLeader } from "./message.ts";
+import type { Address, Call, FromTab, ToCaller } from "./message.ts";
+import type { NamedType, Term } from "./term.ts";
+import { PAGE_WORDING } from "../wording.ts";
 
 export interface LeaderOptions {
   readonly lease: Lease;
   /** Calls wait for it. */
   readonly member: Promise<Member>;
   readonly send: (message: ToCaller) => void;
+  readonly types: readonly string[];
 }
 
 interface Running {
@@ -27,15 +30,17 @@ type Handler = (argument: unknown, signal: AbortSignal) => Promise<unknown> | As
 const UNKNOWN_OUTCOME =
   "the tab that ran this write went away before it answered, so the write may be saved or not: check before you repeat it";
 
-export class Leader {
+export class Leader implements Term {
   readonly #lease: Lease;
   readonly #send: (message: ToCaller) => void;
   readonly #running = new Map<string, Running>();
   readonly #heardMsByTab = new Map<string, number>();
   #member: Promise<Member>;
   #isClosing = false;
+  readonly types: readonly string[];
 
-  constructor({ lease, member, send }: LeaderOptions) {
+  constructor({ lease, member, send, types }: LeaderOptions) {
+    this.types = types;
     this.#lease = lease;
     this.#member = member;
     this.#send = send;
@@ -45,25 +50,28 @@ export class Leader {
     return this.#lease.term;
   }
 
-  /** Undefined while it is being replaced. */
   get identity(): string | undefined {
     return this.#lease.isReset ? undefined : toHex(sha256(this.#lease.seed));
   }
 
-  /** Later calls wait until the stores of these types are open. */
-  addTypes(types: readonly StoreType[]): void {
+  addTypes(types: readonly NamedType[]): void {
     this.#member = this.#member.then(async (member) => {
-      for (const type of types) await member.node.addType(type);
+      for (const type of types.filter(isStoreType)) await member.node.addType(type);
       return member;
     });
-    // Each call reports it.
+    // Each call awaits the member, and so reports the error.
     this.#member.catch(() => undefined);
   }
 
-  receive(message: ToLeader): void {
+  receive(message: FromTab): void {
+    if (message.kind === "bye") return this.#drop(message.tab);
+    if (message.kind === "ping") {
+      this.#noteAlive(message.tab);
+      return this.#dropSilentTabs();
+    }
     // The caller sends an ignored call to the next leader.
     if (message.term !== this.term || this.#isClosing) return;
-    this.noteAlive(message.tab);
+    this.#noteAlive(message.tab);
     const running = this.#running.get(keyOf(message));
     if (message.kind === "call") return running === undefined ? this.#begin(message) : undefined;
     if (running === undefined) return;
@@ -72,18 +80,18 @@ export class Leader {
     running.onCredit?.();
   }
 
-  noteAlive(tab: string): void {
+  #noteAlive(tab: string): void {
     this.#heardMsByTab.set(tab, performance.now());
   }
 
   /** A tab that has crashed does not say goodbye. */
-  dropSilentTabs(): void {
+  #dropSilentTabs(): void {
     for (const [tab, heardMs] of this.#heardMsByTab)
-      if (performance.now() - heardMs > TAB_SILENCE_MS_MAX) this.drop(tab);
+      if (performance.now() - heardMs > TAB_SILENCE_MS_MAX) this.#drop(tab);
   }
 
   /** Ends the reads of a tab. If it is only asleep, it sends them again. */
-  drop(tab: string): void {
+  #drop(tab: string): void {
     this.#heardMsByTab.delete(tab);
     for (const [key, running] of [...this.#running]) {
       if (running.call.tab !== tab || running.call.isWrite) continue;
@@ -93,13 +101,12 @@ export class Leader {
     }
   }
 
-  /** Finishes and answers the writes that have begun. Never rejects. */
   async close(): Promise<void> {
     this.#isClosing = true;
     const running = [...this.#running.values()];
     for (const each of running) if (!each.call.isWrite) stop(each);
     await Promise.all(running.flatMap(({ call, done }) => (call.isWrite ? done! : [])));
-    // Everything that was acknowledged is on disk.
+    // A member that fails to close loses nothing, because everything that was acknowledged is on disk.
     await this.#member.then((member) => member.close()).catch(() => undefined);
     this.#lease.close();
   }
@@ -116,8 +123,8 @@ export class Leader {
       const value = await this.#run(running);
       if (!stopped.signal.aborted) this.#send({ ...addressOf(call), kind: "done", value });
     } catch (error) {
-      const { code, message, details } = LatticeError.from(error);
-      if (!stopped.signal.aborted && !this.#lease.isLost)
+      const { code, message, details } = LatticeError.from(worded(error, PAGE_WORDING));
+      if (!stopped.signal.aborted && !this.#lease.isUnavailable)
         this.#send({ ...addressOf(call), kind: "failed", code, message, details });
     } finally {
       if (this.#running.get(keyOf(call)) === running) this.#running.delete(keyOf(call));

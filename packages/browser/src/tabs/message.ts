@@ -4,9 +4,13 @@ import type { Handlers } from "../member/member.ts";
 
 export type Message = ElectionMessage | ToLeader | ToCaller;
 
-export type ElectionMessage =
+type ElectionMessage = Presence | ({ readonly kind: "lead" } & Lead);
+
+/** What the leader hears from the tabs. */
+export type FromTab = Presence | ToLeader;
+
+type Presence =
   | { readonly kind: "ping"; readonly tab: string }
-  | ({ readonly kind: "lead" } & Lead)
   /** The tab goes away. It has a term if it was the leader. */
   | { readonly kind: "bye"; readonly tab: string; readonly term: number | undefined };
 

@@ -1,44 +1,54 @@
 /**
- * One tab's part in the member that all tabs of a site share. One tab leads: it runs the node. All send their calls
- * to it. Service.
+ * One tab's part in the member that all tabs of a site share. Service.
+ *
+ * The tabs of a site have one database and one identity. If each ran a node, they would write different intentions with
+ * the same sequence number, and fork the log. So one tab leads: it alone runs the node, and all tabs send it their calls.
+ * When it closes or freezes, another one takes over, and open calls are sent again.
+ *
+ *   Election   chooses the leading tab
+ *   Lease      makes sure that only one tab writes, even if two believe that they lead
+ *   Leader     answers calls, in the thread of the tab or in its worker
+ *   Calls      sends them, and repeats them after a change of the leader
  */
-import { LatticeError, systemRandom, toHex } from "@lattice/model";
-import type { StoreType } from "@lattice/store";
-import { startMember, type MemberOptions } from "../member/member.ts";
-import { Lease } from "../storage/lease.ts";
+import { LatticeError, toHex } from "@lattice/model";
+import { isStoreType } from "@lattice/store";
+import { LOAD_RETRY_MS } from "../limits.ts";
 import { Calls } from "./calls.ts";
 import { Election } from "./election.ts";
-import { Leader } from "./leader.ts";
 import type { Lead, Message, ToCaller, ToLeader } from "./message.ts";
+import type { NamedType, StartTerm, Term } from "./term.ts";
 
-export interface TabOptions extends Pick<MemberOptions, "openTransport" | "types"> {
+export interface TabOptions {
   readonly database: string;
+  readonly types: readonly NamedType[];
+  readonly startTerm: StartTerm;
 }
 
 export class Tab {
   readonly #options: TabOptions;
-  readonly #id = toHex(systemRandom.bytes(8));
+  readonly #id = toHex(crypto.getRandomValues(new Uint8Array(8)));
   readonly #channel: BroadcastChannel;
   readonly #election: Election;
-  readonly #types = new Map<string, StoreType>();
+  readonly #types = new Map<string, NamedType>();
   readonly #listening = new AbortController();
   /** The latest leader that this tab has heard of. */
   #known: Lead = { term: 0, types: [] };
-  /** The first one that this tab has heard of. */
+  /** The first identity that a leader has announced to this tab. */
   #identity: string | undefined;
   /** Set while this tab leads. */
-  #leader: Leader | undefined;
+  #leader: Term | undefined;
   #closed: Promise<void> | undefined;
   readonly calls = new Calls(this.#id, (message) => this.#toLeader(message));
 
   constructor(options: TabOptions) {
     const name = `lattice:${options.database}`;
     this.#options = options;
-    for (const type of options.types) this.#types.set(type.type, type);
+    this.addTypes(options.types);
     this.#channel = new BroadcastChannel(name);
     this.#channel.onmessage = ({ data }: MessageEvent<Message>) => this.#receive(data);
     this.#election = new Election({ name, ping: () => this.#ping(), lead: (deposed) => this.#lead(deposed) });
     this.#on("pagehide", () => this.#post({ kind: "bye", tab: this.#id, term: this.#leader?.term }));
+    // If the call fails, the node still dials again by itself, only later.
     this.#on("online", () => void this.calls.request("redial", undefined).catch(() => undefined));
     this.#election.start();
   }
@@ -47,8 +57,12 @@ export class Tab {
     return this.#closed !== undefined;
   }
 
-  addTypes(types: readonly StoreType[]): void {
-    const fresh = types.filter(({ type }) => !this.#types.has(type));
+  addTypes(types: readonly NamedType[]): void {
+    // The code of a type replaces its mere name.
+    const fresh = types.filter((each) => {
+      const known = this.#types.get(each.type);
+      return known === undefined || (isStoreType(each) && !isStoreType(known));
+    });
     if (fresh.length === 0) return;
     for (const type of fresh) this.#types.set(type.type, type);
     if (this.#leader !== undefined) this.#leader.addTypes(fresh);
@@ -78,12 +92,12 @@ export class Tab {
   #receive(message: Message): void {
     switch (message.kind) {
       case "ping":
-        this.#leader?.noteAlive(message.tab);
+        this.#leader?.receive(message);
         return this.#announce();
       case "lead":
         return this.#noteLeader(message);
       case "bye":
-        this.#leader?.drop(message.tab);
+        this.#leader?.receive(message);
         return message.term === this.#known.term ? this.#election.noteVacancy() : undefined;
       case "call":
       case "more":
@@ -104,7 +118,10 @@ export class Tab {
     this.#follow();
   }
 
-  /** Otherwise closes this tab, so that the stores and calls of one person do not go on as the next one. */
+  /**
+   * Returns whether the leader still has the identity that this tab began with. If not, closes this tab, so that the
+   * stores and calls of one person do not go on as the next one.
+   */
   #keepsIdentity({ identity }: Pick<Lead, "identity">): boolean {
     this.#identity ??= identity;
     if (identity === undefined || identity === this.#identity) return true;
@@ -124,8 +141,19 @@ export class Tab {
   async #lead(deposed: AbortSignal): Promise<void> {
     const ended = Promise.withResolvers<void>();
     deposed.addEventListener("abort", () => ended.resolve());
+    const { term } = this.#known;
     try {
-      const leader = await this.#startLeader(ended.resolve);
+      const leader = await this.#options.startTerm(
+        {
+          database: this.#options.database,
+          tab: this.#id,
+          term,
+          types: [...this.#types.values()],
+          send: (message) => this.#toCaller(message),
+          onEnd: ended.resolve,
+        },
+        deposed,
+      );
       // A later leader may have announced itself while the database was read.
       if (!deposed.aborted && leader.term > this.#known.term && this.#keepsIdentity(leader)) {
         this.#leader = leader;
@@ -141,8 +169,17 @@ export class Tab {
       // The election must first see that this term is over.
       setTimeout(() => this.#afterTerm(leader.term));
     } catch (error) {
-      this.calls.fail(LatticeError.from(error));
-      void this.close();
+      const failure = LatticeError.from(error);
+      if (failure.code !== "unavailable") {
+        this.calls.fail(failure);
+        return void this.close();
+      }
+      // The code may load later, or another tab has it, and may have taken over already.
+      if (!deposed.aborted && this.#known.term === term) this.calls.failRequests(failure);
+      const timer = setTimeout(ended.resolve, LOAD_RETRY_MS);
+      await ended.promise;
+      clearTimeout(timer);
+      if (this.#known.term > term) setTimeout(() => this.#afterTerm(term));
     }
   }
 
@@ -152,32 +189,17 @@ export class Tab {
     else if (this.#known.term > 0) this.#follow();
   }
 
-  async #startLeader(end: () => void): Promise<Leader> {
-    const { database, openTransport } = this.#options;
-    const { lease, blocks } = await Lease.take({
-      database,
-      tab: this.#id,
-      term: this.#known.term,
-      onLost: end,
-    });
-    const types = [...this.#types.values()];
-    const member = startMember({ lease, blocks, types, openTransport, onReplaced: end });
-    // Each call reports it.
-    member.catch(() => undefined);
-    return new Leader({ lease, member, send: (message) => this.#toCaller(message) });
-  }
-
   #ping(): void {
-    this.#leader?.noteAlive(this.#id);
-    this.#leader?.dropSilentTabs();
+    this.#leader?.receive({ kind: "ping", tab: this.#id });
     // The leader pings too, so that it hears of a later one after it was frozen.
     this.#post({ kind: "ping", tab: this.#id });
   }
 
   #announce(): void {
     if (this.#leader === undefined) return;
-    const { term, identity } = this.#leader;
-    this.#post({ kind: "lead", term, identity, types: [...this.#types.keys()] });
+    const { term, identity, types } = this.#leader;
+    // It also names the types that its worker lacks, or two such tabs would take turns.
+    this.#post({ kind: "lead", term, identity, types: [...new Set([...this.#types.keys(), ...types])] });
   }
 
   #toLeader(message: ToLeader): void {

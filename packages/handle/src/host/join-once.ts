@@ -1,45 +1,32 @@
-import { equalBytes, LatticeError } from "@lattice/model";
-import { whyInviteAdmitsNobody, type Entry, type JoinStep, type Node } from "@lattice/node";
-import { assertType, infoOf, openedStore, type StoreInfo } from "./find-store.ts";
+import { equalBytes, LatticeError, say } from "@lattice/model";
+import { whyInviteAdmitsNobody, type Entry, type Node } from "@lattice/node";
+import type { JoinEvent, JoinRequest } from "../calls.ts";
+import { assertType, infoOf, openedStore } from "./find-store.ts";
+import type { Host } from "./host.ts";
 import { isInSync } from "./is-in-sync.ts";
 import { waitUntil } from "./wait-until.ts";
 
-export interface JoinRequest {
-  readonly invite: string;
-  readonly type: string;
-  readonly name: string | undefined;
-}
-
-export interface JoinProgress {
-  readonly stage: JoinStep["stage"];
-  /** The number of writes that have arrived. */
-  readonly writeCount: number;
-}
-
-export interface Opened extends StoreInfo {
-  /** Not empty if the page was a member before the invite. */
-  readonly warning?: string;
-  readonly isInviteUnused?: boolean;
-}
-
-/** Joins unless the page is a member already. The last step has the store. */
+/** Joins unless the device is a member already. The last step has the store. */
 export async function* joinOnce(
-  node: Node,
+  host: Host,
   { invite, type, name }: JoinRequest,
   signal: AbortSignal,
-): AsyncIterable<JoinProgress & { readonly store?: Opened }> {
+): AsyncIterable<JoinEvent> {
+  const { node } = host;
   const known = node.storeOfInvite(invite);
   const copy = known?.store;
-  // Somebody with a new invite may have been removed, which a page learns only from a member.
-  if (copy !== undefined && navigator.onLine && whyInviteAdmitsNobody(copy, invite) !== "")
+  // Somebody with a new invite may have been removed, which a device learns only from a member.
+  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite) !== "")
     await waitUntil(() => isInSync(node, copy) || node.departures.isOutside(copy), signal);
   const isJoining = known === undefined || !isMember(node, known);
+  let advice: readonly string[] = [];
   try {
     if (isJoining) {
-      for await (const { stage, intentionCount } of node.join(invite, { signal, name, sparesInvite: true }))
-        if (stage !== "done") yield { stage, writeCount: intentionCount };
+      for await (const step of node.join(invite, { signal, name, sparesInvite: true }))
+        if (step.stage === "done") advice = step.warnings?.map((warning) => say(warning)) ?? [];
+        else yield { stage: step.stage, writeCount: step.intentionCount };
     } else if (copy !== undefined && node.livePeers(copy).length === 0) {
-      // The members may have moved. A page that is offline must not wait for them.
+      // The members may have moved. A device that is offline must not wait for them.
       void node.findByLink(invite);
     }
   } catch (error) {
@@ -50,30 +37,35 @@ export async function* joinOnce(
     if (entry !== undefined) assertType(entry, type);
   }
   const store = infoOf(node, node.storeOfInvite(invite)!);
-  const opened = openedStore(node, store.id);
+  const opened = openedStore(host, store.id);
   const unused = whyInviteAdmitsNobody(opened, invite);
   const oldName = opened.system.revocationsOf(node.self) && opened.system.memberName(node.self);
-  // The name may be that of the next person at this browser.
+  // A device that already has a name keeps it, because the new one may be that of the next person who uses it.
   if (unused === "" && !oldName && name !== undefined && name !== node.name) await node.setName(name);
   const isOtherBack = isJoining && oldName !== undefined && oldName !== name;
   const why = unused || (isOtherBack ? `the invite has brought the former member "${oldName}" back` : "");
   const warning = why && `${why}; to join as somebody else, sign out first`;
   yield {
     stage: "done",
-    writeCount: opened.log.head.wseq,
-    store: { ...store, warning, isInviteUnused: unused !== "" },
+    writeCount: opened.history.local.summary().count,
+    store: {
+      ...store,
+      warning,
+      isInviteUnused: unused !== "",
+      advice: advice.filter((line) => line !== unused),
+    },
   };
 }
 
-/** An earlier attempt may have been interrupted, and a page that was removed can be invited again. */
+/** An earlier attempt may have been interrupted, and a device that was removed can be invited again. */
 function isMember(node: Node, { store, row }: Entry): boolean {
   if (store === undefined) return true;
   const isStranded = row.isReturning === true && store.system.memberCount() === 1;
   const isListed = store.system.members().some(({ key }) => equalBytes(key, node.self));
-  return isListed && !isStranded && !node.departures.isOutside(store);
+  return isListed && !isStranded && !row.removal && !node.departures.isOutside(store);
 }
 
-/** A page that joins with the same invite at each start must learn why that no longer works. */
+/** A device that joins with the same invite at each start must learn why that no longer works. */
 function withRemoval(node: Node, known: Entry | undefined, error: LatticeError): LatticeError {
   const state = known?.store?.isOpen === true ? node.departures.stateOf(known.store) : undefined;
   if (state === undefined) return error;

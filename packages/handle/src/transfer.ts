@@ -1,9 +1,10 @@
-/** Moves content between a tab and the leader. Each chunk is a call that may run twice, so a new leader continues. */
-import { fileTooLarge, uploadFile } from "@lattice/api/files";
-import { CHUNK_BYTES, FILE_BYTES_MAX, isFileRef, LatticeError, type FileRef } from "@lattice/model";
-import { bytesOf } from "../blob-bytes.ts";
-import { DOWNLOAD_WINDOW_COUNT } from "../limits.ts";
-import type { Calls } from "../tabs/calls.ts";
+/** Moves content between a handle and its node. Each chunk is a call that may run twice, so a new leading tab continues. */
+import { fileTooLarge, uploadFile } from "@lattice/rpc/files";
+import { LatticeError } from "@lattice/model/errors";
+import { CHUNK_BYTES, FILE_BYTES_MAX, isFileRef, type FileRef } from "@lattice/model/file-ref";
+import { bytesOf } from "./blob-bytes.ts";
+import type { Calls } from "./calls.ts";
+import { DOWNLOAD_WINDOW_COUNT } from "./limits.ts";
 
 interface Route {
   readonly calls: Calls;
@@ -45,7 +46,7 @@ async function* chunksOf(blob: Blob): AsyncIterable<Uint8Array> {
   for (let at = 0; at < blob.size; at += CHUNK_BYTES) yield await bytesOf(blob.slice(at, at + CHUNK_BYTES));
 }
 
-function checkedFile(file: Partial<FileRef> | undefined): FileRef {
+export function checkedFile(file: Partial<FileRef> | undefined): FileRef {
   const { size, hash } = file ?? {};
   if (typeof size === "bigint" && hash instanceof Uint8Array && isFileRef({ size, hash }))
     return { size, hash: new Uint8Array(hash) };

@@ -1,29 +1,31 @@
-/** Deletes the copies of a page, unless something may exist only in them. */
+/** Deletes the copies of a device, unless something may exist only in them. */
 import { LatticeError } from "@lattice/model";
 import { risksText, type Entry, type Node } from "@lattice/node";
+import type { Host } from "./host.ts";
 
-/** For a page that gives up its identity. Stops at the first root store that it cannot forget. */
-export async function forgetAll(node: Node, force: boolean, signal: AbortSignal): Promise<void> {
+/** For a device that gives up its identity. Stops at the first root store that it cannot forget. */
+export async function forgetAll(host: Host, force: boolean, signal: AbortSignal): Promise<void> {
+  const { node, words } = host;
   const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
   if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))
     throw new LatticeError(
       "failed-precondition",
-      'no member knows yet that this page leaves: wait until its membership is "left", or pass { force: true }',
+      `no member knows yet that ${words.self} leaves: wait until its membership is "left", or pass { force: true }`,
     );
   for (const root of roots) {
-    await forget(node, root, force);
+    await forget(host, root, force);
     signal.throwIfAborted();
   }
 }
 
-export async function forget(node: Node, root: Entry, force: boolean): Promise<void> {
+export async function forget({ node, words }: Host, root: Entry, force: boolean): Promise<void> {
   if (root.row.parentHash !== undefined)
     throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
   const risks = await node.forget(root, { force });
   if (risks.length === 0) return;
   throw new LatticeError(
     "failed-precondition",
-    `${risksText(risks)} may exist only in this browser: ${whyUnconfirmed(node, root)}, or pass { force: true }`,
+    `${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or pass { force: true }`,
   );
 }
 
@@ -33,5 +35,5 @@ function whyUnconfirmed(node: Node, { store }: Entry): string {
   if (node.departures.isOutside(store)) return "nobody confirms for a former member; save what you need";
   return node.livePeers(store).length === 0
     ? "a member must be online to confirm its copy; try again then"
-    : "stop writing in all tabs and await confirmed()";
+    : "stop all writing and await confirmed()";
 }

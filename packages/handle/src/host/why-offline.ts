@@ -1,8 +1,8 @@
 import type { Store } from "@lattice/kernel";
-import { toHex } from "@lattice/model";
+import { say, toHex } from "@lattice/model";
 import type { Node } from "@lattice/node";
 
-/** The reasons why a page reaches no member that waiting does not end, one line each. */
+/** Says why a device reaches no member, one line each. It leaves out causes that pass by themselves. */
 export function whyOffline(node: Node, store: Store): string[] {
   if (node.livePeers(store).length > 0) return [];
   const members = node.membersOf(store);
@@ -11,8 +11,10 @@ export function whyOffline(node: Node, store: Store): string[] {
     const attempts = node.failedDials(store, peer);
     if (attempts.some(({ failure }) => failure === "other-identity"))
       return `cannot sync: another node answers at the address of "${name}"; ask a member for a new link`;
-    const isBarred = attempts.every(({ failure }) => failure === "no-permission");
-    return isBarred ? attempts.map(({ text }) => `cannot sync: ${text}`) : [];
+    const isPagesFault = attempts.every(
+      ({ failure }) => failure === "no-permission" || failure === "no-code",
+    );
+    return isPagesFault ? attempts.map(({ text }) => `cannot sync: ${say(text)}`) : [];
   });
   return [...new Set(lines)];
 }

@@ -1,7 +1,8 @@
-import { kindOf, LatticeError } from "@lattice/model";
+import { kindOf } from "@lattice/model/check-options";
+import { LatticeError } from "@lattice/model/errors";
 
 export function checkBlob(content: unknown): void {
-  // A blob of another frame is no instance of this frame's class.
+  // A blob of another frame is not an instance of this frame's class.
   if (
     typeof (content as Partial<Blob> | undefined)?.arrayBuffer !== "function" ||
     !("size" in (content as Blob))

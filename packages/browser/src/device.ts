@@ -1,0 +1,3 @@
+/** The entry for a page whose first script has no node. */
+export { takeInvite } from "./invite-link.ts";
+export { pageDevice, type PageDeviceOptions } from "./page-device.ts";

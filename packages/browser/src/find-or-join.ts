@@ -1,0 +1,32 @@
+/** The steps that `join` and `open` share with the device of a page. */
+import { inviteIn, joinOver, type JoinOptions, type Opened, type TypeOptions } from "@lattice/handle";
+import { takeInvite } from "./invite-link.ts";
+import type { TabShare } from "./tab-share.ts";
+
+export async function joinIn(
+  share: TabShare,
+  invite: string,
+  options: JoinOptions<unknown>,
+): Promise<Opened> {
+  if ("history" in globalThis && inviteIn(location.href) === (inviteIn(invite) ?? invite)) takeInvite();
+  const opened = await joinOver(share, invite, options);
+  askForPersistence();
+  return opened;
+}
+
+export async function findIn(
+  { calls }: TabShare,
+  store: string | undefined,
+  { type, signal }: TypeOptions<unknown>,
+): Promise<Opened> {
+  const opened = await calls.request("find", { store, type: type.type }, { signal });
+  askForPersistence();
+  return opened;
+}
+
+/** Does not wait, because some browsers ask the user. The status has the answer. */
+function askForPersistence(): void {
+  const storage = navigator.storage as Partial<StorageManager> | undefined;
+  // A failure means no, which the status shows.
+  void storage?.persist?.().catch(() => undefined);
+}

@@ -1,0 +1,104 @@
+/** This browser as a `Device`. Only the tab that leads loads the node, and with a worker not even in its main thread. */
+import {
+  checkCalledType,
+  checkText,
+  checkType,
+  Handle,
+  keeping,
+  type CalledType,
+  type Device,
+  type Opened,
+  type StoreHandle,
+} from "@lattice/handle";
+import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
+import { checkOptions, LatticeError } from "@lattice/model";
+import { retryableImport } from "@lattice/net/browser";
+import type { StoreType } from "@lattice/store";
+import { checkBrowser } from "./check-browser.ts";
+import { findIn, joinIn } from "./find-or-join.ts";
+import { TabShare } from "./tab-share.ts";
+import type { StartTerm } from "./tabs/term.ts";
+import { preferWorker } from "./worker/prefer-worker.ts";
+
+export interface PageDeviceOptions {
+  /** The name in IndexedDB. All tabs of a site that use one name are one member. Default: "lattice". */
+  readonly database?: string | undefined;
+  /** More store types, besides `kvstore`. A function is called only if the member must run in the main thread. */
+  readonly types?: readonly StoreType[] | (() => Promise<readonly StoreType[]>) | undefined;
+  /** Starts a worker whose file calls `serve` of `@lattice/browser/worker`. If this tab leads, the member runs there. */
+  readonly worker?: (() => Worker) | undefined;
+}
+
+const loadMember = retryableImport(() => import("./tabs/lead-here.ts"));
+
+/** Opens nothing yet, so it can also be called on a server that renders the page. */
+export function pageDevice(options: PageDeviceOptions = {}): Device {
+  const isLate = typeof (options as PageDeviceOptions | null)?.types === "function";
+  checkOptions("pageDevice", options, {
+    database: "string?",
+    types: isLate ? "function" : "array?",
+    worker: "function?",
+  });
+  const { database = "lattice", types = [], worker } = options;
+  const known = typeof types === "function" ? [] : types;
+  for (const type of known) checkType(type);
+  const startTerm = preferWorker(worker, loadAndLead(typeof types === "function" ? types : undefined));
+  const shareOf = (caller: string, ...more: CalledType[]): TabShare => {
+    checkBrowser(caller);
+    return new TabShare({ database, types: [{ type: KVSTORE_TYPE }, ...more, ...known], startTerm });
+  };
+  const handleOf = <Client>(
+    caller: string,
+    type: CalledType<Client>,
+    find: (share: TabShare) => Promise<Opened>,
+  ): Promise<StoreHandle<Client>> => {
+    checkCalledType(type);
+    const share = shareOf(caller, type);
+    return keeping(share, async () => new Handle(share, await find(share), type));
+  };
+  return {
+    async open(store, how) {
+      if (store !== undefined) checkText("the name or id of the store", store);
+      checkOptions("open", how, {});
+      return await handleOf("open", how.type, (share) => findIn(share, store, how));
+    },
+    async join(invite, how) {
+      checkText("the invite", invite);
+      checkOptions("join", how, { name: "string?", onProgress: "function?" });
+      return await handleOf("join", how.type, (share) => joinIn(share, invite, how));
+    },
+    create: () =>
+      Promise.reject(
+        new LatticeError(
+          "unimplemented",
+          "a page cannot create a root store: create it on a node, and join it",
+        ),
+      ),
+    async signOut(how = {}) {
+      checkOptions("signOut", how, { force: "boolean?" });
+      const { force = false, signal } = how;
+      const share = shareOf("signOut");
+      try {
+        await share.replacingIdentity(share.calls.request("signOut", { force }, { signal, isWrite: true }));
+      } finally {
+        await share.close();
+      }
+    },
+  };
+}
+
+function loadAndLead(loadTypes: (() => Promise<readonly StoreType[]>) | undefined): StartTerm {
+  return async (options) => {
+    const [{ leadHere }, types = []] = await Promise.all([loadMember(), loadTypes?.()]).catch(
+      (cause: unknown) => {
+        throw new LatticeError(
+          "unavailable",
+          "cannot load the code for stores: try again when the page is online, or reload it",
+          { cause },
+        );
+      },
+    );
+    for (const type of types) checkType(type);
+    return await leadHere({ ...options, types: [...options.types, ...types] });
+  };
+}

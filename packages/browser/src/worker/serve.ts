@@ -1,0 +1,56 @@
+/** The side of the worker: it runs the member for the tab that has started it. */
+import { checkType } from "@lattice/handle";
+import { checkOptions, LatticeError } from "@lattice/model";
+import type { StoreType } from "@lattice/store";
+import { leadHere } from "../tabs/lead-here.ts";
+import type { Term } from "../tabs/term.ts";
+import type { FromWorker, Start, ToWorker } from "./worker-message.ts";
+
+export interface ServeOptions {
+  /** All store types that the pages of this site open, besides `kvstore`. */
+  readonly types?: readonly StoreType[] | undefined;
+}
+
+/** Call it once in the file that the option `worker` starts. */
+export function serve(options: ServeOptions = {}): void {
+  checkOptions("serve", options, { types: "array?" });
+  if (!("DedicatedWorkerGlobalScope" in globalThis))
+    throw new LatticeError(
+      "failed-precondition",
+      "serve runs only in a worker: start its file with the option worker",
+    );
+  const { types = [] } = options;
+  for (const type of types) checkType(type);
+  let term: Term | undefined;
+  addEventListener("message", ({ data }: MessageEvent<ToWorker>) => {
+    if (data.kind === "start") void start(data, types).then((started) => (term = started));
+    else if (data.kind === "close") void term?.close().then(() => post({ kind: "closed" }));
+    else term?.receive(data);
+    if (data.kind === "ping") post({ kind: "alive" });
+  });
+  post({ kind: "ready" });
+}
+
+async function start(request: Start, types: readonly StoreType[]): Promise<Term | undefined> {
+  try {
+    const term = await leadHere({
+      ...request,
+      types,
+      send: post,
+      onEnd: () => post({ kind: "end" }),
+      borrowWebRtc: request.hasWebRtc
+        ? (address, port) => post({ kind: "dial", address, port: port as MessagePort }, [port as MessagePort])
+        : undefined,
+    });
+    post({ kind: "started", term: term.term, identity: term.identity, types: term.types });
+    return term;
+  } catch (error) {
+    const { code, message } = LatticeError.from(error);
+    post({ kind: "refused", code, message });
+    return undefined;
+  }
+}
+
+function post(message: FromWorker, transfer: Transferable[] = []): void {
+  postMessage(message, { transfer });
+}

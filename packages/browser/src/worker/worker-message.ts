@@ -1,0 +1,34 @@
+/** What the leading tab and its worker say to each other. A worker serves one term. */
+import type { ErrorCode } from "@lattice/model";
+import type { FromTab, ToCaller } from "../tabs/message.ts";
+
+export type ToWorker = Start | FromTab | { readonly kind: "close" };
+
+export interface Start {
+  readonly kind: "start";
+  readonly database: string;
+  readonly tab: string;
+  readonly term: number;
+  readonly hasWebRtc: boolean;
+}
+
+export type FromWorker =
+  /** `serve` was called. Earlier messages would be lost. */
+  | { readonly kind: "ready" }
+  | Started
+  | { readonly kind: "refused"; readonly code: ErrorCode; readonly message: string }
+  | ToCaller
+  /** Answers a ping. */
+  | { readonly kind: "alive" }
+  /** Workers have no WebRTC, so the tab dials this address, and passes the bytes through the port. */
+  | { readonly kind: "dial"; readonly address: string; readonly port: MessagePort }
+  /** See `TermOptions.onEnd`. */
+  | { readonly kind: "end" }
+  | { readonly kind: "closed" };
+
+export interface Started {
+  readonly kind: "started";
+  readonly term: number;
+  readonly identity: string | undefined;
+  readonly types: readonly string[];
+}

@@ -1,0 +1,124 @@
+/**
+ * The port between a handle and its node, which runs in the same process or in another tab.
+ *
+ * Tabs of different releases call each other. So names and fields are only ever added, and a new behaviour gets a new
+ * name: an older tab refuses an unknown call, but would ignore an unknown field.
+ */
+import type { FileRef } from "@lattice/model/file-ref";
+import type { Holding, JoinProgress, MemberInfo, Role, StoreInfo, StoreStatus } from "./types.ts";
+
+/** Each takes one argument that can be cloned, and returns a promise or a stream of such values. A `store` is an id. */
+export interface Handlers {
+  /** Joins unless the device is a member already. The last event has the store. */
+  join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
+  list(): Promise<StoreInfo[]>;
+  find(request: { store: string | undefined; type: string }): Promise<StoreInfo>;
+  create(request: { name: string; type: string }): Promise<StoreInfo>;
+  findChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
+  createChild(request: ChildRequest): Promise<StoreInfo>;
+  ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
+  call(call: MethodCall, signal: AbortSignal): Promise<Uint8Array>;
+  subscribe(call: MethodCall, signal: AbortSignal): AsyncIterable<StreamEvent>;
+  putChunk(request: { store: string; data: Uint8Array }): Promise<Uint8Array>;
+  putFile(request: { store: string; size: bigint; hashes: Uint8Array[] }): Promise<FileRef>;
+  readChunk(request: ChunkRequest, signal: AbortSignal): Promise<Uint8Array>;
+  freeFiles(store: string): Promise<number>;
+  status(store: string): Promise<StoreStatus>;
+  watchStatus(store: string, signal: AbortSignal): AsyncIterable<StoreStatus>;
+  confirmed(store: string, signal: AbortSignal): Promise<void>;
+  watchHoldings(store: string, signal: AbortSignal): AsyncIterable<Holding[]>;
+  fileHolders(request: { store: string; files: readonly FileRef[] }): Promise<string[][]>;
+  members(store: string): Promise<MemberInfo[]>;
+  watchMembers(store: string, signal: AbortSignal): AsyncIterable<MemberInfo[]>;
+  invite(request: InviteRequest, signal: AbortSignal): Promise<string>;
+  setRole(request: { store: string; member: string; role: Role }, signal: AbortSignal): Promise<void>;
+  remove(request: { store: string; member: string; force: boolean }, signal: AbortSignal): Promise<void>;
+  rename(request: { store: string; name: string }): Promise<void>;
+  leave(store: string, signal: AbortSignal): Promise<unknown>;
+  forget(request: { store: string; force: boolean }): Promise<void>;
+}
+
+export type CallName = keyof Handlers;
+export type Argument<N extends CallName> = Parameters<Handlers[N]>[0];
+export type Reply<N extends CallName> = Awaited<ReturnType<Handlers[N]>>;
+export type EventOf<N extends CallName> =
+  ReturnType<Handlers[N]> extends AsyncIterable<infer Item> ? Item : never;
+
+export interface Calls {
+  /** Rejects with `cancelled` if the signal aborts. */
+  request<N extends CallName>(name: N, argument: Argument<N>, options?: RequestOptions): Promise<Reply<N>>;
+  /** Ends if the signal aborts. */
+  stream<N extends CallName>(
+    name: N,
+    first: Argument<N>,
+    options?: StreamOptions<N>,
+  ): AsyncGenerator<EventOf<N>, void>;
+}
+
+export interface RequestOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Whether it must not run twice. */
+  readonly isWrite?: boolean;
+}
+
+export interface StreamOptions<N extends CallName> {
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the argument with which another node continues after an event. Default: the first argument. */
+  readonly after?: (event: EventOf<N>) => Argument<N>;
+}
+
+export interface JoinRequest {
+  readonly invite: string;
+  readonly type: string;
+  readonly name: string | undefined;
+}
+
+export interface JoinEvent extends JoinProgress {
+  readonly store?: Opened;
+}
+
+export interface Opened extends StoreInfo {
+  /** Not empty if the device was a member before the invite. */
+  readonly warning?: string;
+  readonly isInviteUnused?: boolean;
+  /** What the node has warned of at the end of the join. `warning` lasts, but these pass. */
+  readonly advice?: readonly string[];
+}
+
+export interface ChildRequest {
+  readonly parent: string;
+  readonly name: string;
+  readonly type: string;
+}
+
+export interface MethodCall {
+  readonly store: string;
+  /** As in the `.proto`, such as `Put`. */
+  readonly method: string;
+  readonly message: Uint8Array;
+  readonly stale?: boolean;
+  /** The position after which a stream continues. */
+  readonly resume?: Uint8Array;
+  /** An event to send before those of the stream. */
+  readonly first?: Uint8Array | undefined;
+}
+
+export interface StreamEvent {
+  readonly message: Uint8Array;
+  /** Empty if the stream cannot continue from here. */
+  readonly resume: Uint8Array;
+}
+
+export interface ChunkRequest {
+  readonly store: string;
+  readonly file: FileRef;
+  readonly start: number;
+}
+
+export interface InviteRequest {
+  readonly store: string;
+  readonly role: Role;
+  /** 0 means the default. */
+  readonly expiresMs: number;
+  readonly isForPage: boolean;
+}

@@ -1,0 +1,111 @@
+/** A device and the handles on its stores, which are the same in Node, in a page and in memory. */
+import type { FileRef } from "@lattice/model/file-ref";
+import type { Methods } from "@lattice/store";
+import type {
+  Holding,
+  InviteOptions,
+  JoinProgress,
+  MemberInfo,
+  Role,
+  SignalOptions,
+  StoreInfo,
+  StoreStatus,
+} from "./types.ts";
+import type { CalledType } from "./store-service.ts";
+
+export interface TypeOptions<Client> extends SignalOptions {
+  readonly type: CalledType<Client>;
+}
+
+export interface JoinOptions<Client> extends TypeOptions<Client> {
+  /** The name of this device in the list of members. */
+  readonly name?: string | undefined;
+  readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
+}
+
+export interface ChildOptions<Client> extends TypeOptions<Client> {
+  /** Creates the child if there is none. Its id follows from its name and type, so admins who do that while apart get one store. */
+  readonly create?: boolean | undefined;
+}
+
+export interface ForceOptions extends SignalOptions {
+  /** Goes ahead even if data may be lost. */
+  readonly force?: boolean | undefined;
+}
+
+/** Where stores are kept: a browser, a folder, or memory. It starts with its first call, and stops when its last handle closes. */
+export interface Device {
+  /** `store` is a name, an id or the start of an id. Default: the only root store of the type. Throws `not-found` if there is none. */
+  open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>>;
+  /** Becomes a member, and resolves when it has a copy. If the device is a member already, this opens its copy, also offline. */
+  join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>>;
+  /** Creates a root store. A page throws `unimplemented`. */
+  create<Client>(name: string, options: TypeOptions<Client>): Promise<StoreHandle<Client>>;
+  /**
+   * Deletes all copies and the identity, and closes all handles. Without `force`, throws `failed-precondition` unless
+   * members confirm now that they hold all writes and files.
+   */
+  signOut(options?: ForceOptions): Promise<void>;
+}
+
+/** This device's copy of a store. A `watch…` method yields the value now and after each change, until the signal aborts or the handle closes. */
+export interface StoreHandle<Client> extends AsyncDisposable {
+  readonly id: string;
+  /** The name of the store when it was opened; empty if it had none. */
+  readonly name: string;
+  /** Whether `join` got a new invite, but the device was a member already and writes as that one. See `signOut`. */
+  readonly isInviteUnused: boolean;
+  /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
+  readonly client: Methods<Client>;
+
+  status(options?: SignalOptions): Promise<StoreStatus>;
+  watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void>;
+  /** Resolves when another member has all of this device's writes and files so far on disk, also in child stores. Waits while the device is offline. */
+  confirmed(options?: SignalOptions): Promise<void>;
+  /** Also yields after a change of who holds files. A device that has left or was removed gets an empty list, because nobody confirms for it. */
+  watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void>;
+  /** For each file, the keys of the other members that are known to have its content. Asks about files without any, and `watchHoldings` yields after an answer. */
+  fileHolders(files: readonly FileRef[], options?: SignalOptions): Promise<string[][]>;
+
+  /** Resolves when the content is on this device's disk. Write the result to the store, or the device frees the content later. */
+  uploadFile(content: Blob, options?: SignalOptions): Promise<FileRef>;
+  /** Fetches what is not here, and keeps it. Throws `unavailable` if no member that is online has it. */
+  downloadFile(file: FileRef, options?: SignalOptions): Promise<Blob>;
+  /** Frees the content that the store no longer refers to, without the usual delay. Returns the number of bytes. */
+  freeFiles(options?: SignalOptions): Promise<number>;
+
+  /** The stores directly below this one, except destroyed ones. */
+  children(options?: SignalOptions): Promise<StoreInfo[]>;
+  /**
+   * Opens a store below this one, by its name, its id or a path such as `photos/2024`. It must be closed on its own. Throws
+   * `ambiguous` if several have that name.
+   */
+  child<Child>(name: string, options: ChildOptions<Child>): Promise<StoreHandle<Child>>;
+  /** Creates a new store below this one, which all members get. Only admins and owners may do that. Warns on the console if the name is taken. */
+  createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>>;
+
+  /** Includes this device, and former members. */
+  members(options?: SignalOptions): Promise<MemberInfo[]>;
+  watchMembers(options?: SignalOptions): AsyncGenerator<MemberInfo[], void>;
+  /**
+   * Returns a text that lets one other device join. Only admins and owners may invite. Nobody can connect to a page, so
+   * a page first waits until a node has the invite, and throws `unavailable` if it reaches none.
+   */
+  invite(options?: InviteOptions & SignalOptions): Promise<string>;
+  /** `member` is a name, a key or the start of a key. */
+  setRole(member: string, role: Role, options?: SignalOptions): Promise<void>;
+  /** Without `force`, first fetches what only that member holds, and throws `failed-precondition` if it cannot. */
+  remove(member: string, options?: ForceOptions): Promise<void>;
+  /** Sets this device's own name in the lists of members of its stores. A reader cannot. */
+  rename(name: string, options?: SignalOptions): Promise<void>;
+
+  /** Ends this device's membership as soon as another member has its writes and files. The copy stays; see `forget`. */
+  leave(options?: SignalOptions): Promise<void>;
+  /**
+   * Deletes the copy of this root store and of its children, and closes it. The device stays a member; see `signOut`.
+   * Without `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.
+   */
+  forget(options?: { readonly force?: boolean }): Promise<void>;
+  /** Waits for running writes and ends all streams. Syncing stops when all handles of the device are closed. Can be called twice. */
+  close(): Promise<void>;
+}

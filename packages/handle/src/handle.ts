@@ -1,0 +1,204 @@
+/** The one implementation of `StoreHandle`, which describes its methods. */
+import { checkOptions, kindOf } from "@lattice/model/check-options";
+import { LatticeError } from "@lattice/model/errors";
+import type { FileRef } from "@lattice/model/file-ref";
+import type { Methods } from "@lattice/store";
+import { checkBlob } from "./blob-bytes.ts";
+import type { Argument, CallName, Opened, Reply } from "./calls.ts";
+import { checkText, checkCalledType } from "./check-arguments.ts";
+import type { ChildOptions, ForceOptions, StoreHandle, TypeOptions } from "./device.ts";
+import { linkStart } from "./invite-link.ts";
+import { keeping, type Share } from "./share.ts";
+import { storeClient } from "./store-client.ts";
+import { checkedFile, download, upload } from "./transfer.ts";
+import type {
+  Holding,
+  InviteOptions,
+  MemberInfo,
+  Role,
+  SignalOptions,
+  StoreInfo,
+  StoreStatus,
+} from "./types.ts";
+import type { CalledType } from "./store-service.ts";
+
+export class Handle<Client> implements StoreHandle<Client> {
+  readonly #share: Share;
+  readonly #warning: string;
+  readonly id: string;
+  readonly name: string;
+  readonly isInviteUnused: boolean;
+  readonly client: Methods<Client>;
+
+  constructor(
+    share: Share,
+    { id, name, warning = "", isInviteUnused = false }: Opened,
+    type: CalledType<Client>,
+  ) {
+    this.#share = share;
+    this.#warning = warning;
+    this.isInviteUnused = isInviteUnused;
+    this.id = id;
+    this.name = name;
+    this.client = storeClient(share, id, type);
+  }
+
+  async status({ signal }: SignalOptions = {}): Promise<StoreStatus> {
+    return this.#withWarning(await this.#read("status", this.id, signal));
+  }
+
+  async *watchStatus({ signal }: SignalOptions = {}): AsyncGenerator<StoreStatus, void> {
+    const statuses = this.#share.calls.stream("watchStatus", this.id, { signal: this.#share.until(signal) });
+    for await (const status of statuses) yield this.#withWarning(status);
+  }
+
+  async confirmed({ signal }: SignalOptions = {}): Promise<void> {
+    await this.#read("confirmed", this.id, signal);
+  }
+
+  async *watchHoldings({ signal }: SignalOptions = {}): AsyncGenerator<Holding[], void> {
+    yield* this.#share.calls.stream("watchHoldings", this.id, { signal: this.#share.until(signal) });
+  }
+
+  async fileHolders(files: readonly FileRef[], { signal }: SignalOptions = {}): Promise<string[][]> {
+    if (!Array.isArray(files))
+      throw new LatticeError("invalid-argument", `the files must be an array, not ${kindOf(files)}`);
+    return await this.#read("fileHolders", { store: this.id, files: files.map(checkedFile) }, signal);
+  }
+
+  async uploadFile(content: Blob, { signal }: SignalOptions = {}): Promise<FileRef> {
+    checkBlob(content);
+    return await upload(content, {
+      calls: this.#share.calls,
+      store: this.id,
+      signal: this.#share.until(signal),
+    });
+  }
+
+  async downloadFile(file: FileRef, { signal }: SignalOptions = {}): Promise<Blob> {
+    return await download(file, {
+      calls: this.#share.calls,
+      store: this.id,
+      signal: this.#share.until(signal),
+    });
+  }
+
+  async freeFiles({ signal }: SignalOptions = {}): Promise<number> {
+    return await this.#read("freeFiles", this.id, signal);
+  }
+
+  async children({ signal }: SignalOptions = {}): Promise<StoreInfo[]> {
+    const all = await this.#read("list", undefined, signal);
+    return all.filter(({ parent, isDestroyed }) => parent === this.id && isDestroyed !== true);
+  }
+
+  async child<Child>(name: string, options: ChildOptions<Child>): Promise<StoreHandle<Child>> {
+    checkOptions("child", options, { create: "boolean?" });
+    return await this.#below(options.create === true ? "ensureChild" : "findChild", name, options);
+  }
+
+  async createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>> {
+    checkOptions("createChild", options, {});
+    return await this.#below("createChild", name, options);
+  }
+
+  async members({ signal }: SignalOptions = {}): Promise<MemberInfo[]> {
+    return await this.#read("members", this.id, signal);
+  }
+
+  async *watchMembers({ signal }: SignalOptions = {}): AsyncGenerator<MemberInfo[], void> {
+    yield* this.#share.calls.stream("watchMembers", this.id, { signal: this.#share.until(signal) });
+  }
+
+  async invite(options: InviteOptions & SignalOptions = {}): Promise<string> {
+    checkOptions("invite", options, { role: "string?", expiresMs: "number?", page: "string?" });
+    const { role = "writer", expiresMs, page, signal } = options;
+    if (expiresMs !== undefined && !(expiresMs > 0))
+      throw new LatticeError("invalid-argument", "invite: expiresMs must be more than 0");
+    const start = page === undefined ? "" : linkStart(page);
+    const request = { store: this.id, role, expiresMs: expiresMs ?? 0, isForPage: page !== undefined };
+    // This may run twice, because an invite whose secret nobody has got admits nobody.
+    return start + (await this.#read("invite", request, signal));
+  }
+
+  async setRole(member: string, role: Role, { signal }: SignalOptions = {}): Promise<void> {
+    checkText("the member", member);
+    checkText("the role", role);
+    await this.#write("setRole", { store: this.id, member, role }, signal);
+  }
+
+  async remove(member: string, options: ForceOptions = {}): Promise<void> {
+    checkText("the member", member);
+    checkOptions("remove", options, { force: "boolean?" });
+    await this.#write("remove", { store: this.id, member, force: options.force ?? false }, options.signal);
+  }
+
+  async rename(name: string, { signal }: SignalOptions = {}): Promise<void> {
+    checkText("the name", name);
+    await this.#write("rename", { store: this.id, name }, signal);
+  }
+
+  async leave({ signal }: SignalOptions = {}): Promise<void> {
+    await this.#read("leave", this.id, signal);
+  }
+
+  async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {
+    await this.#write("forget", { store: this.id, force }, undefined);
+    await this.close();
+  }
+
+  close(): Promise<void> {
+    return this.#share.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Returns the handle on a child. */
+  protected handleOf<Child>(share: Share, info: Opened, type: CalledType<Child>): StoreHandle<Child> {
+    return new Handle(share, info, type);
+  }
+
+  /** A call that may run twice, and that ends when the handle closes. */
+  #read<N extends CallName>(
+    name: N,
+    argument: Argument<N>,
+    signal: AbortSignal | undefined,
+  ): Promise<Reply<N>> {
+    return this.#share.calls.request(name, argument, { signal: this.#share.until(signal) });
+  }
+
+  #write<N extends CallName>(
+    name: N,
+    argument: Argument<N>,
+    signal: AbortSignal | undefined,
+  ): Promise<Reply<N>> {
+    return this.#share.writing(() => this.#share.calls.request(name, argument, { signal, isWrite: true }));
+  }
+
+  #withWarning(status: StoreStatus): StoreStatus {
+    return this.#warning !== "" ? { ...status, warnings: [this.#warning, ...status.warnings] } : status;
+  }
+
+  async #below<Child>(
+    call: "findChild" | "createChild" | "ensureChild",
+    name: string,
+    { type, signal }: TypeOptions<Child>,
+  ): Promise<StoreHandle<Child>> {
+    checkText("the name of a child store", name);
+    checkCalledType(type);
+    const share = this.#share.another(type);
+    const request = { parent: this.id, name, type: type.type };
+    const isWrite = call === "createChild";
+    return await keeping(share, async () => {
+      const isTaken =
+        isWrite && name !== "" && (await this.children({ signal })).some((each) => each.name === name);
+      const info = await share.calls.request(call, request, { signal, isWrite });
+      if (isTaken)
+        // oxlint-disable-next-line no-console
+        console.warn(`Lattice: another child is named "${name}" too: open them by id, or rename one`);
+      return this.handleOf(share, info, type);
+    });
+  }
+}

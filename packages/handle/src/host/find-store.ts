@@ -1,0 +1,106 @@
+/** Finds the stores of a device, and says what to do if one is missing or has another type. */
+import { toStore } from "@lattice/api/internal";
+import type { Store } from "@lattice/kernel";
+import { idText, LatticeError, reason } from "@lattice/model";
+import type { Entry, Node } from "@lattice/node";
+import type { ChildRequest } from "../calls.ts";
+import type { StoreInfo } from "../types.ts";
+import type { Host } from "./host.ts";
+import { isInSync } from "./is-in-sync.ts";
+import { assertMember } from "./members.ts";
+import { waitUntil } from "./wait-until.ts";
+
+export function infoOf(node: Node, entry: Entry): StoreInfo {
+  const { id, name, type, parentId, status } = toStore(node, entry);
+  const info = { id: idText(id), name, type, parent: parentId.length > 0 ? idText(parentId) : undefined };
+  return status === "destroyed" ? { ...info, isDestroyed: true } : info;
+}
+
+/** `store` is a name, a path, an id or the start of an id. Without it, finds the only root store of the type. */
+export function findStore(host: Host, { store, type }: { store: string | undefined; type: string }): Entry {
+  const { node, words } = host;
+  if (store !== undefined) return resolve(host, store);
+  const all = node.entries().filter(({ row }) => row.parentHash === undefined);
+  const alive = all.filter((entry) => !node.lifecycle.isDestroyed(entry));
+  const roots = alive.length > 0 ? alive : all;
+  const [first, ...others] = roots.length === 1 ? roots : roots.filter(({ row }) => row.type === type);
+  if (first === undefined)
+    throw new LatticeError("not-found", `${words.self} has no ${type} yet: join one with an invite`);
+  if (others.length === 0) return first;
+  throw new LatticeError(
+    "ambiguous",
+    `${words.self} has ${others.length + 1} stores: pass the name or id of one to open`,
+  );
+}
+
+/** A child arrives a moment after its parent, and its writes after that, so this waits a little while other members are connected. */
+export async function findChild(
+  node: Node,
+  parent: Store,
+  name: string,
+  signal: AbortSignal,
+): Promise<Entry> {
+  const find = (): Entry | undefined => node.resolveBelow(node.entryOf(parent), name);
+  const isNew = (find()?.store?.history.local.summary().count ?? 1) === 1;
+  // The successor of a destroyed child may be on its way too.
+  const hasArrived = (): boolean => {
+    const found = find();
+    if (found === undefined || node.lifecycle.isDestroyed(found)) return false;
+    return !isNew || found.store === undefined || isInSync(node, found.store);
+  };
+  if (node.livePeers(parent).length > 0) await waitUntil(hasArrived, signal);
+  const child = find();
+  if (child !== undefined) return child;
+  throw new LatticeError(
+    "not-found",
+    `the store has no child "${name}" here: children() lists those that it has`,
+  );
+}
+
+/** Like `findChild`, but creates a missing child. It does not wait for one that another admin creates, because that is the same store. */
+export async function ensureChild(
+  node: Node,
+  parent: Store,
+  { name, type }: ChildRequest,
+  signal: AbortSignal,
+): Promise<Entry> {
+  if (name.trim() === "" || name.includes("/"))
+    throw new LatticeError("invalid-argument", "to create a child, give it a name without a slash");
+  const isHere = (): boolean => {
+    const found = node.resolveBelow(node.entryOf(parent), name);
+    return found !== undefined && !node.lifecycle.isDestroyed(found);
+  };
+  // Others can only wait for it.
+  if (!parent.roster.can(node.self, "admin") && node.livePeers(parent).length > 0)
+    await waitUntil(isHere, signal);
+  if (isHere()) return await findChild(node, parent, name, signal);
+  assertMember(node, parent);
+  return await node.ensureChild({ name, type, parent });
+}
+
+export function assertType({ row }: Entry, type: string): void {
+  if (row.type === type) return;
+  throw new LatticeError(
+    "failed-precondition",
+    `the store is a ${row.type}, not a ${type}: pass its store type as the option type`,
+  );
+}
+
+export function openedStore(host: Host, text: string): Store {
+  const { node, words } = host;
+  const { store, row, problem } = resolve(host, text);
+  if (store !== undefined) return store;
+  const why = node.types.some(({ type }) => type === row.type) ? problem : words.unknownType(row.type);
+  throw new LatticeError("failed-precondition", reason`the store is not open: ${why}`);
+}
+
+export function resolve({ node, words }: Host, text: string): Entry {
+  try {
+    return node.resolve(text);
+  } catch (error) {
+    if (LatticeError.from(error).code !== "not-found") throw error;
+    throw new LatticeError("not-found", `${words.self} has no store "${text}": join it with an invite`, {
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,31 @@
+/** Tells an app who holds its writes and files. The node's custody judges that, and this file only converts its answers. */
+import type { Store } from "@lattice/kernel";
+import { toHex, type FileRef } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { Holding } from "../types.ts";
+import { isOutside } from "./members.ts";
+import { watch } from "./watch.ts";
+
+export function watchHoldings(node: Node, store: Store, signal: AbortSignal): AsyncIterable<Holding[]> {
+  return watch(node, store, {
+    signal,
+    causes: ["writes", "holders"],
+    tellsFiles: true,
+    read: () => holdingsOf(node, store),
+  });
+}
+
+export async function fileHolders(node: Node, store: Store, files: readonly FileRef[]): Promise<string[][]> {
+  if (isOutside(node, store)) return files.map(() => []);
+  return (await node.custody.fileHolders(store, files)).map((keys) => keys.map((key) => toHex(key)));
+}
+
+/** A former member gets no new receipts, and a removal may have cut writes that its old ones name. */
+function holdingsOf(node: Node, store: Store): Holding[] {
+  if (isOutside(node, store)) return [];
+  node.holdings.poll(store);
+  return node.holdings.confirmed(store).map(({ member, seqs }) => ({
+    member: toHex(member),
+    seqs: Object.fromEntries(seqs.map(({ author, seq }) => [toHex(author), seq])),
+  }));
+}

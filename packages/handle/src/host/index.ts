@@ -1,0 +1,7 @@
+/** The node's side of a handle. */
+export { infoOf } from "./find-store.ts";
+export { forgetAll } from "./forget.ts";
+export { handlersOf } from "./handlers.ts";
+export type { Host, Words } from "./host.ts";
+export { LocalDevice, type Running } from "./local-device.ts";
+export { lacksOne } from "./read-chunk.ts";

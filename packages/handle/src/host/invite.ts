@@ -1,0 +1,85 @@
+/**
+ * Makes an invite that can be redeemed, or says why there is none.
+ *
+ * A token names its inviter and some other members, with their addresses. Nobody can connect to a page, so one of those
+ * members admits the newcomer, which it can do only after the invite has reached its log.
+ */
+import { parseRole, type Store } from "@lattice/kernel";
+import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
+import { isForBrowsers } from "@lattice/net";
+import type { MadeInvite } from "@lattice/node";
+import type { InviteRequest } from "../calls.ts";
+import { INVITE_WAIT_MS } from "../limits.ts";
+import { openedStore } from "./find-store.ts";
+import type { Host } from "./host.ts";
+import { waitUntil } from "./wait-until.ts";
+
+export async function invite(host: Host, request: InviteRequest, signal: AbortSignal): Promise<string> {
+  const { node, isPage = false } = host;
+  const store = openedStore(host, request.store);
+  const role = parseRole(request.role);
+  await node.noticeClock();
+  // Others get the node's own error, which says more.
+  if (isPage && store.roster.can(node.self, "admin")) await untilOnline(host, store, signal);
+  const made = await node.invite(store, { role, expiresInMs: request.expiresMs });
+  try {
+    if (request.isForPage) assertPagesReach(host, made);
+    if (isPage) await handOver(host, store, { admitters: admittersOf(host, made, request), signal });
+    return made.token;
+  } catch (error) {
+    const uninvite = { secretHash: made.secretHash };
+    // Nobody has the secret, so an invite that cannot be withdrawn only stays in the list until it expires.
+    await store.submitSystem({ oneofKind: "uninvite", uninvite }).catch(() => undefined);
+    throw error;
+  }
+}
+
+async function untilOnline({ node, isOffline }: Host, store: Store, signal: AbortSignal): Promise<void> {
+  const isOnline = (): boolean => node.livePeers(store).length > 0;
+  if (!isOnline() && isOffline?.() !== true) {
+    node.redial();
+    await waitUntil(isOnline, signal);
+  }
+  if (isOnline()) return;
+  throw new LatticeError(
+    "unavailable",
+    "a page invites through a node, and reaches none: try again when one is online",
+  );
+}
+
+function assertPagesReach({ node, isForPages = isForBrowsers }: Host, { helpers }: MadeInvite): void {
+  if ([...node.addresses(), ...helpers.flatMap(({ addresses }) => addresses)].some(isForPages)) return;
+  throw new LatticeError(
+    "failed-precondition",
+    reason`no member has a lasting address for pages: ${advice("admit-pages", "set the option browsers on a node")}`,
+  );
+}
+
+function admittersOf(
+  { isForPages = isForBrowsers }: Host,
+  { helpers }: MadeInvite,
+  { role, isForPage }: InviteRequest,
+): PubKey[] {
+  const admitters = helpers.filter(
+    ({ canAdmit, addresses }) => canAdmit && addresses.some((address) => !isForPage || isForPages(address)),
+  );
+  if (admitters.length > 0) return admitters.map(({ peer }) => peer);
+  throw new LatticeError(
+    "failed-precondition",
+    `a page invites through a node, and knows none that may admit a new ${role}: make a node an ${role === "owner" ? role : "admin"}`,
+  );
+}
+
+async function handOver(
+  { node }: Host,
+  store: Store,
+  { admitters, signal }: { admitters: readonly PubKey[]; signal: AbortSignal },
+): Promise<void> {
+  const isEnough = (holders: readonly PubKey[]): boolean =>
+    holders.some((holder) => admitters.some((admitter) => equalBytes(holder, admitter)));
+  if (isEnough(await node.holdings.wait(store, isEnough, { timeoutMs: INVITE_WAIT_MS, signal }))) return;
+  throw new LatticeError(
+    "unavailable",
+    "no node that may admit the newcomer has confirmed the invite: try again when one is online",
+  );
+}

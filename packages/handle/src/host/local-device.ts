@@ -1,0 +1,174 @@
+/** A device whose node runs in this process, for as long as a handle or a call needs it. Service. */
+import { checkOptions, LatticeError } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { isStoreType, type StoreType } from "@lattice/store";
+import type { Calls, Handlers, Opened } from "../calls.ts";
+import { checkText, checkCalledType } from "../check-arguments.ts";
+import type { Device, ForceOptions, JoinOptions, StoreHandle, TypeOptions } from "../device.ts";
+import { Handle } from "../handle.ts";
+import { joinOver } from "../join-over.ts";
+import { closedError, keeping, Share } from "../share.ts";
+import { forgetAll } from "./forget.ts";
+import { handlersOf } from "./handlers.ts";
+import { DEVICE_WORDS, type Host } from "./host.ts";
+import { LocalCalls } from "./local-calls.ts";
+import type { CalledType } from "../store-service.ts";
+
+export interface Running extends Pick<Host, "isForPages"> {
+  readonly node: Node;
+  close(): Promise<void>;
+}
+
+/** Where a device keeps its node. Calls never overlap. */
+export interface Home {
+  start(): Promise<Running>;
+  /** Deletes the identity of a stopped node that has no stores. */
+  erase(): void;
+}
+
+export class LocalDevice implements Device {
+  readonly #home: Home;
+  #run: Run | undefined;
+
+  constructor(home: Home) {
+    this.#home = home;
+  }
+
+  async open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>> {
+    if (store !== undefined) checkText("the name or id of the store", store);
+    checkOptions("open", options, {});
+    const { type, signal } = options;
+    return await this.#handle(type, ({ calls }) =>
+      calls.request("find", { store, type: type.type }, { signal }),
+    );
+  }
+
+  async join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>> {
+    checkText("the invite", invite);
+    checkOptions("join", options, { name: "string?", onProgress: "function?" });
+    return await this.#handle(options.type, (share) => joinOver(share, invite, options));
+  }
+
+  async create<Client>(name: string, options: TypeOptions<Client>): Promise<StoreHandle<Client>> {
+    checkText("the name of the store", name);
+    checkOptions("create", options, {});
+    const { type, signal } = options;
+    return await this.#handle(type, ({ calls }) =>
+      calls.request("create", { name, type: type.type }, { signal, isWrite: true }),
+    );
+  }
+
+  async signOut(options: ForceOptions = {}): Promise<void> {
+    checkOptions("signOut", options, { force: "boolean?" });
+    const { force = false, signal = new AbortController().signal } = options;
+    const run = this.#running();
+    const share = new LocalShare(run, undefined);
+    try {
+      const host = await run.host();
+      if (signal.aborted) throw LatticeError.from(signal.reason);
+      await forgetAll(host, force, signal);
+      if (host.node.entries().length > 0)
+        throw new LatticeError("failed-precondition", "this device has a new store: sign out again");
+      const reason = new LatticeError("closed", "this device has signed out: join or open the store again");
+      await run.stop(reason, () => this.#home.erase());
+    } finally {
+      await share.close();
+    }
+  }
+
+  /** Stops the node, and with it all handles. A later call starts it again. */
+  async stop(): Promise<void> {
+    await this.#run?.stop(closedError());
+  }
+
+  /** Returns the handle on a store that the node is known to have. */
+  handleOn<Client>(info: Opened, type: CalledType<Client>): StoreHandle<Client> {
+    return new Handle(new LocalShare(this.#running(), type), info, type);
+  }
+
+  async #handle<Client>(
+    type: CalledType<Client>,
+    find: (share: Share) => Promise<Opened>,
+  ): Promise<StoreHandle<Client>> {
+    checkCalledType(type);
+    const share = new LocalShare(this.#running(), type);
+    return await keeping(share, async () => new Handle(share, await find(share), type));
+  }
+
+  #running(): Run {
+    if (this.#run === undefined || this.#run.stopped !== undefined)
+      this.#run = new Run(this.#home, this.#run?.stopped);
+    return this.#run;
+  }
+}
+
+/** The time from one start of the node to its stop. */
+class Run {
+  readonly #running: Promise<Running>;
+  readonly #ended = new AbortController();
+  readonly #newTypes: StoreType[] = [];
+  #host: Promise<Host & { readonly handlers: Handlers }>;
+  shareCount = 0;
+  /** Set once the stop has begun. */
+  stopped: Promise<void> | undefined;
+  readonly calls: Calls = new LocalCalls(async () => (await this.host()).handlers, this.#ended.signal);
+
+  constructor(home: Home, earlier: Promise<void> | undefined) {
+    // The caller that stopped the earlier run has got its error.
+    this.#running = Promise.allSettled([earlier]).then(() => home.start());
+    this.#host = this.#running.then((running) => {
+      const host = { ...running, words: DEVICE_WORDS };
+      return { ...host, handlers: handlersOf(host) };
+    });
+    // Each call awaits the host, and so reports the error.
+    this.#host.catch(() => undefined);
+  }
+
+  addType(type: CalledType): void {
+    if (isStoreType(type)) this.#newTypes.push(type);
+  }
+
+  /** Resolves when the stores of all types are open. */
+  host(): Promise<Host & { readonly handlers: Handlers }> {
+    for (const type of this.#newTypes.splice(0))
+      this.#host = this.#host.then(async (host) => {
+        await host.node.whenStarted();
+        await host.node.addType(type);
+        return host;
+      });
+    return this.#host;
+  }
+
+  stop(reason: LatticeError, afterwards?: () => void): Promise<void> {
+    this.#ended.abort(reason);
+    // A node that has failed to start has nothing to close, and its calls have reported that.
+    this.stopped ??= this.#running.then(
+      (running) => running.close(),
+      () => undefined,
+    );
+    if (afterwards !== undefined) this.stopped = this.stopped.then(afterwards);
+    return this.stopped;
+  }
+}
+
+class LocalShare extends Share {
+  readonly #run: Run;
+  readonly calls: Calls;
+
+  constructor(run: Run, type: CalledType | undefined) {
+    super();
+    this.#run = run;
+    this.calls = run.calls;
+    run.shareCount += 1;
+    if (type !== undefined) run.addType(type);
+  }
+
+  another(type: CalledType): Share {
+    this.assertOpen();
+    return new LocalShare(this.#run, type);
+  }
+
+  protected async release(): Promise<void> {
+    if (--this.#run.shareCount === 0) await this.#run.stop(closedError());
+  }
+}

@@ -1,0 +1,58 @@
+/** The members of a store, which are those of its root. */
+import type { Store } from "@lattice/kernel";
+import { roleName } from "@lattice/kernel/internal";
+import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { MemberInfo, Role } from "../types.ts";
+import { watch } from "./watch.ts";
+
+export function membersOf(node: Node, store: Store): MemberInfo[] {
+  const system = node.membersOf(store);
+  const connected = new Set(node.livePeers(node.rootOf(store)).map((key) => toHex(key)));
+  const infoOf = ({ key, name }: { key: PubKey; name: string }, role: Role | undefined): MemberInfo => {
+    const isMe = equalBytes(key, node.self);
+    // A removed device may know of its removal only from a refusal.
+    const isGone = isMe && isOutside(node, store);
+    return {
+      key: toHex(key),
+      name,
+      role: isGone ? undefined : role,
+      isMe,
+      isConnected: connected.has(toHex(key)),
+    };
+  };
+  return [
+    ...system.members().map((member) => infoOf(member, roleName(member.role) as Role)),
+    ...system.formerMembers().map((member) => infoOf(member, undefined)),
+  ];
+}
+
+export function watchMembers(node: Node, store: Store, signal: AbortSignal): AsyncIterable<MemberInfo[]> {
+  return watch(node, store, { signal, causes: [], read: () => membersOf(node, store) });
+}
+
+/** A node keeps a name that it cannot write, and says nothing. The user of an app expects to see it. */
+export async function rename(node: Node, store: Store, name: string): Promise<void> {
+  const root = node.rootOf(store);
+  if (!root.roster.can(node.self, "write"))
+    throw new LatticeError(
+      "permission-denied",
+      "a reader cannot change its name: ask an admin for the role writer",
+    );
+  root.gate.assert("write");
+  await node.setName(name);
+}
+
+/** Whether this device has left or was removed. */
+export function isOutside(node: Node, store: Store): boolean {
+  const kind = node.departures.stateOf(store)?.kind;
+  return kind === "left" || kind === "removed";
+}
+
+/** A node accepts the writes of a former member with a warning, which the user of an app would not see. */
+export function assertMember(node: Node, store: Store): void {
+  const state = node.departures.stateOf(store);
+  const isOutside =
+    state?.kind === "left" || (state?.kind === "removed" && node.livePeers(store).length === 0);
+  if (isOutside) throw new LatticeError("permission-denied", `${state.text}; ask for a new invite`);
+}

@@ -1,0 +1,42 @@
+import { filesOf, readFile } from "@lattice/api/internal";
+import { CHUNK_BYTES, LatticeError, type PubKey } from "@lattice/model";
+import type { ChunkRequest } from "../calls.ts";
+import { NODE_FETCH_MS } from "../limits.ts";
+import type { Host } from "./host.ts";
+
+/** A device may reach only some members. So if its nodes lack the chunk, it asks one of them to fetch the file. */
+export async function readChunk(
+  { node, words }: Host,
+  { store, file, start }: ChunkRequest,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  const read = async (): Promise<Uint8Array> => {
+    const request = { store, file, offset: BigInt(start), length: BigInt(CHUNK_BYTES) };
+    for await (const { data } of readFile(node, request, signal)) return data;
+    return new Uint8Array(0);
+  };
+  try {
+    return await read();
+  } catch (error) {
+    if (!isUnavailable(error)) throw error;
+    if (node.livePeers(node.open(store)).length === 0) throw notHere(words, error);
+  }
+  const { replicator } = await filesOf(node, node.open(store));
+  await replicator.replicate([file], { shortfall: lacksOne, timeoutMs: NODE_FETCH_MS, signal });
+  return await read().catch((error: unknown) => {
+    throw isUnavailable(error) ? notHere(words, error) : error;
+  });
+}
+
+export function lacksOne(holders: readonly PubKey[]): number {
+  return holders.length === 0 ? 1 : 0;
+}
+
+function isUnavailable(error: unknown): boolean {
+  return LatticeError.from(error).code === "unavailable";
+}
+
+function notHere({ here }: Host["words"], cause: unknown): LatticeError {
+  const text = `the file is not complete ${here}, and no member that is online has the rest: try again when one that has it is online`;
+  return new LatticeError("unavailable", text, { cause });
+}

@@ -1,0 +1,39 @@
+import { LatticeError, reason } from "@lattice/model";
+import { CONFIRM_ROUND_MS } from "../limits.ts";
+import { openedStore } from "./find-store.ts";
+import type { Host } from "./host.ts";
+import { assertMember } from "./members.ts";
+import { failedAmong } from "./store-status.ts";
+
+/** Waits for a second copy of a store and its children. Unlike `StoreService.Wait`, it has no timeout. */
+export async function untilConfirmed(host: Host, id: string, signal: AbortSignal): Promise<void> {
+  const { node } = host;
+  const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
+  for (;;) {
+    const store = openedStore(host, id);
+    await Promise.all(node.familyOf(store).open.map(async (part) => part.store.state?.rebuilt()));
+    const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
+    const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
+    const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
+    if (failed !== undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        reason`"${failed.path}" cannot be confirmed: ${failed.problem}`,
+      );
+    if (unconfirmedCount + onlyHereFileCount === 0) return;
+    assertMember(node, store);
+    const parts = await node.custody.wait(store, {
+      shortfall,
+      scope: "family",
+      timeoutMs: CONFIRM_ROUND_MS,
+      signal,
+    });
+    if (parts.every(({ short, store: { isOpen } }) => short === undefined && isOpen)) return;
+    const full = parts.find((part) => part.full.length > 0);
+    if (full !== undefined)
+      throw new LatticeError(
+        "unavailable",
+        `no member that is online has room for the files in "${full.path}": free some space there`,
+      );
+  }
+}

@@ -1,0 +1,22 @@
+/** The caller's side. It is in the first script of an app, so it imports no node, no kernel and no store type. */
+export type { ChildOptions, Device, ForceOptions, JoinOptions, StoreHandle, TypeOptions } from "./device.ts";
+export type { CalledType, StoreService } from "./store-service.ts";
+export type {
+  Holding,
+  InviteOptions,
+  JoinProgress,
+  MemberInfo,
+  Role,
+  SignalOptions,
+  StoreInfo,
+  StoreStatus,
+} from "./types.ts";
+
+// The parts that a device is built from.
+export { bytesOf, checkBlob } from "./blob-bytes.ts";
+export type { Calls, Handlers, Opened } from "./calls.ts";
+export { checkCalledType, checkText, checkType } from "./check-arguments.ts";
+export { Handle } from "./handle.ts";
+export { inviteIn } from "./invite-link.ts";
+export { joinOver } from "./join-over.ts";
+export { closedError, keeping, Share } from "./share.ts";

@@ -1,0 +1,20 @@
+/** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
+import { LatticeError } from "@lattice/model/errors";
+
+const FRAGMENT = /#(lattice(?:link)?1\w*)\s*$/i;
+
+export function inviteIn(link: string): string | undefined {
+  return FRAGMENT.exec(link)?.[1];
+}
+
+/** Returns the start of a link to a page, which an invite completes. */
+export function linkStart(page: string): string {
+  const url = URL.canParse(page) ? new URL(page) : undefined;
+  if (url === undefined || !/^https?:$/.test(url.protocol))
+    throw new LatticeError(
+      "invalid-argument",
+      `page must be an address such as https://example.org/notes, not "${page}"`,
+    );
+  url.hash = "";
+  return `${url.href}#`;
+}

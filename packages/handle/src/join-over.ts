@@ -1,0 +1,22 @@
+import { abortError } from "@lattice/rpc/calling";
+import type { Opened } from "./calls.ts";
+import type { JoinOptions } from "./device.ts";
+import { inviteIn } from "./invite-link.ts";
+import type { Share } from "./share.ts";
+
+/** Joins a store with an invite or a link, and shows the node's warnings on the console. */
+export async function joinOver(
+  { calls }: Share,
+  invite: string,
+  { type, name, onProgress, signal }: JoinOptions<unknown>,
+): Promise<Opened> {
+  const request = { invite: inviteIn(invite) ?? invite, type: type.type, name };
+  for await (const { store, ...progress } of calls.stream("join", request, { signal })) {
+    onProgress?.(progress);
+    if (store === undefined) continue;
+    // oxlint-disable-next-line no-console
+    for (const line of [store.warning, ...(store.advice ?? [])]) if (line) console.warn(`Lattice: ${line}`);
+    return store;
+  }
+  throw abortError(signal!);
+}

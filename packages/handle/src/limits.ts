@@ -1,0 +1,16 @@
+/** Limits and tuning of handles. */
+
+/** How often a watched status is checked: while a confirmation is expected, and otherwise. */
+export const STATUS_BUSY_MS = 100;
+export const STATUS_IDLE_MS = 2_000;
+/** How long to wait for a child store that has not arrived yet, or for the first answer of a member. */
+export const ARRIVAL_WAIT_MS = 5_000;
+/** A wait for a confirmation dials missing members this often. */
+export const CONFIRM_ROUND_MS = 30_000;
+/** How long a page waits for a node to confirm a new invite. */
+export const INVITE_WAIT_MS = 30_000;
+
+/** The chunks of a file that a handle asks for at once. */
+export const DOWNLOAD_WINDOW_COUNT = 4;
+/** How long a read waits for a node to fetch a chunk that it lacks too. */
+export const NODE_FETCH_MS = 10_000;

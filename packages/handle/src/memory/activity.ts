@@ -1,0 +1,46 @@
+/** Knows whether any node in memory has work that is ready to run, because all of it passes through here. */
+import { systemClock, type Clock } from "@lattice/model";
+
+export class Activity {
+  #startedCount = 0;
+  #pendingCount = 0;
+
+  /** For the network. */
+  readonly schedule = (task: () => void): void => {
+    this.#startedCount += 1;
+    queueMicrotask(task);
+  };
+
+  /** For the nodes. Work that waits for a time does not count. */
+  readonly clock: Clock = {
+    ...systemClock,
+    after: (ms, callback) => (ms === 0 ? this.#nextTurn(callback) : systemClock.after(ms, callback)),
+  };
+
+  /** Resolves after a whole turn of the event loop without work. */
+  async idle(): Promise<void> {
+    let count: number;
+    do {
+      count = this.#startedCount;
+      await new Promise<void>((resolve) => systemClock.after(0, resolve));
+    } while (count !== this.#startedCount || this.#pendingCount > 0);
+  }
+
+  #nextTurn(callback: () => void): () => void {
+    let isPending = true;
+    const end = (): void => {
+      if (isPending) this.#pendingCount -= 1;
+      isPending = false;
+    };
+    this.#startedCount += 1;
+    this.#pendingCount += 1;
+    const cancel = systemClock.after(0, () => {
+      end();
+      callback();
+    });
+    return () => {
+      end();
+      cancel();
+    };
+  }
+}

@@ -1,0 +1,1 @@
+export { memoryDevices, type MemoryDevices, type MemoryDevicesOptions } from "./memory-devices.ts";

@@ -1,0 +1,67 @@
+/** One reference to a running node. Each handle has a share, and the node stops with the last one. */
+import { LatticeError } from "@lattice/model/errors";
+import type { Calls } from "./calls.ts";
+import type { CalledType } from "./store-service.ts";
+
+export abstract class Share {
+  readonly #closing = new AbortController();
+  readonly #writes = new Set<Promise<unknown>>();
+  #closed: Promise<void> | undefined;
+  abstract readonly calls: Calls;
+
+  /** Returns a share that is closed on its own, of a node that knows the type. */
+  abstract another(type: CalledType): Share;
+
+  /** Called once, when all writes have ended. */
+  protected abstract release(): Promise<void>;
+
+  /** The event that a stream begins with if another node must start it again from the beginning. Default: none. */
+  gapOf(_type: CalledType, _method: string): Uint8Array | undefined {
+    return undefined;
+  }
+
+  /** Returns a signal for a read, which also aborts when this share closes. */
+  until(signal: AbortSignal | undefined): AbortSignal {
+    this.assertOpen();
+    return signal === undefined ? this.#closing.signal : AbortSignal.any([this.#closing.signal, signal]);
+  }
+
+  /** Runs a write, which `close` waits for. */
+  async writing<T>(write: () => Promise<T>): Promise<T> {
+    this.assertOpen();
+    const done = write();
+    this.#writes.add(done);
+    return await done.finally(() => this.#writes.delete(done));
+  }
+
+  assertOpen(): void {
+    this.#closing.signal.throwIfAborted();
+  }
+
+  /** Can be called twice. */
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  async #close(): Promise<void> {
+    this.#closing.abort(closedError());
+    // The caller of each write gets its error.
+    await Promise.allSettled(this.#writes);
+    await this.release();
+  }
+}
+
+export function closedError(): LatticeError {
+  return new LatticeError("closed", "the store is closed: open it again");
+}
+
+/** Closes the share if `use` fails. */
+export async function keeping<T>(share: Share, use: () => Promise<T>): Promise<T> {
+  try {
+    return await use();
+  } catch (error) {
+    await share.close();
+    throw error;
+  }
+}

@@ -1,0 +1,29 @@
+/** The typed client of a store's service, over the calls of a share. */
+import { methodsOver } from "@lattice/rpc/calling";
+import type { CallOptions, Methods } from "@lattice/store";
+import type { MethodCall, StreamEvent } from "./calls.ts";
+import type { Share } from "./share.ts";
+import { commandsOf, type CalledType } from "./store-service.ts";
+
+export function storeClient<Client>(share: Share, store: string, type: CalledType<Client>): Methods<Client> {
+  const { calls } = share;
+  const commands = commandsOf(type);
+  const call = async (
+    request: MethodCall,
+    { signal }: CallOptions = {},
+  ): Promise<{ message: Uint8Array }> => ({
+    message: commands.includes(request.method)
+      ? await share.writing(() => calls.request("call", request, { signal, isWrite: true }))
+      : await calls.request("call", request, { signal: share.until(signal) }),
+  });
+  const subscribe = (request: MethodCall, { signal }: CallOptions = {}): AsyncIterable<StreamEvent> =>
+    calls.stream("subscribe", request, {
+      signal: share.until(signal),
+      after: ({ resume }) => ({
+        ...request,
+        resume,
+        first: resume.length === 0 ? share.gapOf(type, request.method) : undefined,
+      }),
+    });
+  return methodsOver({ call, subscribe }, store, type.service);
+}

@@ -1,0 +1,71 @@
+/** What a handle tells and takes. All of it is plain data, so that it can pass between tabs. */
+
+export interface SignalOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A store that this device has a copy of. */
+export interface StoreInfo {
+  readonly id: string;
+  readonly name: string;
+  /** The name of its store type. */
+  readonly type: string;
+  /** The id of its parent; undefined for a root store. */
+  readonly parent: string | undefined;
+  /** Set if an owner has destroyed it. */
+  readonly isDestroyed?: true;
+}
+
+export interface JoinProgress {
+  readonly stage: "connecting" | "admitted" | "syncing" | "done";
+  /** The number of writes that have arrived. */
+  readonly writeCount: number;
+}
+
+/** Covers the store and all stores below it. */
+export interface StoreStatus {
+  /** Whether this device is connected to another member. */
+  readonly isOnline: boolean;
+  /** Whether a connected member had the same writes in the last comparison. */
+  readonly isInSync: boolean;
+  /** The number of writes that no other member has confirmed: this device's, and those whose authors no longer hold them. */
+  readonly unconfirmedCount: number;
+  /** The number of files whose content no other member is known to hold. */
+  readonly unconfirmedFileCount: number;
+  readonly membership: "member" | "leaving" | "left" | "removed";
+  /** Whether the copy stays until it is deleted. A browser must promise that. */
+  readonly isPersistent: boolean;
+  /** Problems to show to the user, one line each. */
+  readonly warnings: readonly string[];
+}
+
+export type Role = "reader" | "writer" | "admin" | "owner";
+
+export interface MemberInfo {
+  /** The public key, in lower-case hex. */
+  readonly key: string;
+  /** Empty if it has none. */
+  readonly name: string;
+  /** Undefined for a former member. Those are listed because their writes still show. */
+  readonly role: Role | undefined;
+  readonly isMe: boolean;
+  /** Whether this device has a live session with it. */
+  readonly isConnected: boolean;
+}
+
+/** What another current member has confirmed to have on its disk. */
+export interface Holding {
+  /** Its key. */
+  readonly member: string;
+  /** For the key of each author: the member has all of its writes that this device has, up to this sequence number. */
+  readonly seqs: Readonly<Record<string, number>>;
+}
+
+export interface InviteOptions {
+  /** Default: `writer`. */
+  readonly role?: Exclude<Role, "owner"> | undefined;
+  /** How long the invite is valid. Default: seven days. */
+  readonly expiresMs?: number | undefined;
+  /** The address of a page. The result is then a link to it. */
+  readonly page?: string | undefined;
+}
