@@ -7,6 +7,7 @@
 import java.io.File
 import java.io.IOException
 import java.io.InputStream
+import java.net.ConnectException
 import java.net.URI
 import java.net.URLEncoder
 import java.net.http.HttpClient
@@ -157,7 +158,8 @@ class Store(name: String, private val port: Int = 8123, token: String = readToke
         val response: HttpResponse<InputStream> = try {
             client.send(request.build(), BodyHandlers.ofInputStream())
         } catch (error: IOException) {
-            throw unreachable(error)
+            // A write that got no answer may have happened.
+            throw unreachable(error, retry = (method != "PUT" && method != "DELETE") || error is ConnectException)
         }
         if (response.statusCode() < 300) return response.body()
         val problem = response.body().use { it.readBytes().toString(Charsets.UTF_8) }
@@ -174,10 +176,10 @@ class Store(name: String, private val port: Int = 8123, token: String = readToke
         return LatticeException(code, detail, "\"retry\":true" in problem, fieldOf(problem, "missing") == "key")
     }
 
-    private fun unreachable(cause: IOException) = LatticeException(
+    private fun unreachable(cause: IOException, retry: Boolean = true) = LatticeException(
         "unavailable",
         "no node answers on port $port: start it with \"lattice --daemon\", or check the port",
-        retry = true,
+        retry = retry,
         cause = cause
     )
 }

@@ -158,7 +158,9 @@ class Store:
                 raise self._error_of(response.read(), f"{response.status} {response.reason}")
         except (OSError, http.client.HTTPException) as error:
             connection.close()
-            raise self._unreachable() from error
+            # A write that got no answer may have happened.
+            is_safe = method not in ("PUT", "DELETE") or isinstance(error, ConnectionRefusedError)
+            raise self._unreachable(retry=is_safe) from error
 
     def _error_of(self, problem: bytes | str, status: str = "") -> LatticeError:
         try:
@@ -168,9 +170,9 @@ class Store:
             message = f"port {self._port} answers {status!r} without a reason: is it a Lattice node?"
             return LatticeError("unavailable", message)
 
-    def _unreachable(self) -> LatticeError:
+    def _unreachable(self, retry: bool = True) -> LatticeError:
         message = f'no node answers on port {self._port}: start it with "lattice --daemon", or check the port'
-        return LatticeError("unavailable", message, retry=True)
+        return LatticeError("unavailable", message, retry=retry)
 
 
 def read_token() -> str:

@@ -1,0 +1,54 @@
+#!/usr/bin/env node
+/** `create-lattice FOLDER`: creates an app from the template. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { createApp } from "./create-app.ts";
+import { ownTarballFolder } from "./tarballs.ts";
+
+const USAGE = `Creates an app with Vite, React and Lattice.
+
+usage: create-lattice FOLDER [--no-install] [--packages DIRECTORY]
+
+  --no-install          only write the files
+  --packages DIRECTORY  copy Lattice's tarballs from there. Default: the directory of this program's own tarball,
+                        or none if it came from a registry
+`;
+
+try {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      "no-install": { type: "boolean" },
+      packages: { type: "string" },
+      help: { type: "boolean", short: "h" },
+    },
+  });
+  const [folder] = positionals;
+  if (values.help) process.stdout.write(USAGE);
+  else if (folder === undefined || positionals.length > 1)
+    throw new Error("name one folder for the app, such as my-app");
+  else {
+    const home = join(import.meta.dirname, "..");
+    createApp(folder, {
+      template: join(home, "template"),
+      tarballs: values.packages ?? ownTarballFolder(home),
+    });
+    const steps = [`cd ${/^[\w./-]+$/.test(folder) ? folder : JSON.stringify(folder)}`, "npm run dev"];
+    if (values["no-install"]) steps.splice(1, 0, "npm install");
+    else install(folder);
+    process.stdout.write(
+      `\nThe app is ready. Start it, and open the link that it prints:\n\n  ${steps.join("\n  ")}\n\n`,
+    );
+  }
+} catch (error) {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const isUsage = code?.startsWith("ERR_PARSE_ARGS") === true;
+  process.stderr.write(`error: ${isUsage ? `${message.split(/\.\s/)[0]}; see --help` : message}\n`);
+  process.exitCode = 1;
+}
+
+function install(folder: string): void {
+  if (spawnSync("npm", ["install"], { cwd: folder, stdio: "inherit" }).status !== 0)
+    throw new Error(`the files are written, but the installation failed: run "npm install" in ${folder}`);
+}

@@ -1,0 +1,27 @@
+import type { StoredFile, Version } from "@lattice/app";
+import { useLive, useTeam } from "@lattice/react";
+import { app } from "./app.ts";
+
+type Value = string | StoredFile | undefined;
+
+/** The values that several people gave one field at the same time. */
+export function Conflict({
+  field,
+  versions,
+}: {
+  field: string;
+  versions: readonly Version<Value>[] | undefined;
+}) {
+  const { canWrite } = useLive(useTeam(app).me);
+  if (versions === undefined) return null;
+  return (
+    <fieldset className="note" disabled={!canWrite}>
+      <p role="status">Several people changed the {field} at the same time. Keep one version:</p>
+      {versions.map(({ value, by, keep }) => (
+        <button key={by.key} onClick={() => void keep()}>
+          {by.name}: {typeof value === "string" ? value : (value?.name ?? "none")}
+        </button>
+      ))}
+    </fieldset>
+  );
+}

@@ -1,0 +1,31 @@
+import { useState, type SubmitEvent } from "react";
+
+interface Props {
+  label: string;
+  action: string;
+  onSubmit: (text: string) => unknown;
+}
+
+/** One line of text and a button. */
+export function LineForm({ label, action, onSubmit }: Props) {
+  const [text, setText] = useState("");
+
+  function submit(event: SubmitEvent) {
+    event.preventDefault();
+    onSubmit(text);
+    setText("");
+  }
+
+  return (
+    <form onSubmit={submit}>
+      <input
+        aria-label={label}
+        placeholder={label}
+        required
+        value={text}
+        onChange={(event) => setText(event.target.value)}
+      />
+      <button>{action}</button>
+    </form>
+  );
+}

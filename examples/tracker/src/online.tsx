@@ -1,0 +1,21 @@
+import { usePresence, useTeam } from "@lattice/react";
+import { app } from "./app.ts";
+
+/** The others who have the tracker open, or one issue of it. */
+export function Online({ viewing }: { viewing?: string }) {
+  const tabs = usePresence(useTeam(app)).filter(
+    ({ state }) => viewing === undefined || state.viewing === viewing,
+  );
+  const people = new Map(
+    tabs.filter(({ member }) => !member.isMe).map(({ member }) => [member.key, member.name]),
+  );
+  return (
+    <span className="people">
+      {[...people].map(([key, name]) => (
+        <span key={key} role="img" aria-label={`${name} is here`} title={name}>
+          {[...name][0]}
+        </span>
+      ))}
+    </span>
+  );
+}

@@ -1,0 +1,83 @@
+/** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
+import { defaultDevice, takeInvite } from "#device";
+import type { Device, JoinProgress, StoreHandle } from "@lattice/handle";
+import { checkOptions, LatticeError } from "@lattice/model";
+import type { RowsClient } from "@lattice/rows/client";
+import type { PlaceOptions } from "./devices/place-options.ts";
+import { openTeam } from "./open-team.ts";
+import { rowsService } from "./rows-service.ts";
+import { invalid, TableSchema } from "./schema/table-schema.ts";
+import { isSchema } from "./schema/validate.ts";
+import type { AppSchema, Team } from "./team.ts";
+
+export interface OpenOptions extends PlaceOptions {
+  /** Replaces `folder` and `database`, for a device with options of its own. */
+  readonly device?: Device | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ResumeOptions extends OpenOptions {
+  /** The name or id of the store, if this device is in several teams. */
+  readonly store?: string | undefined;
+}
+
+export interface JoinOptions extends OpenOptions {
+  /** The name of this device in the list of members. */
+  readonly name?: string | undefined;
+  readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
+}
+
+export interface App<Schema extends AppSchema = AppSchema> {
+  readonly schema: Schema;
+  /** Joins with the invite in the address of the page, if there is one, and otherwise resumes. */
+  readonly start: (options?: JoinOptions & ResumeOptions) => Promise<Team<Schema> | undefined>;
+  /** Opens the team that this device has, also offline. Undefined if it has none. */
+  readonly resume: (options?: ResumeOptions) => Promise<Team<Schema> | undefined>;
+  /** Becomes a member and fetches the store. Opens the copy if this device is a member already. */
+  readonly join: (invite: string, options?: JoinOptions) => Promise<Team<Schema>>;
+  /** Creates a team that this device owns. A page cannot do that. */
+  readonly create: (name: string, options?: OpenOptions) => Promise<Team<Schema>>;
+}
+
+/** Throws `invalid-argument` if the schema is wrong. */
+export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
+  checkOptions("defineApp", schema, { tables: "object" });
+  const { tables, presence } = schema;
+  if (presence !== undefined && !isSchema(presence))
+    throw invalid("presence must be a Standard Schema, such as z.object({ … })");
+  const schemas = Object.entries(tables).map(
+    ([name, table]) => new TableSchema(name, table, Object.keys(tables)),
+  );
+  const open = async (
+    options: OpenOptions,
+    storeOf: (device: Device) => Promise<StoreHandle<RowsClient>>,
+  ) => {
+    checkOptions("an app", options, { folder: "string?", database: "string?", device: "object?" });
+    const device = options.device ?? (await defaultDevice(options));
+    return (await openTeam(await storeOf(device), { device, schemas, presence })) as unknown as Team<Schema>;
+  };
+  const app: App<Schema> = {
+    schema,
+    start(options) {
+      const invite = takeInvite();
+      return invite === undefined ? app.resume(options) : app.join(invite, options);
+    },
+    async resume(options = {}) {
+      try {
+        return await open(options, (device) =>
+          device.open(options.store, { type: rowsService, signal: options.signal }),
+        );
+      } catch (error) {
+        if (LatticeError.from(error).code === "not-found") return undefined;
+        throw error;
+      }
+    },
+    join(invite, options = {}) {
+      const { name, onProgress, signal } = options;
+      return open(options, (device) => device.join(invite, { type: rowsService, name, onProgress, signal }));
+    },
+    create: (name, options = {}) =>
+      open(options, (device) => device.create(name, { type: rowsService, signal: options.signal })),
+  };
+  return Object.freeze(app);
+}

@@ -1,0 +1,22 @@
+/** The device of an app in Node. The node loads on first use, so a server that only renders pages does not need it. */
+import type { Device } from "@lattice/handle";
+import { LatticeError } from "@lattice/model";
+import type { PlaceOptions } from "./place-options.ts";
+
+export async function defaultDevice({ folder }: PlaceOptions): Promise<Device> {
+  if (folder === undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      'in Node, an app needs a folder for its copy: pass { folder: "data" }',
+    );
+  const { folderDevice } = await import("@lattice/runtime").catch((cause: unknown) => {
+    if ((cause as { code?: string }).code !== "ERR_MODULE_NOT_FOUND") throw cause;
+    throw new LatticeError("failed-precondition", "in Node, an app needs @lattice/runtime: install it", {
+      cause,
+    });
+  });
+  return folderDevice(folder);
+}
+
+/** Finds nothing on a server. A test with a simulated DOM has an address, as a page does. */
+export { takeInvite } from "@lattice/browser/device";

@@ -1,0 +1,11 @@
+/** While somebody types into a field or a text, it is written this often. */
+export const TYPING_MS = 800;
+/** Typing without a pause of this length is one step of undo. */
+export const UNDO_PAUSE_MS = 2_000;
+export const UNDO_STEP_COUNT_MAX = 200;
+/** A query stays loaded for this time after its last use, so that a component can come back to it. */
+export const LINGER_MS = 5_000;
+/** Rows that a query loads beyond its limit, so that the list stays full when some go. */
+export const SPARE_ROW_COUNT = 10;
+/** The pause before a broken stream is started again. */
+export const RETRY_MS = 1_000;

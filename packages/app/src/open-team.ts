@@ -1,0 +1,103 @@
+/** Gives an open store the face of a `Team`. */
+import type { Device, StoreHandle } from "@lattice/handle";
+import type { LatticeError } from "@lattice/model";
+import type { RowsClient } from "@lattice/rows/client";
+import { liveOf } from "@lattice/store/live";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { storedFileOf } from "./content/stored-file.ts";
+import type { Person } from "./people/people.ts";
+import { Presence } from "./people/presence.ts";
+import { derived } from "./people/watched.ts";
+import type { TableSchema } from "./schema/table-schema.ts";
+import { tableOf } from "./tables/table.ts";
+import { tablesByName } from "./tables/tables-by-name.ts";
+import { TeamParts } from "./team-parts.ts";
+import type { Team } from "./team.ts";
+import { keepUnsavedTyping } from "./writing/unsaved-typing.ts";
+
+export interface TeamOptions {
+  readonly device: Device;
+  readonly schemas: readonly TableSchema[];
+  readonly presence: StandardSchemaV1 | undefined;
+}
+
+/** Closes the store if it fails. */
+export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOptions): Promise<Team> {
+  const parts = new TeamParts(store, options.schemas);
+  try {
+    // So that the first rows have the names of their authors, and do not pass for unsaved.
+    await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
+    await keepUnsavedTyping({
+      owner: `${store.id}:${parts.people.me().key}`,
+      client: store.client,
+      unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),
+      flush: () => parts.flush(),
+      closed: parts.closed,
+    });
+    return teamOf(parts, options);
+  } catch (error) {
+    await parts.close();
+    throw error;
+  }
+}
+
+function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOptions): Team {
+  const { store, people, members, status, writer, texts, closed, errorListeners } = parts;
+  const { client } = store;
+  const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
+  const presence = new Presence({ client, schema, people, names: members, closed });
+  const tables = schemas.map((each) =>
+    tableOf(each, { client, writer, queries: parts.queries.get(each.name)! }),
+  );
+  const live = <Value>(sources: Parameters<typeof derived>[0], compute: () => Value) =>
+    liveOf(derived(sources, compute));
+  const keyOf = (member: Person | string): string => (typeof member === "string" ? member : member.key);
+  return Object.freeze<Team>({
+    id: store.id,
+    name: store.name,
+    tables: tablesByName(tables),
+    transaction: (write) => writer.transaction(write),
+    undo: () => writer.move("undo"),
+    redo: () => writer.move("redo"),
+    history: live([members, own], () => writer.history.state),
+    async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", signal } = {}) {
+      return storedFileOf(
+        { ...(await store.uploadFile(content, { signal })), name, type: content.type },
+        parts.download,
+      );
+    },
+    onError(listener) {
+      const each = (error: LatticeError): void => listener(error);
+      errorListeners.add(each);
+      return () => void errorListeners.delete(each);
+    },
+    me: live([members, status], () => people.me(status.read().value.membership === "member")),
+    members: live([members], () => people.members),
+    presence: liveOf(presence.source),
+    setPresence: (state) => presence.set(state),
+    invite: (options) => store.invite({ page: pageAddress(), ...options }),
+    setRole: (member, role) => store.setRole(keyOf(member), role),
+    remove: (member, options) => store.remove(keyOf(member), options),
+    rename: (name) => store.rename(name),
+    status: live([status, own], () => parts.teamStatus),
+    flush: () => parts.flush(),
+    async confirmed(options) {
+      await Promise.all([parts.flush(), texts.save()]);
+      await store.confirmed(options);
+    },
+    store,
+    async signOut(options) {
+      if (options?.force !== true) await texts.save();
+      await parts.flush();
+      await device.signOut(options);
+      await parts.close();
+    },
+    close: () => parts.close(),
+  });
+}
+
+function pageAddress(): string | undefined {
+  return "document" in globalThis && /^https?:/.test(location.href)
+    ? location.origin + location.pathname
+    : undefined;
+}

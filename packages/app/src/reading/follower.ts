@@ -1,0 +1,211 @@
+/**
+ * Keeps the slices of all queries of a team at one position of the store, through a single stream.
+ *
+ * With a stream for each query, two lists could show different halves of a transaction. So the stream is started again
+ * whenever a slice needs rows: it loads those, and continues from the last position for all others.
+ */
+import { LatticeError } from "@lattice/model";
+import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
+import type { Methods } from "@lattice/store";
+import { later } from "../later.ts";
+import { RETRY_MS } from "../limits.ts";
+import type { TableSchema } from "../schema/table-schema.ts";
+import type { RowSlice } from "./row-slice.ts";
+import { StoredRow } from "./stored-row.ts";
+
+export interface FollowerOptions {
+  readonly client: Pick<Methods<RowsClient>, "follow">;
+  /** Gets each row that has changed, also if no slice has it. */
+  readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
+  /** Called after each step, with the tables whose slices may have changed. */
+  readonly onStep: (tables: ReadonlySet<string>) => void;
+}
+
+interface Step {
+  readonly results: Map<RowSlice, { rows: StoredRow[]; hasMore: boolean }>;
+  readonly changes: [table: string, id: string, row: StoredRow | undefined][];
+}
+
+const NOWHERE = new Uint8Array(0);
+
+export class Follower {
+  readonly #options: FollowerOptions;
+  readonly #slices = new Map<TableSchema, Set<RowSlice>>();
+  #position: Uint8Array = NOWHERE;
+  #stream: AbortController | undefined;
+  /** A stream is not interrupted before its first step, or frequent writes could keep a long query from ever loading. */
+  #state: "idle" | "starting" | "loading" | "following" | "closed" = "idle";
+  #waiters: (() => void)[] = [];
+  #cancelRetry: (() => void) | undefined;
+  #error: LatticeError | undefined;
+
+  constructor(options: FollowerOptions) {
+    this.#options = options;
+  }
+
+  get error(): LatticeError | undefined {
+    return this.#error;
+  }
+
+  add(slice: RowSlice): void {
+    const { id } = slice.selection.where;
+    const isById = typeof id === "string" && Object.keys(slice.selection.where).length === 1;
+    const others = isById ? [...(this.#slices.get(slice.schema) ?? [])] : [];
+    const known = others.find((other) => !other.needsLoad && other.get(id as string))?.get(id as string);
+    if (known !== undefined) slice.load([known], false);
+    this.#slices.set(slice.schema, (this.#slices.get(slice.schema) ?? new Set<RowSlice>()).add(slice));
+    if (slice.needsLoad) this.refresh();
+  }
+
+  remove(slice: RowSlice): void {
+    const slices = this.#slices.get(slice.schema);
+    if (slices?.delete(slice) !== true || slices.size > 0) return;
+    this.#slices.delete(slice.schema);
+    this.refresh();
+  }
+
+  /** Returns a row that some slice has. */
+  find(schema: TableSchema, id: string): StoredRow | undefined {
+    for (const slice of this.#slices.get(schema) ?? []) {
+      const row = slice.get(id);
+      if (row !== undefined) return row;
+    }
+    return undefined;
+  }
+
+  /** Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after an error. */
+  whenCurrent(callback: () => void): void {
+    if (this.#state === "closed") return callback();
+    this.#waiters.push(callback);
+    this.refresh();
+  }
+
+  /** Starts the stream again soon. */
+  refresh(): void {
+    if (this.#state !== "idle" && this.#state !== "following") return;
+    this.#state = "starting";
+    queueMicrotask(() => void this.#run());
+  }
+
+  close(error: LatticeError): void {
+    this.#state = "closed";
+    this.#stream?.abort();
+    this.#cancelRetry?.();
+    this.#tell(error, this.#waiters.splice(0), new Set());
+  }
+
+  async #run(): Promise<void> {
+    if (this.#state === "closed") return;
+    this.#cancelRetry?.();
+    this.#stream?.abort();
+    if (this.#slices.size === 0) {
+      [this.#state, this.#position] = ["idle", NOWHERE];
+      return this.#tell(undefined, this.#waiters.splice(0), new Set());
+    }
+    const { signal } = (this.#stream = new AbortController());
+    this.#state = "loading";
+    try {
+      await this.#follow(signal);
+    } catch (error) {
+      if (!signal.aborted) this.#noteBreak(LatticeError.from(error));
+    }
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.name, schema]));
+    const loading = this.#all()
+      .filter(({ needsLoad }) => needsLoad)
+      .slice(0, QUERY_COUNT_MAX);
+    const request = {
+      tables: [...schemas.keys()],
+      queries: loading.map(({ query }) => query),
+      since: this.#position,
+    };
+    let waiterCount = this.#waiters.length;
+    let step: Step = { results: new Map(), changes: [] };
+    for await (const event of this.#options.client.follow(request, { signal })) {
+      if (signal.aborted) return;
+      if (event.isGap) return this.#startOver();
+      // The client has repeated the request, whose position and queries are outdated by now.
+      if (event.isFirst && this.#state !== "loading") return this.refresh();
+      if (event.isFirst)
+        step = {
+          results: new Map(loading.map((slice) => [slice, { rows: [], hasMore: false }])),
+          changes: [],
+        };
+      for (const { query, rows, hasMore } of event.results) {
+        const result = step.results.get(loading[query]!)!;
+        for (const row of rows) result.rows.push(this.#rowOf(loading[query]!.schema, row));
+        result.hasMore = hasMore;
+      }
+      for (const { table, rows, deleted } of event.changes) {
+        for (const row of rows) step.changes.push([table, row.id, this.#rowOf(schemas.get(table)!, row)]);
+        for (const id of deleted) step.changes.push([table, id, undefined]);
+      }
+      if (event.position.length === 0) continue;
+      this.#position = event.position;
+      this.#endStep(this.#apply(step, schemas), waiterCount);
+      [step, waiterCount] = [{ results: new Map(), changes: [] }, 0];
+    }
+    throw new LatticeError("closed", "the store is closed: open the team again");
+  }
+
+  /** An unchanged row stays the same object. */
+  #rowOf(schema: TableSchema, message: rowsV1.Row): StoredRow {
+    const known = this.find(schema, message.id);
+    return known !== undefined && rowsV1.Row.equals(known.message, message)
+      ? known
+      : new StoredRow(schema, message);
+  }
+
+  #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): Set<string> {
+    for (const [slice, { rows, hasMore }] of results) slice.load(rows, hasMore);
+    for (const [table, id, row] of changes) {
+      for (const slice of this.#slices.get(schemas.get(table)!) ?? []) slice.change(id, row);
+      this.#options.onRow(table, id, row);
+    }
+    return new Set([
+      ...[...results.keys()].map(({ schema }) => schema.name),
+      ...changes.map(([table]) => table),
+    ]);
+  }
+
+  #endStep(tables: ReadonlySet<string>, waiterCount: number): void {
+    if (this.#state === "loading") this.#state = "following";
+    const slices = this.#all();
+    // A slice without its first rows may be showing an own write, which must stay until that slice has it too.
+    const done = slices.every(({ isLoaded }) => isLoaded) ? this.#waiters.splice(0, waiterCount) : [];
+    if (slices.length === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
+      this.refresh();
+    this.#tell(undefined, done, tables);
+  }
+
+  #startOver(): void {
+    this.#position = NOWHERE;
+    for (const slice of this.#all()) slice.outdate();
+    if (this.#state === "loading") this.#state = "following";
+    this.refresh();
+  }
+
+  /** A store can come back from most errors, such as being rebuilt or archived. */
+  #noteBreak(error: LatticeError): void {
+    if (this.#state === "starting") return;
+    this.#state = "idle";
+    if (error.code !== "closed") this.#cancelRetry = later(RETRY_MS, () => this.refresh());
+    if (!error.retry) this.#tell(error, this.#waiters.splice(0), new Set());
+  }
+
+  #tell(
+    error: LatticeError | undefined,
+    waiters: readonly (() => void)[],
+    tables: ReadonlySet<string>,
+  ): void {
+    if (error?.message !== this.#error?.message) this.#error = error;
+    for (const waiter of waiters) waiter();
+    this.#options.onStep(tables);
+  }
+
+  #all(): RowSlice[] {
+    return [...this.#slices.values()].flatMap((slices) => [...slices]);
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * The first rows of a query, kept current from the changes of their table.
+ *
+ * A slice has exactly the matching rows up to its *edge*, the last row that the node sent. So it can place any changed row
+ * without asking the node. Only when too few rows are left does it need to be loaded again.
+ */
+import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
+import { SPARE_ROW_COUNT } from "../limits.ts";
+import type { TableSchema } from "../schema/table-schema.ts";
+import { filterOf, type Selection } from "./selection.ts";
+import type { StoredRow } from "./stored-row.ts";
+
+/** The largest limit that a request can carry. */
+const COUNT_MAX = 2 ** 32 - 1;
+
+export class RowSlice {
+  readonly schema: TableSchema;
+  readonly selection: Selection;
+  #rows: StoredRow[] = [];
+  #byId = new Map<string, StoredRow>();
+  /** Undefined if the slice has all matching rows. */
+  #edge: StoredRow | undefined;
+  #wantedCount: number;
+  #state: "empty" | "outdated" | "current" = "empty";
+
+  constructor(schema: TableSchema, selection: Selection) {
+    this.schema = schema;
+    this.selection = selection;
+    this.#wantedCount = (selection.limit ?? Infinity) + SPARE_ROW_COUNT;
+  }
+
+  /** In the order of the query. */
+  get rows(): readonly StoredRow[] {
+    return this.#rows;
+  }
+
+  get isLoaded(): boolean {
+    return this.#state !== "empty";
+  }
+
+  get needsLoad(): boolean {
+    return this.#state !== "current";
+  }
+
+  get hasMore(): boolean {
+    return this.#edge !== undefined;
+  }
+
+  get query(): rowsV1.Query {
+    const limit = this.#wantedCount > COUNT_MAX ? 0 : this.#wantedCount;
+    return { ...filterOf(this.schema, this.selection), orderBy: [...this.selection.orderBy], limit };
+  }
+
+  get(id: string): StoredRow | undefined {
+    return this.#byId.get(id);
+  }
+
+  load(rows: StoredRow[], hasMore: boolean): void {
+    this.#edge = hasMore ? rows.at(-1) : undefined;
+    this.#byId = new Map(rows.map((row) => [row.id, row]));
+    this.#rows = rows;
+    this.#state = "current";
+  }
+
+  outdate(): void {
+    if (this.isLoaded) this.#state = "outdated";
+  }
+
+  /** Asks for more rows at the next load. */
+  grow(): void {
+    this.#wantedCount = Math.max(this.#wantedCount, 2 * this.#rows.length);
+    this.outdate();
+  }
+
+  /** `row` is undefined if it was deleted. */
+  change(id: string, row: StoredRow | undefined): void {
+    const old = this.#byId.get(id);
+    if (old === row || !this.isLoaded) return;
+    if (old !== undefined) this.#rows.splice(this.#rows.indexOf(old), 1);
+    if (row !== undefined && this.place(row, this.#rows)) this.#byId.set(id, row);
+    else this.#byId.delete(id);
+    if (this.#rows.length <= 2 * this.#wantedCount) return;
+    for (const dropped of this.#rows.splice(this.#wantedCount)) this.#byId.delete(dropped.id);
+    this.#edge = this.#rows.at(-1);
+  }
+
+  /** Inserts a row into a sorted list if it belongs in this slice. Returns whether it does. */
+  place(row: StoredRow, rows: StoredRow[]): boolean {
+    const { where, orderBy } = this.selection;
+    const isAfter = (other: StoredRow): boolean => compareRows(orderBy, row.read, other.read) > 0;
+    if (!matches(where, row.read) || (this.#edge !== undefined && isAfter(this.#edge))) return false;
+    let [low, high] = [0, rows.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (isAfter(rows[middle]!)) low = middle + 1;
+      else high = middle;
+    }
+    rows.splice(low, 0, row);
+    return true;
+  }
+}

@@ -1,0 +1,62 @@
+/** The words in which an app describes its tables. A field is any Standard Schema, or one of the kinds here. */
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+
+export type Field = StandardSchemaV1 | SetField | RichTextField | FileField;
+export type Fields = Readonly<Record<string, Field>>;
+
+export interface TableDefinition<Own extends Fields = Fields> {
+  readonly "~lattice": "table";
+  readonly fields: Own;
+}
+
+export interface SetField<Element extends StandardSchemaV1 = StandardSchemaV1> {
+  readonly "~lattice": "set";
+  readonly element: Element;
+}
+
+export interface RichTextField {
+  readonly "~lattice": "text";
+}
+
+export interface FileField {
+  readonly "~lattice": "file";
+}
+
+export interface RefField<Id = string> extends StandardSchemaV1<Id> {
+  readonly "~lattice": "ref";
+  readonly table: string;
+}
+
+export function table<const Own extends Fields>(fields: Own): TableDefinition<Own> {
+  return { "~lattice": "table", fields };
+}
+
+/** A set of texts, numbers or booleans. An addition wins over a removal that had not seen it. */
+export function setOf<Element extends StandardSchemaV1<unknown, string | number | boolean>>(
+  element: Element,
+): SetField<Element> {
+  return { "~lattice": "set", element };
+}
+
+/** A Yjs document, which several people can edit at once. */
+export function richText(): RichTextField {
+  return { "~lattice": "text" };
+}
+
+/** A file of up to 1 GiB, with its name and type. A row may always lack it. */
+export function file(): FileField {
+  return { "~lattice": "file" };
+}
+
+/** The id of a row of a table. That row must exist when the field is written, but others can delete it later. */
+export function ref(table: string): RefField & { optional(): RefField<string | undefined> } {
+  return { ...refTo<string>(table, false), optional: () => refTo(table, true) };
+}
+
+function refTo<Id>(table: string, isOptional: boolean): RefField<Id> {
+  const validate = (value: unknown): StandardSchemaV1.Result<Id> =>
+    (typeof value === "string" && value !== "") || (isOptional && value === undefined)
+      ? { value: value as Id }
+      : { issues: [{ message: `expected the id of a row of ${table}` }] };
+  return { "~lattice": "ref", table, "~standard": { version: 1, vendor: "lattice", validate } };
+}

@@ -1,0 +1,102 @@
+/** The fields of one table, checked and sorted by kind. Reads stored values with them. */
+import { didYouMean, LatticeError } from "@lattice/model";
+import { checkFieldName, checkTableName, type Json } from "@lattice/rows/client";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { RefField, SetField, TableDefinition } from "./fields.ts";
+import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
+
+export interface Validated {
+  /** For a set, that of an element. */
+  readonly schema: StandardSchemaV1;
+  /** The table, if the value is a reference. */
+  readonly refersTo: string | undefined;
+}
+
+export type FieldSchema =
+  | ({ readonly kind: "value" } & Validated)
+  | ({ readonly kind: "set" } & Validated)
+  | { readonly kind: "text" }
+  | { readonly kind: "file" };
+
+export class TableSchema {
+  readonly name: string;
+  readonly fields = new Map<string, FieldSchema>();
+  /** What counts for a field that a row lacks, in rows and in queries alike. */
+  readonly defaults = new Map<string, Json>();
+
+  constructor(name: string, definition: TableDefinition, tableNames: readonly string[]) {
+    this.name = name;
+    checkTableName(name);
+    if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
+      throw invalid(`${name} must be a table({ … })`);
+    for (const [fieldName, each] of Object.entries(definition.fields)) {
+      checkFieldName(fieldName);
+      if (fieldName in Object.prototype)
+        throw invalid(`${name}.${fieldName}: every object has that name; use another`);
+      const field = fieldSchemaOf(`${name}.${fieldName}`, each, tableNames);
+      this.fields.set(fieldName, field);
+      if (field.kind !== "value") continue;
+      const verdict = validateToStore(field.schema, undefined);
+      if (verdict.problem === undefined && verdict.value !== undefined)
+        this.defaults.set(fieldName, verdict.value as Json);
+    }
+  }
+
+  /** Throws `invalid-argument` if there is none. */
+  field(name: string): FieldSchema {
+    const field = this.fields.get(name);
+    if (field !== undefined) return field;
+    const hint = didYouMean(name, this.fields.keys()) || `; it has ${[...this.fields.keys()].join(", ")}`;
+    throw invalid(`${this.name} has no field "${name}"${hint}`);
+  }
+
+  /** Returns the values and sets that the app sees, or the problem of the first field that fails. */
+  read(stored: (name: string) => Json | undefined): Record<string, unknown> | string {
+    const values: Record<string, unknown> = {};
+    for (const [name, field] of this.fields) {
+      if (field.kind !== "value" && field.kind !== "set") continue;
+      const verdict =
+        field.kind === "set" ? readSet(field.schema, stored(name)) : validate(field.schema, stored(name));
+      if (verdict.problem !== undefined) return `${name}: ${verdict.problem}`;
+      if (verdict.value !== undefined) values[name] = frozen(verdict.value);
+    }
+    return values;
+  }
+}
+
+/** A change in place would show in no query, and `$set` would take a changed set for the stored one. */
+function frozen(value: unknown): unknown {
+  if (Array.isArray(value) || isPlainObject(value))
+    for (const part of Object.values(Object.freeze(value))) frozen(part);
+  return value;
+}
+
+function readSet(element: StandardSchemaV1, stored: Json | undefined = []): Verdict {
+  if (!Array.isArray(stored)) return { problem: "expected a set" };
+  const value: unknown[] = [];
+  for (const each of stored) {
+    const verdict = validate(element, each);
+    if (verdict.problem !== undefined) return verdict;
+    value.push(verdict.value);
+  }
+  return { value };
+}
+
+function fieldSchemaOf(path: string, field: unknown, tableNames: readonly string[]): FieldSchema {
+  const kind = (field as { "~lattice"?: string } | undefined)?.["~lattice"];
+  if (kind === "text" || kind === "file") return { kind };
+  const schema = kind === "set" ? (field as SetField).element : field;
+  if (!isSchema(schema))
+    throw invalid(
+      `${path} must be a Standard Schema such as z.string(), or setOf(…), ref(…), richText() or file()`,
+    );
+  const refersTo =
+    (schema as Partial<RefField>)["~lattice"] === "ref" ? (schema as RefField).table : undefined;
+  if (refersTo !== undefined && !tableNames.includes(refersTo))
+    throw invalid(`${path} refers to "${refersTo}", which is not a table${didYouMean(refersTo, tableNames)}`);
+  return { kind: kind === "set" ? "set" : "value", schema, refersTo };
+}
+
+export function invalid(message: string): LatticeError {
+  return new LatticeError("invalid-argument", message);
+}

@@ -1,0 +1,226 @@
+/**
+ * The live queries of one table. Each shows a slice of rows from the node, with own writes over it, and without the rows that
+ * fail the schema or the predicate. Queries that differ only in their predicate share a slice.
+ */
+import { liveOf, type Listeners, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
+import { later } from "../later.ts";
+import { LINGER_MS } from "../limits.ts";
+import type { Follower } from "../reading/follower.ts";
+import { RowSlice } from "../reading/row-slice.ts";
+import type { Selection } from "../reading/selection.ts";
+import type { StoredRow } from "../reading/stored-row.ts";
+import type { InvalidRow, Row } from "../schema/row-types.ts";
+import type { TableSchema } from "../schema/table-schema.ts";
+import { Overlay, type OwnChange } from "../writing/overlay.ts";
+import { RowObjects, type RowServices } from "./row-objects.ts";
+
+export interface RowsSnapshot<Value> extends Snapshot<Value> {
+  /** Rows that the query would show if they passed the schema. */
+  readonly invalid: readonly InvalidRow[];
+}
+
+export interface LiveRows<Value> extends Live<Value, RowsSnapshot<Value>> {
+  /**
+   * Like `subscribe`, but may also call back without a change. It covers all queries that differ from this one only in their
+   * `filter`, so a framework needs no new subscription for a new function.
+   */
+  readonly watch: (onChange: () => void) => () => void;
+}
+
+export interface QueryServices extends RowServices {
+  readonly follower: Follower;
+  readonly listeners: Listeners;
+}
+
+type Filter = ((row: Row) => boolean) | undefined;
+type Rows = RowsSnapshot<readonly Row[]>;
+
+/** A slice while it is in use, and a little longer. */
+interface Shared {
+  readonly slice: RowSlice;
+  watcherCount: number;
+  cancelRelease: () => void;
+}
+
+export class LiveQueries {
+  readonly #schema: TableSchema;
+  readonly #services: QueryServices;
+  readonly #overlay: Overlay;
+  readonly #objects: RowObjects;
+  readonly #shared = new Map<string, Shared>();
+  /** So that a component gets the same object in each render. They are forgotten with their slice. */
+  readonly #lives = new Map<string, { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> }>();
+  #version = 0;
+
+  constructor(schema: TableSchema, services: QueryServices) {
+    this.#schema = schema;
+    this.#services = services;
+    this.#overlay = new Overlay(schema, (id) => services.follower.find(schema, id));
+    this.#objects = new RowObjects(schema, services);
+  }
+
+  rows(selection: Selection, filter: Filter): LiveRows<readonly Row[]> {
+    if (filter !== undefined) return liveRowsOf(this.#source(selection, filter));
+    return (this.#livesOf(selection).rows ??= liveRowsOf(this.#source(selection, undefined)));
+  }
+
+  row(selection: Selection): LiveRows<Row | undefined> {
+    return (this.#livesOf(selection).row ??= liveRowsOf(firstOf(this.#source(selection, undefined))));
+  }
+
+  /** Reads the state of the node now, in a slice of its own. */
+  async once(selection: Selection, filter: Filter): Promise<Rows> {
+    const { follower, listeners } = this.#services;
+    const slice = new RowSlice(this.#schema, selection);
+    await new Promise<void>((resolve) => follower.whenCurrent(resolve));
+    follower.add(slice);
+    try {
+      const live = liveOf({
+        read: this.#reader(() => slice, filter),
+        watch: (onChange) => listeners.add(onChange),
+      });
+      await live.ready();
+      return live.getSnapshot();
+    } finally {
+      follower.remove(slice);
+    }
+  }
+
+  /** Shows an own change until the returned function is called. */
+  show(own: OwnChange): () => void {
+    const hide = this.#overlay.add(own);
+    this.#version += 1;
+    return () => {
+      hide();
+      this.noteChange();
+    };
+  }
+
+  noteRow(id: string, row: StoredRow | undefined): void {
+    this.#overlay.rebase(id, row);
+  }
+
+  noteChange(): void {
+    this.#overlay.outdate();
+    this.#version += 1;
+  }
+
+  #livesOf(selection: Selection): { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> } {
+    const key = JSON.stringify(selection);
+    this.#share(key, selection);
+    if (!this.#lives.has(key)) this.#lives.set(key, {});
+    return this.#lives.get(key)!;
+  }
+
+  #source(selection: Selection, filter: Filter): LiveSource<Rows> {
+    const key = JSON.stringify(selection);
+    return {
+      read: this.#reader(() => this.#share(key, selection).slice, filter),
+      watch: (onChange) => {
+        const [shared, remove] = [this.#share(key, selection), this.#services.listeners.add(onChange)];
+        let isWatching = true;
+        shared.watcherCount += 1;
+        shared.cancelRelease();
+        return () => {
+          remove();
+          if (isWatching && --shared.watcherCount === 0) this.#releaseLater(key, shared);
+          isWatching = false;
+        };
+      },
+    };
+  }
+
+  /** Loading begins here, so a component need not mount first. */
+  #share(key: string, selection: Selection): Shared {
+    let shared = this.#shared.get(key);
+    if (shared !== undefined) return shared;
+    shared = {
+      slice: new RowSlice(this.#schema, selection),
+      watcherCount: 0,
+      cancelRelease: () => undefined,
+    };
+    this.#shared.set(key, shared);
+    this.#services.follower.add(shared.slice);
+    this.#releaseLater(key, shared);
+    this.noteChange();
+    return shared;
+  }
+
+  #releaseLater(key: string, shared: Shared): void {
+    shared.cancelRelease = later(LINGER_MS, () => {
+      this.#shared.delete(key);
+      this.#lives.delete(key);
+      this.#services.follower.remove(shared.slice);
+    });
+  }
+
+  /** Returns a function that works the snapshot out again only after a change, and keeps what is equal. */
+  #reader(sliceOf: () => RowSlice, filter: Filter): () => Rows {
+    const { follower, people, holders } = this.#services;
+    let last: Rows = { value: [], invalid: [], isReady: false, error: undefined };
+    let lastVersion = -1;
+    let lastSlice: RowSlice | undefined;
+    return () => {
+      const [slice, { error }] = [sliceOf(), follower];
+      const version = this.#version + people.version + holders.version;
+      if (version === lastVersion && error === last.error) return last;
+      // A query that was not used for a while has lost its slice.
+      const wasReady = last.isReady && slice === lastSlice;
+      const found = this.#evaluate(slice, filter);
+      const isReady = wasReady || found.isComplete;
+      const value = !isReady ? sameOr(last.value, []) : sameOr(last.value, found.value);
+      const invalid =
+        !isReady || JSON.stringify(found.invalid) === JSON.stringify(last.invalid)
+          ? last.invalid
+          : found.invalid;
+      if (
+        value !== last.value ||
+        invalid !== last.invalid ||
+        isReady !== last.isReady ||
+        error !== last.error
+      )
+        last = { value, invalid, isReady, error };
+      [lastVersion, lastSlice] = [version, slice];
+      return last;
+    };
+  }
+
+  /** Asks for more rows if too few are left. */
+  #evaluate(slice: RowSlice, filter: Filter): { value: Row[]; invalid: InvalidRow[]; isComplete: boolean } {
+    const { where, limit = Infinity } = slice.selection;
+    const rows = this.#overlay.over(slice);
+    const [value, invalid]: [Row[], InvalidRow[]] = [[], []];
+    for (const stored of rows) {
+      if (value.length === limit) break;
+      if (typeof stored.values === "string") invalid.push({ id: stored.id, problem: stored.values });
+      else if (filter === undefined || filter(this.#objects.of(stored))) value.push(this.#objects.of(stored));
+    }
+    const isShort = slice.hasMore && value.length < limit;
+    if (isShort && !slice.needsLoad) {
+      slice.grow();
+      this.#services.follower.refresh();
+    }
+    const isOwnRow = typeof where["id"] === "string" && rows.length === 1;
+    return { value, invalid, isComplete: (slice.isLoaded && !isShort) || isOwnRow };
+  }
+}
+
+function liveRowsOf<Value>(source: LiveSource<RowsSnapshot<Value>>): LiveRows<Value> {
+  return { ...liveOf(source), watch: (onChange) => source.watch(onChange) };
+}
+
+function sameOr(before: readonly Row[], now: readonly Row[]): readonly Row[] {
+  return before.length === now.length && before.every((row, at) => row === now[at]) ? before : now;
+}
+
+function firstOf(source: LiveSource<Rows>): LiveSource<RowsSnapshot<Row | undefined>> {
+  let last: readonly [Rows, RowsSnapshot<Row | undefined>] | undefined;
+  return {
+    watch: (onChange) => source.watch(onChange),
+    read() {
+      const rows = source.read();
+      if (last?.[0] !== rows) last = [rows, { ...rows, value: rows.value[0] }];
+      return last[1];
+    },
+  };
+}

@@ -1,0 +1,107 @@
+/** One table of a team, as an app uses it. */
+import { LatticeError } from "@lattice/model";
+import { newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
+import type { Methods } from "@lattice/store";
+import { filterOf, selectionOf, type Selection } from "../reading/selection.ts";
+import type { Fields } from "../schema/fields.ts";
+import type { NewRow, Query, Row, RowPatch, Where } from "../schema/row-types.ts";
+import type { FieldSchema, TableSchema } from "../schema/table-schema.ts";
+import { isPlainObject } from "../schema/validate.ts";
+import { bareChange, withFields } from "../writing/changes.ts";
+import type { Writer } from "../writing/writer.ts";
+import type { LiveQueries, LiveRows } from "./live-queries.ts";
+
+const { Change_Kind: Kind } = rowsV1;
+
+/**
+ * A write shows in live queries before the call returns, and its promise resolves when it is on this device's disk. Input that
+ * fails the schema throws at once. The functions need no `this`.
+ */
+export interface Table<Own extends Fields = Fields> {
+  readonly name: string;
+  /** The kind of each field, for code that works with any table. */
+  readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
+  /** Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is taken. */
+  readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
+  /** Changes only the given fields. Rejects with `not-found` if there is no such row. */
+  readonly update: (id: string, patch: RowPatch<Own>) => Promise<void>;
+  /** Inserts the row, or sets the given fields of the one that has this id. */
+  readonly upsert: (row: NewRow<Own> & { readonly id: string }) => Promise<void>;
+  /** An edit that another member makes at the same time keeps the row. */
+  readonly delete: (id: string) => Promise<void>;
+  /** Brings a deleted row back, whole. */
+  readonly restore: (id: string) => Promise<void>;
+  /** Equal queries without a `filter` give the same object while it is in use. */
+  readonly query: (query?: Query<Own>) => LiveRows<readonly Row<Own>[]>;
+  /** The value is undefined while there is no such row, or it fails the schema. */
+  readonly row: (id: string) => LiveRows<Row<Own> | undefined>;
+  /** Reads once. Leaves out rows that fail the schema. */
+  readonly list: (query?: Query<Own>) => Promise<readonly Row<Own>[]>;
+  /** Reads once. Rejects with `failed-precondition` if the row fails the schema. */
+  readonly get: (id: string) => Promise<Row<Own> | undefined>;
+  /** Includes rows that fail the schema. */
+  readonly count: (where?: Where<Own>) => Promise<number>;
+}
+
+/** The type of a row, for the props of a component: `RowOf<typeof app, "issues">`. */
+export type RowOf<
+  App extends { readonly schema: { readonly tables: Readonly<Record<string, { readonly fields: Fields }>> } },
+  Name extends keyof App["schema"]["tables"],
+> = Row<App["schema"]["tables"][Name]["fields"]>;
+
+export interface TableParts {
+  readonly client: Pick<Methods<RowsClient>, "count">;
+  readonly queries: LiveQueries;
+  readonly writer: Writer;
+}
+
+export function tableOf(schema: TableSchema, { client, queries, writer }: TableParts): Table {
+  const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
+    const { id = kind === Kind.INSERT ? nextId() : undefined, ...fields } = isPlainObject(row)
+      ? row
+      : { id: "-" };
+    return withFields(schema, bareChange(schema, kind, id as string), isPlainObject(row) ? fields : row);
+  };
+  const byId = (id: string): Selection => ({ where: { id: String(id) }, orderBy: [], limit: 1 });
+  return Object.freeze<Table>({
+    name: schema.name,
+    fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
+    insert(row) {
+      const change = whole(Kind.INSERT, row);
+      return Object.assign(writer.writeWith(change, change.id), { id: change.id });
+    },
+    update: (id, patch) => writer.write(withFields(schema, bareChange(schema, Kind.UPDATE, id), patch)),
+    upsert: (row) => writer.write(whole(Kind.UPSERT, row)),
+    delete: (id) => writer.write(bareChange(schema, Kind.DELETE, id)),
+    restore: (id) => writer.write(bareChange(schema, Kind.RESTORE, id)),
+    query: (query = {}) => queries.rows(selectionOf(schema, query), query.filter),
+    row: (id) => queries.row(byId(id)),
+    async list(query = {}) {
+      const selection = selectionOf(schema, query);
+      await writer.flush();
+      return (await queries.once(selection, query.filter)).value;
+    },
+    async get(id) {
+      await writer.flush();
+      const { value, invalid } = await queries.once(byId(id), undefined);
+      if (invalid[0] === undefined) return value[0];
+      throw new LatticeError(
+        "failed-precondition",
+        `row ${id} of ${schema.name} fails the schema: ${invalid[0].problem}`,
+      );
+    },
+    async count(where) {
+      const request = filterOf(schema, selectionOf(schema, { where }));
+      await writer.flush();
+      return (await client.count(request)).count;
+    },
+  });
+}
+
+let lastMs = 0;
+
+/** The ids of one program grow, so the rows of a transaction keep their order. */
+function nextId(): string {
+  lastMs = Math.max(Date.now(), lastMs + 1);
+  return newRowId(lastMs, crypto.getRandomValues(new Uint8Array(16)));
+}

@@ -1,0 +1,169 @@
+/** Connects the parts of a team to each other and to its store. */
+import type { StoreHandle, StoreStatus } from "@lattice/handle";
+import { fromHex, LatticeError } from "@lattice/model";
+import { rowsV1, type RowsClient } from "@lattice/rows/client";
+import { Listeners } from "@lattice/store/live";
+import type { Download } from "./content/stored-file.ts";
+import { Texts } from "./content/texts.ts";
+import { Holders } from "./people/holders.ts";
+import { People } from "./people/people.ts";
+import { Watched } from "./people/watched.ts";
+import { Follower } from "./reading/follower.ts";
+import type { TableSchema } from "./schema/table-schema.ts";
+import { LiveQueries } from "./tables/live-queries.ts";
+import type { TeamStatus } from "./team.ts";
+import { Writer } from "./writing/writer.ts";
+
+const UNKNOWN_STATUS: StoreStatus = {
+  isOnline: false,
+  isInSync: false,
+  unconfirmedCount: 0,
+  unconfirmedFileCount: 0,
+  membership: "member",
+  isPersistent: false,
+  warnings: [],
+};
+
+export class TeamParts {
+  readonly store: StoreHandle<RowsClient>;
+  readonly #closing = new AbortController();
+  readonly closed = this.#closing.signal;
+  /** Of everything that rows show. */
+  readonly listeners = new Listeners();
+  readonly errorListeners = new Set<(error: LatticeError) => void>();
+  readonly people = new People();
+  readonly queries = new Map<string, LiveQueries>();
+  readonly members: Watched<unknown>;
+  readonly holdings: Watched<unknown>;
+  readonly status: Watched<StoreStatus>;
+  readonly follower: Follower;
+  readonly writer: Writer;
+  readonly texts: Texts;
+  readonly download: Download;
+  #unsavedTextCount = 0;
+  #ended: Promise<void> | undefined;
+
+  constructor(store: StoreHandle<RowsClient>, schemas: readonly TableSchema[]) {
+    const [{ client }, { closed, people, listeners }] = [(this.store = store), this];
+    const onChange = (): void => listeners.notify();
+    const onError = (error: LatticeError): boolean => this.#report(error);
+    const holders = new Holders({ fileHolders: (files) => store.fileHolders(files), onChange });
+    const feed = <Value>(
+      stream: (signal: AbortSignal) => AsyncIterable<Value[]>,
+      take: (value: Value[]) => void,
+    ) => {
+      const watched = new Watched<Value[]>({ empty: [], stream, closed });
+      watched.watch(() => {
+        take(watched.read().value);
+        onChange();
+      });
+      return watched;
+    };
+    this.members = feed(
+      (signal) => store.watchMembers({ signal }),
+      (infos) => people.update(infos),
+    );
+    this.holdings = feed(
+      (signal) => store.watchHoldings({ signal }),
+      (holdings) => holders.update(holdings),
+    );
+    this.status = new Watched({
+      empty: UNKNOWN_STATUS,
+      stream: (signal) => store.watchStatus({ signal }),
+      closed,
+    });
+    this.download = (file, options) => store.downloadFile(file, options);
+    const follower = (this.follower = new Follower({
+      client,
+      onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
+      onStep: (tables) => {
+        for (const table of tables) this.queries.get(table)!.noteChange();
+        onChange();
+      },
+    }));
+    const writer = (this.writer = new Writer({
+      client,
+      assertWritable: () => this.#assertWritable(),
+      show: (change) => this.#show(change),
+      whenCurrent: (callback) => this.#afterWrite(callback),
+      onChange,
+      onError,
+    }));
+    const texts = (this.texts = new Texts({
+      client,
+      me: () => people.me(),
+      whenWritten: () => writer.flush(),
+      onUnsaved: ({ table, id }) => {
+        // An empty change, so that the row does not pass for saved.
+        const hide = this.#show(rowsV1.Change.create({ table, id }));
+        this.#unsavedTextCount += 1;
+        onChange();
+        return () => {
+          this.#unsavedTextCount -= 1;
+          this.#afterWrite(hide);
+        };
+      },
+      onError: (error) => void (onError(error) || Promise.reject(error)),
+    }));
+    const services = { people, holders, writer, texts, download: this.download, follower, listeners };
+    for (const schema of schemas) this.queries.set(schema.name, new LiveQueries(schema, services));
+  }
+
+  /** The node's status, with what the node does not have yet. */
+  get teamStatus(): TeamStatus {
+    const status = this.status.read().value;
+    const unsavedCount = this.writer.unsavedCount + this.#unsavedTextCount;
+    const unconfirmedCount = status.unconfirmedCount + unsavedCount;
+    return {
+      ...status,
+      unconfirmedCount,
+      isInSync: status.isInSync && unsavedCount === 0,
+      isSaved: this.status.isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,
+    };
+  }
+
+  async flush(): Promise<void> {
+    await Promise.all([this.writer.flush(), this.texts.flush()]);
+    await new Promise<void>((resolve) => this.follower.whenCurrent(resolve));
+  }
+
+  close(): Promise<void> {
+    return (this.#ended ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    await Promise.all([this.writer.flush(), this.texts.close()]);
+    this.#closing.abort(closedError());
+    this.follower.close(closedError());
+    await this.store.close();
+  }
+
+  #afterWrite(whenShown: () => void): void {
+    this.status.refresh();
+    this.follower.whenCurrent(whenShown);
+  }
+
+  #show(change: rowsV1.Change): () => void {
+    const own = { change, author: fromHex(this.people.me().key)!, timeMs: Date.now() };
+    return this.queries.get(change.table)!.show(own);
+  }
+
+  /** A node would refuse the write too, but only after the app has shown it. */
+  #assertWritable(): void {
+    if (this.#ended !== undefined) throw closedError();
+    if (this.people.me().role === "reader")
+      throw new LatticeError(
+        "permission-denied",
+        "this device may only read: ask an admin for the role writer",
+      );
+  }
+
+  #report(error: LatticeError): boolean {
+    for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
+    return this.errorListeners.size > 0;
+  }
+}
+
+function closedError(): LatticeError {
+  return new LatticeError("closed", "the team is closed: open it again");
+}

@@ -1,0 +1,83 @@
+/** What an app has after it has joined: the tables of one store, and the people who share them. */
+import type { InviteOptions, Role, StoreHandle, StoreStatus } from "@lattice/handle";
+import type { LatticeError } from "@lattice/model";
+import type { RowsClient } from "@lattice/rows/client";
+import type { Live } from "@lattice/store/live";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { StoredFile } from "./content/stored-file.ts";
+import type { Me, Member, Person } from "./people/people.ts";
+import type { Present } from "./people/presence.ts";
+import type { TableDefinition } from "./schema/fields.ts";
+import type { Table } from "./tables/table.ts";
+import type { UndoState } from "./writing/undo-history.ts";
+
+export interface AppSchema {
+  readonly tables: Readonly<Record<string, TableDefinition>>;
+  /** The state that members show each other while they are online. Default: any JSON. */
+  readonly presence?: StandardSchemaV1 | undefined;
+}
+
+type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
+  readonly presence: StandardSchemaV1;
+}
+  ? NonNullable<Schema["presence"]["~standard"]["types"]>[Side]
+  : unknown;
+
+interface SignalOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Covers child stores too. `unconfirmedCount` includes what is still being typed. */
+export interface TeamStatus extends StoreStatus {
+  /** Whether another member has confirmed all writes and files of this device. */
+  readonly isSaved: boolean;
+}
+
+/** The functions need no `this`. */
+export interface Team<Schema extends AppSchema = AppSchema> {
+  /** Of the store. */
+  readonly id: string;
+  readonly name: string;
+  readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
+  /** Makes one write of all that `write` does with rows. Everybody sees all of it or nothing. If it throws, nothing is written. */
+  readonly transaction: (write: () => unknown) => Promise<void>;
+  /** Takes back the last own write of rows, except for fields that were changed since. Resolves to whether there was one. */
+  readonly undo: () => Promise<boolean>;
+  readonly redo: () => Promise<boolean>;
+  readonly history: Live<UndoState>;
+  /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
+  readonly upload: (
+    content: Blob,
+    options?: SignalOptions & { readonly name?: string },
+  ) => Promise<StoredFile>;
+  /**
+   * Hears of each write that has failed and was rolled back, until the returned function is called. Without a listener, such a
+   * write is an unhandled rejection, unless its promise is awaited.
+   */
+  readonly onError: (listener: (error: LatticeError) => void) => () => void;
+
+  readonly me: Live<Me>;
+  readonly members: Live<readonly Member[]>;
+  /** The other tabs and programs that have set a state. */
+  readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
+  /** Shows a state to those who are online, until it is set to undefined or the team is closed. */
+  readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
+  /** In a page, the result is a link to that page. */
+  readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
+  readonly setRole: (member: Person | string, role: Role) => Promise<void>;
+  readonly remove: (member: Person | string, options?: { readonly force?: boolean }) => Promise<void>;
+  /** Changes this device's own name. */
+  readonly rename: (name: string) => Promise<void>;
+
+  readonly status: Live<TeamStatus>;
+  /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
+  readonly flush: () => Promise<void>;
+  /** Resolves when another member has all of that on its disk. Waits while this device is offline. */
+  readonly confirmed: (options?: SignalOptions) => Promise<void>;
+  /** For everything else, such as child stores and leaving. */
+  readonly store: StoreHandle<RowsClient>;
+  /** Closes the team, and deletes all copies and the identity of this device. Without `force`, a member must confirm that it has everything. */
+  readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
+  /** Flushes first. Can be called twice. */
+  readonly close: () => Promise<void>;
+}

@@ -1,0 +1,121 @@
+/** Opens the team of an app, and gives it to the components below. */
+import { LatticeError, type App, type AppSchema, type JoinProgress, type Team } from "@lattice/app";
+import {
+  createElement,
+  Fragment,
+  Suspense,
+  useCallback,
+  useContext,
+  useEffect,
+  useMemo,
+  useState,
+  useSyncExternalStore,
+  type ReactElement,
+  type ReactNode,
+} from "react";
+import { reportTo, TeamContext, type Provided } from "./team-context.ts";
+import { isSameTarget, OPENING, TeamSession, type SessionState, type StartOptions } from "./team-session.ts";
+import { useLatest } from "./use-latest.ts";
+
+export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
+  /** Shown on a server, while the team opens, and while children wait for their first rows. */
+  readonly fallback?: ReactNode;
+  /** Shown if this device has no team. Default: a line that asks for an invite, or says what went wrong. */
+  readonly noTeam?: ReactNode;
+  /** Hears of writes that were rolled back, failed joins, and texts and files that cannot be opened. */
+  readonly onError?: ((error: LatticeError) => void) | undefined;
+  readonly children?: ReactNode;
+} & (
+  | { readonly app: App<Schema>; readonly options?: StartOptions | undefined; readonly team?: undefined }
+  /** The caller closes this team. */
+  | { readonly team: Team<Schema>; readonly app?: undefined; readonly options?: undefined }
+);
+
+export interface Joining {
+  /** Takes an invite or a link with one. Resolves when the attempt has ended; a failure is in `error`. */
+  readonly join: (invite: string) => Promise<void>;
+  readonly isJoining: boolean;
+  readonly progress: JoinProgress | undefined;
+  /** Why the last attempt to open or join has failed. */
+  readonly error: LatticeError | undefined;
+}
+
+export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<Schema>): ReactElement {
+  const { options = {}, fallback, noTeam = createElement(AskForInvite), children } = props;
+  const [app, given] = [props.app as App | undefined, props.team as Team | undefined];
+  if ((app === undefined) === (given === undefined))
+    throw new LatticeError("invalid-argument", "<TeamProvider> needs either app={app} or team={team}");
+  const [session] = useState(() => new TeamSession());
+  const state = useSyncExternalStore<SessionState | undefined>(
+    session.subscribe,
+    session.getSnapshot,
+    onServer,
+  );
+  const isOpening =
+    state === undefined || (app !== undefined && !isSameTarget(state.target, { app, options }));
+  const team = isOpening ? undefined : (given ?? state.team);
+
+  // A function of the browser, such as `reportError`, refuses the ref as its `this`.
+  const onError = useLatest(props.onError);
+  const { device, database, folder, store, name } = options;
+  useEffect(() => {
+    const target = app && { app, options: { device, database, folder, store, name } };
+    return target && session.want(target, (error) => onError.current?.call(undefined, error));
+  }, [session, onError, app, device, database, folder, store, name]);
+  const isListening = props.onError !== undefined;
+  useEffect(
+    () => (isListening ? team?.onError((error) => onError.current?.call(undefined, error)) : undefined),
+    [team, isListening, onError],
+  );
+
+  const outer = useContext(TeamContext);
+  const report = useCallback((error: unknown) => reportTo(error, onError.current), [onError]);
+  const value = useMemo(() => ({ app, team, session, report, outer }), [app, team, session, report, outer]);
+  // The keys keep the state of one view, or of one team, from passing to another.
+  const view =
+    team === undefined
+      ? createElement(Fragment, { key: String(isOpening) }, isOpening ? fallback : noTeam)
+      : createElement(Suspense, { key: team.id, fallback }, children);
+  return createElement(TeamContext.Provider, { value }, view);
+}
+
+/** Returns the team of the nearest provider of this app. */
+export function useTeam<Schema extends AppSchema>(app: App<Schema>): Team<Schema> {
+  const nearest = useProvided("useTeam");
+  let found: Provided | undefined = nearest;
+  while (found !== undefined && found.app !== undefined && found.app !== app) found = found.outer;
+  // During a hot reload, a component can have the new app before its provider has.
+  const { team } = found ?? nearest;
+  if (team !== undefined) return team as unknown as Team<Schema>;
+  throw new LatticeError(
+    "failed-precondition",
+    "fallback and noTeam have no team: call useTeam in the children",
+  );
+}
+
+/** Works anywhere in a provider, also in its `fallback` and `noTeam`. */
+export function useJoin(): Joining {
+  const { session } = useProvided("useJoin");
+  const { isJoining, progress, error } = useSyncExternalStore(
+    session.subscribe,
+    session.getSnapshot,
+    () => OPENING,
+  );
+  return { join: session.join, isJoining, progress, error };
+}
+
+function useProvided(hook: string): Provided {
+  const provided = useContext(TeamContext);
+  if (provided !== undefined) return provided;
+  throw new LatticeError("failed-precondition", `${hook} needs a <TeamProvider> above its component`);
+}
+
+function AskForInvite(): ReactElement {
+  const { isJoining, error } = useJoin();
+  const text = isJoining ? "Joining…" : (error?.message ?? "Open an invite link to join a team.");
+  return createElement("p", { role: error === undefined ? "status" : "alert" }, text);
+}
+
+function onServer(): undefined {
+  return undefined;
+}

@@ -1,0 +1,143 @@
+/**
+ * Opens and closes the team of one provider, outside of rendering.
+ *
+ * React may run an effect twice, and an invite works once. So effects only say what they want, and the steps that follow run
+ * later, one at a time, and do what is still wanted then.
+ */
+import { LatticeError, takeInvite } from "@lattice/app";
+import type { App, JoinOptions, JoinProgress, ResumeOptions, Team } from "@lattice/app";
+
+export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress">;
+
+export interface Target {
+  readonly app: App;
+  readonly options: StartOptions;
+}
+
+export interface SessionState {
+  /** Undefined until `app.start()` has ended. */
+  readonly target: Target | undefined;
+  readonly team: Team | undefined;
+  readonly isJoining: boolean;
+  readonly progress: JoinProgress | undefined;
+  readonly error: LatticeError | undefined;
+}
+
+export const OPENING: SessionState = {
+  target: undefined,
+  team: undefined,
+  isJoining: false,
+  progress: undefined,
+  error: undefined,
+};
+
+/** The last step for each device. A provider that replaces another one waits until that one has joined and closed. */
+const lastSteps = new Map<unknown, Promise<void>>();
+
+export class TeamSession {
+  readonly #listeners = new Set<() => void>();
+  #state = OPENING;
+  #wanted: Target | undefined;
+  #stopWatching: (() => void) | undefined;
+  #onError: (error: LatticeError) => void = () => undefined;
+
+  readonly getSnapshot = (): SessionState => this.#state;
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  };
+
+  /** Keeps a team open until the returned function is called. */
+  want(target: Target, onError: (error: LatticeError) => void): () => void {
+    const onHashChange = (): void => {
+      const invite = takeInvite();
+      if (invite !== undefined) void this.join(invite);
+    };
+    const page = "window" in globalThis ? window : undefined;
+    [this.#wanted, this.#onError] = [target, onError];
+    page?.addEventListener("hashchange", onHashChange);
+    void this.#enqueue(target, () => this.#adjust());
+    return () => {
+      this.#wanted = undefined;
+      page?.removeEventListener("hashchange", onHashChange);
+      void this.#enqueue(target, () => this.#adjust());
+    };
+  }
+
+  /** A team that is open stays until the new one is. */
+  readonly join = async (invite: string): Promise<void> => {
+    const target = this.#wanted;
+    if (target === undefined)
+      throw new LatticeError("failed-precondition", "joining needs a mounted <TeamProvider app={app}>");
+    this.#set({ isJoining: true, error: undefined });
+    await this.#enqueue(target, async () => {
+      this.#set({ isJoining: true, error: undefined });
+      const team = await this.#attempt(() => target.app.join(invite.trim(), this.#optionsOf(target)));
+      await this.#show(target, team ?? this.#state.team);
+    });
+  };
+
+  async #adjust(): Promise<void> {
+    if (isSameTarget(this.#state.target, this.#wanted)) return;
+    await this.#show(undefined, undefined);
+    const target = this.#wanted;
+    if (target === undefined) return;
+    this.#set({ error: undefined });
+    let team = await this.#attempt(() => target.app.start(this.#optionsOf(target)));
+    // A bad invite must not hide the team that this device has. If that fails too, the first error is the one to show.
+    if (this.#state.error !== undefined)
+      team = await target.app.resume(target.options).catch(() => undefined);
+    await this.#show(target, team);
+  }
+
+  #optionsOf({ options }: Target): JoinOptions & ResumeOptions {
+    return { ...options, onProgress: (progress) => this.#set({ isJoining: true, progress }) };
+  }
+
+  async #attempt(open: () => Promise<Team | undefined>): Promise<Team | undefined> {
+    try {
+      return await open();
+    } catch (caught) {
+      const error = LatticeError.from(caught);
+      this.#set({ error });
+      queueMicrotask(() => this.#onError(error));
+      return undefined;
+    }
+  }
+
+  /** Closes the team that was shown before. */
+  async #show(target: Target | undefined, team: Team | undefined): Promise<void> {
+    const before = this.#state.team;
+    this.#stopWatching?.();
+    this.#stopWatching = team?.me.subscribe(({ error }) => {
+      // This tab or another one has signed out.
+      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team));
+    });
+    this.#set({ target, team, isJoining: false, progress: undefined });
+    if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
+  }
+
+  async #drop(team: Team): Promise<void> {
+    if (this.#state.team === team) await this.#show(this.#state.target, undefined);
+  }
+
+  #enqueue({ options }: Target, step: () => Promise<void>): Promise<void> {
+    const key = options.device ?? JSON.stringify([options.database, options.folder]);
+    const done = (lastSteps.get(key) ?? Promise.resolve()).then(step).finally(() => {
+      if (lastSteps.get(key) === done) lastSteps.delete(key);
+    });
+    lastSteps.set(key, done);
+    return done;
+  }
+
+  #set(change: Partial<SessionState>): void {
+    this.#state = { ...this.#state, ...change };
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+export function isSameTarget(a: Target | undefined, b: Target | undefined): boolean {
+  const names = ["device", "database", "folder", "store"] as const;
+  return a?.app === b?.app && names.every((name) => a?.options[name] === b?.options[name]);
+}

@@ -1,0 +1,125 @@
+/** Binds an input, a textarea or a select to one field of a row. */
+import { LatticeError } from "@lattice/app";
+import { useRef, useState } from "react";
+import { useCaret } from "./use-caret.ts";
+
+interface FieldEvent {
+  readonly currentTarget: Element & { readonly value: string; readonly type?: string };
+}
+
+export interface FieldProps {
+  readonly value: string;
+  readonly "aria-invalid": boolean;
+  readonly onChange: (event: FieldEvent) => void;
+  readonly onFocus: (event: FieldEvent) => void;
+  readonly onBlur: () => void;
+  readonly onCompositionStart: (event: FieldEvent) => void;
+  readonly onCompositionEnd: () => void;
+  /** Why the text is not saved. Spreading the props leaves it out. */
+  readonly error: string | undefined;
+}
+
+interface Editable<Patch = never> {
+  readonly id: string;
+  readonly $set: (patch: Patch) => Promise<void>;
+  readonly $check: (patch: Patch) => string | undefined;
+}
+
+type TextName<Own> = Exclude<
+  { [Name in keyof Own]: Own[Name] extends string | number | null | undefined ? Name : never }[keyof Own] &
+    string,
+  "id" | `$${string}`
+>;
+
+/** What the person has typed. The row may have something else: the schema can refuse a text, or trim it. */
+interface Draft {
+  readonly place: string;
+  readonly text: string;
+  readonly error: string | undefined;
+  /** The row's text after the edit; undefined until the next render. The draft ends when that changes. */
+  readonly stored: string | undefined;
+  /**
+   * Set while the draft must stay even then: during a composition, or while the person corrects an error. It is the last row
+   * that they saw. Writing through it makes a conflict of a value that arrived unseen.
+   */
+  readonly seen: Editable<object> | undefined;
+  readonly isComposing: boolean;
+}
+
+export function useField<Own extends Editable>(given: Own | undefined, name: TextName<Own>): FieldProps {
+  const row = given as Editable<object> | undefined;
+  const value = given?.[name] as string | number | null | undefined;
+  const [place, stored] = [JSON.stringify([row?.id, name]), String(value ?? "")];
+  const [last, setDraft] = useState<Draft>();
+  const draft = last && stillValid(last, { place, stored });
+  if (draft !== last) setDraft(draft);
+  const focused = useRef<Element>(undefined);
+  const text = draft?.text ?? stored;
+  useCaret(focused.current, text);
+
+  const props: Omit<FieldProps, "error"> = {
+    value: text,
+    "aria-invalid": draft?.error !== undefined,
+    onChange({ currentTarget: { value: typed, type } }) {
+      const [seen, isComposing] = [draft?.seen ?? row, draft?.isComposing ?? false];
+      const isNumber = typeof value === "number" || type === "number" || type === "range";
+      const error = seen && save(seen, name, meaningsOf(typed, isNumber));
+      const isHeld = isComposing || error !== undefined;
+      setDraft({
+        place,
+        text: typed,
+        error,
+        stored: undefined,
+        seen: isHeld ? seen : undefined,
+        isComposing,
+      });
+    },
+    onFocus: ({ currentTarget }) => void (focused.current = currentTarget),
+    onBlur() {
+      focused.current = undefined;
+      setDraft((now) =>
+        now?.error === undefined ? undefined : { ...now, seen: undefined, isComposing: false },
+      );
+    },
+    onCompositionStart: ({ currentTarget: { value: typed } }) =>
+      setDraft({
+        place,
+        text: typed,
+        error: draft?.error,
+        stored,
+        seen: draft?.seen ?? row,
+        isComposing: true,
+      }),
+    onCompositionEnd: () =>
+      setDraft(
+        (now) => now && { ...now, seen: now.error === undefined ? undefined : now.seen, isComposing: false },
+      ),
+  };
+  return Object.defineProperty(props, "error", { value: draft?.error }) as FieldProps;
+}
+
+function stillValid(draft: Draft, { place, stored }: { place: string; stored: string }): Draft | undefined {
+  if (draft.place !== place) return undefined;
+  if (draft.stored === undefined) return { ...draft, stored };
+  return draft.stored === stored || draft.seen !== undefined ? draft : undefined;
+}
+
+/** The values that a text can stand for, the best first. */
+function meaningsOf(text: string, isNumber: boolean): unknown[] {
+  if (text === "") return ["", undefined, null];
+  return isNumber && text.trim() !== "" && Number.isFinite(Number(text)) ? [Number(text), text] : [text];
+}
+
+/** Writes the first value that the schema accepts. Returns the problem if nothing was written. */
+function save(row: Editable<object>, name: string, values: readonly unknown[]): string | undefined {
+  const patches = values.map((value) => ({ [name]: value }));
+  const patch = patches.find((each) => row.$check(each) === undefined);
+  if (patch === undefined) return row.$check(patches[0]!);
+  try {
+    // A later failure rolls the row back, and the team reports it.
+    void row.$set(patch);
+    return undefined;
+  } catch (error) {
+    return LatticeError.from(error).message;
+  }
+}

@@ -1,0 +1,22 @@
+/** Reads any live value: a query, a map, the members or the status. */
+import type { Live, Snapshot } from "@lattice/app";
+import { useContext, useSyncExternalStore } from "react";
+import { suspend } from "./suspend.ts";
+import { TeamContext } from "./team-context.ts";
+
+/** Suspends until the value is ready, and throws its error to an error boundary. */
+export function useLive<Value>(live: Live<Value>): Value {
+  return useValueOf(live, useSnapshot(live));
+}
+
+/** Never suspends or throws. */
+export function useSnapshot<Shot extends Snapshot<unknown>>(live: Live<Shot["value"], Shot>): Shot {
+  return useSyncExternalStore(live.subscribe, live.getSnapshot, live.getSnapshot);
+}
+
+export function useValueOf<Value>(live: Live<Value>, { value, isReady, error }: Snapshot<Value>): Value {
+  // After a sign-out, a query can learn of it before the provider does, which then replaces the view.
+  const isLeaving = useContext(TeamContext)?.app !== undefined && error?.code === "closed" && isReady;
+  if (error !== undefined && !isLeaving) throw error;
+  return isReady ? value : suspend(live);
+}

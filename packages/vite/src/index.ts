@@ -1,0 +1,1 @@
+export { lattice, type LatticeOptions } from "./lattice.ts";

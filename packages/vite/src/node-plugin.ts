@@ -1,0 +1,97 @@
+/** Ties a node to a server of Vite. Invites go only to the terminal, because others may be able to reach that server. */
+import { resolve } from "node:path";
+import { LatticeError } from "@lattice/model";
+import type { RuntimeOptions } from "@lattice/runtime";
+import { normalizePath, resolveConfig, type Plugin, type PreviewServer, type ViteDevServer } from "vite";
+import { DevNode } from "./dev-node.ts";
+
+export interface NodePluginOptions {
+  readonly folder: string;
+  readonly team: string;
+  readonly node: Omit<RuntimeOptions, "dataDirectory">;
+}
+
+type Server = Pick<
+  ViteDevServer | PreviewServer,
+  "config" | "httpServer" | "resolvedUrls" | "printUrls" | "close"
+> & {
+  bindCLIShortcuts(options: {
+    customShortcuts: { key: string; description: string; action(): Promise<void> }[];
+  }): void;
+};
+
+export function nodePlugin(options: NodePluginOptions): Plugin {
+  return {
+    name: "lattice:node",
+    apply: (_config, { command, mode }) => command === "serve" && mode !== "test",
+    // Vite serves all files of the app, and this folder has the node's secret key and the team's data.
+    async config({ root = ".", server }) {
+      const files = `${normalizePath(resolve(root, options.folder)).replace(/[^\w/. -]/g, "\\$&")}/**`;
+      // A list replaces Vite's own, which protects files such as `.env`.
+      const usual = server?.fs?.deny === undefined ? await deniedByDefault() : [];
+      return { server: { fs: { deny: [...usual, files] }, watch: { ignored: [files] } } };
+    },
+    configureServer: (server) => attach(server, options),
+    configurePreviewServer: (server) => attach(server, options),
+  };
+}
+
+async function deniedByDefault(): Promise<string[]> {
+  return (await resolveConfig({ configFile: false, envDir: false, logLevel: "silent" }, "serve")).server.fs
+    .deny;
+}
+
+function attach(server: Server, { folder, team, node: given }: NodePluginOptions): void {
+  const { httpServer, config } = server;
+  const { logger } = config;
+  const report = (error: unknown): void => logger.error(`  Lattice: ${LatticeError.from(error).message}`);
+  let node: DevNode | undefined;
+  const printLink = async (label: string, role: "admin" | "writer"): Promise<void> => {
+    const { local = [], network = [] } = server.resolvedUrls ?? {};
+    // The first link is for the developer's own browser.
+    const page = role === "admin" ? (local[0] ?? network[0]) : (network[0] ?? local[0]);
+    await node?.invite(role).then((invite) => logger.info(`  ➜  ${label} ${page}#${invite}`), report);
+  };
+  // During a restart, the new server exists before the old one closes, but it listens only afterwards.
+  httpServer?.once("listening", () => {
+    const runtime = {
+      ...networkFor(httpServer.address()),
+      ...given,
+      dataDirectory: resolve(config.root, folder),
+    };
+    node = new DevNode({
+      runtime,
+      team,
+      onWarning: (text) => logger.warn(`  Lattice: ${text}`),
+      onError: report,
+    });
+    const action = (): Promise<void> => printLink("Join as a writer:", "writer");
+    server.bindCLIShortcuts({
+      customShortcuts: [{ key: "i", description: "invite another browser", action }],
+    });
+  });
+  const { printUrls, close } = server;
+  server.printUrls = () => {
+    printUrls();
+    void printLink("Join as an admin:", "admin");
+  };
+  server.close = async () => {
+    await node?.close();
+    await close();
+  };
+  httpServer?.once("close", () => void node?.close());
+}
+
+/** The node is as reachable as the server. */
+function networkFor(
+  address: string | { readonly address: string } | null,
+): Omit<RuntimeOptions, "dataDirectory"> {
+  const isLocal = typeof address !== "object" || /^(127\.|::1$)/.test(address?.address ?? "::1");
+  if (!isLocal) return { browsers: true, portMapping: false };
+  return {
+    listen: [{ host: "127.0.0.1" }],
+    browsers: { carriers: ["websocket"] },
+    discovery: false,
+    portMapping: false,
+  };
+}
