@@ -23,7 +23,7 @@ const { files, bytes, packages } = await bundle({
     // Storages start it as a worker thread and look for it beside the chunks.
     "merge-worker": join(here, "../../packages/storage/src/lmdb/merge-worker.ts"),
     // The same for the thread that hashes passwords for etcd.
-    "bcrypt-worker": join(here, "../../packages/cluster/src/auth/bcrypt-worker.ts"),
+    "bcrypt-worker": join(here, "../../packages/consensus/cluster/src/auth/bcrypt-worker.ts"),
     // The same for the process that listens for pages.
     "browser-gateway": join(here, "../../packages/net/src/browsers/browser-gateway.ts"),
   },

@@ -1,9 +1,9 @@
 /** A cluster member for the demo, in its own process, started with `lattice cluster start`. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { freePorts } from "@lattice/testkit/clusters";
 import { LATTICE, NodeProcess, type Answer } from "./node-process.ts";
 
 export interface ClusterSeat {
@@ -14,10 +14,7 @@ export interface ClusterSeat {
 
 /** Finds free loopback ports for the members. */
 export async function freeSeats(...names: readonly string[]): Promise<ClusterSeat[]> {
-  const servers = names.flatMap(() => [createServer(), createServer()]);
-  for (const server of servers) await once(server.listen(0, "127.0.0.1"), "listening");
-  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
-  for (const server of servers) await once(server.close(), "close");
+  const addresses = (await freePorts(2 * names.length)).map((port) => `127.0.0.1:${port}`);
   return names.map((name, at) => ({ name, client: addresses[2 * at]!, peer: addresses[2 * at + 1]! }));
 }
 
@@ -67,7 +64,6 @@ export class ClusterNode {
       throw new Error(`${name} did not start`);
     });
     await Promise.race([once(child.stdout, "data"), ended]);
-    ended.catch(() => undefined);
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {

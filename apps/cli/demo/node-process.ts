@@ -55,7 +55,6 @@ export class NodeProcess {
       throw new Error(`the daemon did not start: ${errors.trim()}`);
     });
     const [line] = (await Promise.race([once(daemon.stdout, "data"), ended])) as [Buffer];
-    ended.catch(() => undefined);
     return line.toString().trimEnd();
   }
 

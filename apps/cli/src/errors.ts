@@ -1,7 +1,8 @@
 /** Errors of the command line. Each prints one line on stderr and sets the exit code. */
-import { LatticeError, type ErrorCode } from "@lattice/model";
+import { LatticeError, reasonOf, say, type ErrorCode } from "@lattice/model";
 import { plainPaint, type Paint } from "./print/paint.ts";
-import { oneLine } from "./print/text.ts";
+import { jsonText, oneLine } from "./print/text.ts";
+import { COMMAND_WORDING } from "./print/wording.ts";
 
 export const EXIT_FAILURE = 1;
 const EXIT_USAGE = 2;
@@ -15,7 +16,7 @@ export class UsageError extends LatticeError {
 }
 
 /** An error that was already printed. It only sets the exit code. */
-export class ToldError extends LatticeError {
+export class ReportedError extends LatticeError {
   constructor(cause: LatticeError) {
     super(cause.code, cause.message, { cause });
   }
@@ -41,16 +42,21 @@ export function exitCodeOf(error: unknown): number {
   return error instanceof UsageError ? EXIT_USAGE : EXIT_FAILURE;
 }
 
+/** Returns the message of an error, with the commands that follow its advice. */
+export function errorText(error: unknown): string {
+  return say(reasonOf(error), COMMAND_WORDING);
+}
+
 /** `line` is the line number in a script. */
 export function formatError(
   error: unknown,
   options: { json: boolean; line?: number; paint?: Paint },
 ): string {
-  const { code, message } = LatticeError.from(error);
-  const text = oneLine(message);
+  const { code } = LatticeError.from(error);
+  const text = oneLine(errorText(error));
   if (options.json) {
     const at = options.line === undefined ? {} : { line: options.line };
-    return JSON.stringify({ error: { code, message: text, ...at } } satisfies ErrorDocument);
+    return jsonText({ error: { code, message: text, ...at } } satisfies ErrorDocument);
   }
   const mark = (options.paint ?? plainPaint)("error", "error:");
   return options.line === undefined ? `${mark} ${text}` : `${mark} line ${options.line}: ${text}`;

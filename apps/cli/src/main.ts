@@ -1,8 +1,8 @@
 /** Runs a command line and returns its exit code. */
-import { streamConsole } from "./console.ts";
-import { exitCodeOf, formatError, ToldError } from "./errors.ts";
-import { readInvocation, type Invocation } from "./invocation.ts";
-import { flushLogs } from "./log-output.ts";
+import { streamConsole } from "./terminal/console.ts";
+import { exitCodeOf, formatError, ReportedError } from "./errors.ts";
+import { readInvocation, type Invocation } from "./line/invocation.ts";
+import { flushLogs } from "./process/log-output.ts";
 import type { ColorChoice } from "./print/paint.ts";
 import { packageVersion } from "./version.ts";
 import type { World } from "./world.ts";
@@ -19,7 +19,7 @@ export async function main(world: World): Promise<number> {
   } catch (error) {
     // The error must be the last line.
     await flushLogs();
-    if (!(error instanceof ToldError)) {
+    if (!(error instanceof ReportedError)) {
       const console = streamConsole(world, color);
       console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
     }
@@ -34,7 +34,7 @@ async function run(world: World, invocation: Invocation): Promise<number> {
       streamConsole(world).out(packageVersion());
       return 0;
     case "help": {
-      const { processHelp } = await import("./help.ts");
+      const { processHelp } = await import("./line/help.ts");
       const console = streamConsole(world, invocation.color);
       for (const line of processHelp(console.paint)) console.out(line);
       return 0;

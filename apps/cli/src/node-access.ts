@@ -4,11 +4,11 @@
  */
 import { homedir, platform } from "node:os";
 import { isAbsolute, join } from "node:path";
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import type { Log } from "@lattice/model";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
-import type { ClusterWish } from "./cluster/endpoint-words.ts";
-import type { Environment } from "./world.ts";
+import type { ClusterSettings } from "./cluster/endpoint-words.ts";
+import { COMMAND_WORDING } from "./print/wording.ts";
 
 export interface ListenAddress {
   readonly host: string;
@@ -33,7 +33,7 @@ export interface RunningNode {
 }
 
 /** See `NetworkOptions` of the runtime. */
-export interface NetworkWish {
+export interface NetworkSettings {
   readonly listen?: readonly ListenAddress[];
   readonly announce?: readonly string[];
   readonly browsers?: boolean | { readonly port: number };
@@ -42,7 +42,7 @@ export interface NetworkWish {
   readonly relayQuotaBytes?: number;
 }
 
-export interface OpenOptions extends NetworkWish {
+export interface OpenOptions extends NetworkSettings {
   readonly dataDirectory: string;
   /** Modules with store types, in addition to those that the data directory remembers. */
   readonly typeModules: readonly string[];
@@ -50,7 +50,7 @@ export interface OpenOptions extends NetworkWish {
   /** Port of the web page. If it is optional, the node also starts without it. */
   readonly web?: { readonly port: number; readonly isOptional: boolean };
   /** Clusters whose state the node shows. */
-  readonly clusters?: ClusterWish;
+  readonly clusters?: ClusterSettings;
 }
 
 export interface NodeAccess {
@@ -66,13 +66,14 @@ const pageDirectory = join(import.meta.dirname, "web");
 
 export const systemNodeAccess: NodeAccess = {
   connect: async (dataDirectory) =>
-    (await import("@lattice/api/connecting")).connect(socketPath(dataDirectory)),
-  open: async ({ web, clusters: wish, ...options }) => {
-    const clusters = wish && (await (await import("@lattice/cluster/client")).openClusterView(wish));
+    (await import("@lattice/rpc/connecting")).connect(socketPath(dataDirectory)),
+  open: async ({ web, clusters: settings, ...options }) => {
+    const clusters = settings && (await (await import("@lattice/cluster/client")).openClusterView(settings));
     const { openRuntime, openTracing } = await import("@lattice/runtime");
     const tracing = await openTracing();
     const node = await openRuntime({
       opensChildrenLater: true,
+      wording: COMMAND_WORDING,
       ...options,
       ...(tracing === undefined ? {} : { tracing }),
       ...(web === undefined ? {} : { web: { ...web, pageDirectory } }),
@@ -92,13 +93,13 @@ export const systemNodeAccess: NodeAccess = {
       close,
     };
   },
-  reflect: async (descriptors) => (await import("@lattice/api/connecting")).messageTypesOf(descriptors),
+  reflect: async (descriptors) => (await import("@lattice/rpc/connecting")).messageTypesOf(descriptors),
 };
 
 // The next two functions duplicate rules of the runtime, because loading a node only for a path would be
 // slow. A test compares them.
 
-export function defaultDataDirectory(env: Environment): string {
+export function defaultDataDirectory(env: NodeJS.ProcessEnv): string {
   const { LATTICE_DATA: own = "", XDG_DATA_HOME: shared = "" } = env;
   if (own !== "") return own;
   if (platform() === "darwin") return join(homedir(), "Library", "Application Support", "lattice");

@@ -1,11 +1,11 @@
 /** Runs `main` with the streams, signals and exit code of this process. */
 import { constants } from "node:os";
 import process from "node:process";
-import { argumentsOf } from "./etcd-link.ts";
-import { endOnUnhandledSignals } from "./first-process.ts";
-import { keepHeapSmall } from "./keep-heap-small.ts";
-import { withinFlushTime } from "./log-output.ts";
-import { settleServerMemory } from "./server-memory.ts";
+import { argumentsOf } from "./process/etcd-link.ts";
+import { endOnUnhandledSignals } from "./process/first-process.ts";
+import { keepHeapSmall } from "./process/keep-heap-small.ts";
+import { withinFlushTime } from "./process/log-output.ts";
+import { settleServerMemory } from "./process/server-memory.ts";
 import type { SignalName } from "./world.ts";
 
 export async function start(): Promise<void> {

@@ -8,9 +8,10 @@ import { parseArguments } from "../src/fields/arguments.ts";
 import { fromJson, toJson, type Json } from "../src/fields/json.ts";
 import type { MessageType as AnyMessage } from "../src/fields/message.ts";
 import { wordsOf } from "../src/fields/words.ts";
-import { takeFlags } from "../src/flags.ts";
-import { LINE_FLAGS } from "../src/invocation.ts";
-import { quoteWord, tokenize } from "../src/tokenizer.ts";
+import { takeFlags } from "../src/line/flags.ts";
+import { LINE_FLAGS } from "../src/line/invocation.ts";
+import { quoteWord } from "../src/line/quote.ts";
+import { tokenize } from "../src/line/tokenizer.ts";
 import { Entry, Everything, PutRequest, ResolveRequest } from "./shelf.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);

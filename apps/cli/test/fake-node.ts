@@ -5,11 +5,11 @@ import {
   inProcessClient,
   messageTypesOf,
   type LatticeClient,
-} from "@lattice/api";
+} from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import { daemon, DynamicStoreServiceClient, NodeServiceClient, StoreServiceClient } from "@lattice/proto";
 import type { NodeAccess, OpenOptions } from "../src/node-access.ts";
-import { storeHex, storeKey } from "../src/store-key.ts";
+import { storeHex, storeKey } from "../src/session/store-key.ts";
 import { COMMANDS, ResolveRequest, Shelf, ShelfState } from "./shelf.ts";
 
 /** First digits of store ids. The rest is the store's number. */
@@ -111,7 +111,7 @@ export class FakeNode {
         publicKey: NODE_KEY,
         name: this.name,
         dataDirectory: "/data",
-        version: "0.1.0",
+        version: "0.3.0",
         storeCount: this.stores.length,
         addresses: ["/ip4/127.0.0.1/udp/4001/quic-v1"],
         pid: 4242,
@@ -303,7 +303,7 @@ export class FakeNode {
   }
 }
 
-/** Answers like a node of the first release. */
+/** Answers like a node of release 0.1. */
 function unimplemented(): never {
   throw new LatticeError("unimplemented", "the server does not implement the method");
 }

@@ -1,9 +1,9 @@
 import { delimiter } from "node:path";
 import { describe, expect, test } from "vitest";
 import fc from "fast-check";
-import { takeFlags, type Flag } from "../src/flags.ts";
-import { readInvocation } from "../src/invocation.ts";
-import { parseListenAddress } from "../src/network-flags.ts";
+import { takeFlags, type Flag } from "../src/line/flags.ts";
+import { readInvocation } from "../src/line/invocation.ts";
+import { parseListenAddress } from "../src/line/network-flags.ts";
 
 const FLAGS: readonly Flag[] = [
   { name: "store", value: "STORE", help: "" },

@@ -1,5 +1,5 @@
 /** Versions, long lists and names of authors, on a real node in this process. */
-import { messageTypesOf } from "@lattice/api/reflecting";
+import { messageTypesOf } from "@lattice/rpc/reflecting";
 import { LatticeError, utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
 import { RealNode } from "./real-node.ts";

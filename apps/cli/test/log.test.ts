@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openLog } from "../src/log.ts";
+import { openLog } from "../src/process/log.ts";
 import { Sink } from "./harness.ts";
 
 function logged(options: { isTTY?: boolean; level?: "error" | "info" | "debug"; format?: "text" | "json" }) {

@@ -2,7 +2,7 @@
 import { daemon } from "@lattice/proto";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { expect, onTestFinished, test } from "vitest";
-import { parseMomentMs } from "../src/moment.ts";
+import { parseMomentMs } from "../src/line/moment.ts";
 import { systemNodeAccess } from "../src/node-access.ts";
 import { plainPaint } from "../src/print/paint.ts";
 import { roleChangeLines } from "../src/print/role-change.ts";
@@ -99,7 +99,7 @@ test("a dry run names the writes that this node lacks, and members of unknown ve
     '          team: 2 cut that only other members hold; run "store sync" on that store first to keep them',
     "          team: 1 cut that only ben holds",
     "          any others are cut",
-    "software  eve has an unknown version; the first release shows old values until it is updated",
+    "software  eve has an unknown version; Lattice 0.1 shows old values until it is updated",
   ]);
 });
 
@@ -112,4 +112,20 @@ test("a time is a duration before now, or a date in the past", () => {
   for (const text of ["1", "2026", "March 1", "2026-02-31", "2026-13-01", "2026-03-01T25:00"])
     expect(() => parseMomentMs(text, nowMs)).toThrow("is not a time");
   expect(() => parseMomentMs("2026-03-16", nowMs)).toThrow("in the future");
+});
+
+test("advice names the store that it is about, if that is not the selected one", async () => {
+  const node = await openNode("ann");
+  for (const line of ["team", "photos --store team", "deep --store photos"])
+    await answer(node, `store create ${line}`);
+  await node.client.store.putChunk({ store: "deep", data: new Uint8Array(2048) });
+  const { err } = await lattice(node, "--store team store files --free --drop");
+  expect(err.match(/^.*child store.*$/gm)).toEqual([
+    expect.stringMatching(/a child store has 2.* KiB of files: repeat this with --store deep$/),
+  ]);
+
+  await answer(node, "store archive photos");
+  expect((await lattice(node, "store unarchive deep")).err).toContain(
+    'an admin can run "store unarchive photos"',
+  );
 });

@@ -229,7 +229,7 @@ describe("a single command", () => {
     node.synced = node.synced.filter(({ error = "" }) => error !== "");
     expect(await run(["store", "sync"], { node })).toMatchObject({
       code: 1,
-      err: "error: no member is reachable; 22222222: cannot be reached\n",
+      err: "error: could not sync with any member; 22222222: cannot be reached\n",
     });
     node.synced = [{ ...node.synced[0]!, same: true, error: "it shows old values" }];
     expect(await run(["store", "sync"], { node })).toMatchObject({

@@ -2,9 +2,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { systemNodeAccess } from "../src/node-access.ts";
+import { COMMAND_WORDING } from "../src/print/wording.ts";
 import { run, start, type Result, type Run, type RunOptions } from "./harness.ts";
 
 interface Options extends RunOptions {
@@ -24,7 +25,8 @@ export class RealNode implements AsyncDisposable {
 
   static async open(): Promise<RealNode> {
     const dataDirectory = mkdtempSync(join(tmpdir(), "lattice-cli-"));
-    return new RealNode(await openRuntime({ dataDirectory, listen: [{ host: "127.0.0.1" }], serve: false }));
+    const listen = [{ host: "127.0.0.1" }];
+    return new RealNode(await openRuntime({ dataDirectory, listen, serve: false, wording: COMMAND_WORDING }));
   }
 
   run(argv: readonly string[], options: Options = {}): Promise<Result> {

@@ -67,7 +67,14 @@ test("a write waits for other members, and the status says who lacks it", async 
   expect(await late.json()).toMatchObject({
     code: "timeout",
     detail: expect.stringContaining("written here, held by 1 of 2: büro lacks 1 write"),
-    details: { written: "true", held: "1", wanted: "2" },
+    retry: false,
+    details: { written: "true", outcome: "written", held: "1", wanted: "2" },
+  });
+  expect((await lattice(laptop, "store wait all --wait-timeout 1s")).err).toMatch(
+    /^error: the writes are held by 1 of 2: .* so you can wait again\n$/,
+  );
+  await expect(laptop.client.store.wait({ store: "notes", timeoutMs: 1n })).rejects.toMatchObject({
+    retry: true,
   });
   expect((await lattice(laptop, "store status")).out).toMatch(
     /1 write exists only on this node\n +büro lacks 1 write/,

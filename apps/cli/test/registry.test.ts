@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { lineFlagsOf, usageOf } from "../src/commands/command.ts";
 import { COMMANDS, findCommand } from "../src/commands/registry.ts";
-import { LINE_FLAGS, PROCESS_FLAGS } from "../src/invocation.ts";
-import { processHelp } from "../src/help.ts";
-import { parseDurationMs } from "../src/duration.ts";
+import { LINE_FLAGS, PROCESS_FLAGS } from "../src/line/invocation.ts";
+import { processHelp } from "../src/line/help.ts";
+import { parseDurationMs } from "../src/line/duration.ts";
 
 describe("the table of commands", () => {
   test("finds each command by its own name", () => {

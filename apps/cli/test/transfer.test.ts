@@ -1,7 +1,7 @@
 /** Moves data in bulk: signed exports, JSON Lines, CSV and scripts. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";

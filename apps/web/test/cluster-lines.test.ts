@@ -76,7 +76,7 @@ describe("a cluster", () => {
   it("is summarized by its leader and by how many members answer", () => {
     expect(summaryOf(member("n1", { role: Role.LEADER }), member("n2"), away("n3"))).toEqual({
       text: "n1 leads in term 3; 2 of 3 members answer.",
-      isWell: true,
+      isHealthy: true,
     });
     expect(summaryOf(member("n1", { role: Role.LEADER })).text).toContain("1 of 1 member answers");
   });
@@ -84,7 +84,7 @@ describe("a cluster", () => {
   it("has the leader with the highest term, or none if that member is away", () => {
     const old = member("n1", { role: Role.LEADER, term: 2n });
     expect(summaryOf(old, member("n2", { role: Role.LEADER })).text).toContain("n2 leads");
-    expect(summaryOf(old, member("n2"))).toMatchObject({ isWell: false });
+    expect(summaryOf(old, member("n2"))).toMatchObject({ isHealthy: false });
     expect(summaryOf(away("n1"), away("n2"), member("n3", { role: Role.LEADERLESS })).text).toMatch(
       /^There is no leader: 1 of 3 members answer. A majority/,
     );

@@ -53,8 +53,8 @@ describe("the layout of a history", () => {
       { author: 1, cites: [0] },
       { author: 0, cites: [1] },
     ]);
-    expect([...layoutHistory(log).isCut]).toEqual([0, 0, 0]);
-    expect([...layoutHistory(log.slice(1)).isCut]).toEqual([1, 1]);
+    expect([...layoutHistory(log).hasUnloadedParent]).toEqual([0, 0, 0]);
+    expect([...layoutHistory(log.slice(1)).hasUnloadedParent]).toEqual([1, 1]);
   });
 
   it("stacks the branches of an author who has forked", () => {

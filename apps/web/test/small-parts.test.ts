@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { daemon } from "@lattice/proto";
 import { describe, expect, it } from "vitest";
+import { advice, LatticeError, reason } from "@lattice/model/errors";
+import { problemText } from "../src/connection/call-problem.ts";
 import { linkCodeIn } from "../src/connection/session.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
@@ -11,7 +13,6 @@ import { tabsOf } from "../src/stores/store-views.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
-import { withoutCommands } from "../src/text/without-commands.ts";
 
 describe("routes", () => {
   it("are restored from their own paths", () => {
@@ -147,17 +148,9 @@ describe("functions for text", () => {
   });
 });
 
-it.each([
-  ['ann has archived the store: an admin can run "store unarchive"', "ann has archived the store"],
-  [
-    'ann has destroyed the store "a: b" above this one: "store delete" removes this node\'s copy',
-    'ann has destroyed the store "a: b" above this one',
-  ],
-  [
-    "no other member knows yet: let it sync first, or add --force",
-    "no other member knows yet: let it sync first",
-  ],
-  ["ann has removed this node: it keeps its copy", "ann has removed this node: it keeps its copy"],
-])("the page shows a message without advice for the command line: %s", (text, shown) => {
-  expect(withoutCommands(text)).toBe(shown);
+it("the page words advice for its own users", () => {
+  const text = reason`nobody knows yet: ${advice("sync", "sync it")}, or ${advice("force", "force it")}`;
+  expect(problemText(new LatticeError("failed-precondition", text))).toBe(
+    "nobody knows yet: sync it, or select the checkbox to continue anyway",
+  );
 });

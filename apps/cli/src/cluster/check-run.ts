@@ -2,7 +2,7 @@
 import { randomBytes, randomInt } from "node:crypto";
 import type { KvOp, KvResult, Operation } from "@lattice/check";
 import type { ClusterClient } from "@lattice/cluster/client";
-import { EtcdError, EtcdErrors } from "@lattice/etcd-proto";
+import { isEtcdError } from "@lattice/etcd-proto";
 import { LatticeError, utf8 } from "@lattice/model";
 import { setTimeout as delay } from "node:timers/promises";
 import { rangeOfWords } from "./words.ts";
@@ -26,13 +26,7 @@ const OPERATIONS_MAX = 200_000;
 const PAUSE_MS = 50;
 
 /** With these errors, the operation certainly had no effect. */
-const NOT_DONE: ReadonlySet<string> = new Set([
-  EtcdErrors.noLeader[1],
-  EtcdErrors.notLeader[1],
-  EtcdErrors.tooManyRequests[1],
-  EtcdErrors.noSpace[1],
-  EtcdErrors.notSupportedForLearner[1],
-]);
+const NOT_DONE = ["noLeader", "notLeader", "tooManyRequests", "noSpace", "notSupportedForLearner"] as const;
 
 export class CheckRun {
   readonly prefix = `lattice-check/${randomBytes(4).toString("hex")}/`;
@@ -61,7 +55,9 @@ export class CheckRun {
     await using client = await this.#options.open(number);
     while (!time.aborted && this.#history.length < OPERATIONS_MAX) {
       const isAnswered = await this.#one(client, number);
-      if (!isAnswered) await delay(PAUSE_MS, undefined, { signal: time }).catch(() => undefined);
+      if (isAnswered) continue;
+      // The pause fails only when the time is up, which ends the loop.
+      await delay(PAUSE_MS, undefined, { signal: time }).catch(() => undefined);
     }
   }
 
@@ -74,7 +70,7 @@ export class CheckRun {
       this.#history.push({ client: number, op, result, calledAt, returnedAt: ++this.#clock });
       return true;
     } catch (error) {
-      if (op.type !== "get" && !isUndone(error)) {
+      if (op.type !== "get" && !hadNoEffect(error)) {
         this.#history.push({ client: number, op, result: undefined, calledAt, returnedAt: undefined });
       }
       return false;
@@ -107,11 +103,7 @@ async function call({ kv }: ClusterClient, op: KvOp): Promise<KvResult> {
 }
 
 /** Whether no member answered, or the answer proves that the operation had no effect. */
-function isUndone(error: unknown): boolean {
-  if (error instanceof EtcdError) return NOT_DONE.has(error.message);
-  return (
-    error instanceof LatticeError &&
-    error.code === "unavailable" &&
-    error.message.startsWith("no member answers")
-  );
+function hadNoEffect(error: unknown): boolean {
+  if (isEtcdError(error, ...NOT_DONE)) return true;
+  return error instanceof LatticeError && error.details["outcome"] === "not-sent";
 }

@@ -13,8 +13,8 @@ import {
 } from "@lattice/check";
 import { counted, isOutOfRoom, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
-import { parseDurationMs } from "../duration.ts";
+import type { Context } from "../line/context.ts";
+import { parseDurationMs } from "../line/duration.ts";
 import { UsageError } from "../errors.ts";
 import { writeError } from "../written-files.ts";
 import { CheckRun, type KvHistory } from "./check-run.ts";
@@ -50,6 +50,7 @@ export function check(context: Context, args: CommandArguments): Promise<void> {
       `${counted(clientCount, "client uses", "clients use")} ${counted(keyCount, "key")} below ${run.prefix} for ${forMs / 1_000} s`,
     );
     const history = await run.run();
+    // The verdict matters more than cleaning up, and the note above has named the keys.
     await call.client.kv.deleteRange(run.range, call.options).catch(() => undefined);
     tell(context, { history, page: args.value("out") ?? PAGE_DEFAULT });
   });

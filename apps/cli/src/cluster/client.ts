@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { decodeText } from "@lattice/model";
 import type { ClientTls, ClusterClient, ClusterClientOptions } from "@lattice/cluster/client";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
-import { parseDurationMs } from "../duration.ts";
+import type { Context } from "../line/context.ts";
+import { parseDurationMs } from "../line/duration.ts";
 import { UsageError } from "../errors.ts";
 import { listOf, userOfWord } from "./endpoint-words.ts";
-import { tellingErrors } from "./errors.ts";
+import { withLatticeErrors } from "./errors.ts";
 
 const ENDPOINT_DEFAULT = "127.0.0.1:2379";
 
@@ -24,7 +24,7 @@ export async function withCluster(
 ): Promise<void> {
   const client = await openClient(context, args);
   try {
-    await tellingErrors(() => body({ client, options: { signal: context.signal } }));
+    await withLatticeErrors(() => body({ client, options: { signal: context.signal } }));
   } finally {
     await client.close();
   }

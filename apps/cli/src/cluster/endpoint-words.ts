@@ -1,7 +1,7 @@
 /** Parses endpoints and users from flags and environment variables. */
 
 /** Clusters whose state the node shows. */
-export interface ClusterWish {
+export interface ClusterSettings {
   readonly endpoints: readonly string[];
   /** Needed only if the cluster has users. */
   readonly user: UserWords | undefined;

@@ -1,5 +1,5 @@
 /** Converts errors of a cluster to errors of the command line. */
-import { EtcdError, EtcdErrors, GrpcCode } from "@lattice/etcd-proto";
+import { EtcdError, etcdErrorName, GrpcCode, type EtcdErrorName } from "@lattice/etcd-proto";
 import { LatticeError, type ErrorCode } from "@lattice/model";
 
 const CODES: ReadonlyMap<number, ErrorCode> = new Map([
@@ -21,16 +21,16 @@ const CODES: ReadonlyMap<number, ErrorCode> = new Map([
 
 const MAJORITY = "a majority of the members must be running and connected (see: cluster status)";
 /** Advice for errors whose text has none. */
-const HINTS: ReadonlyMap<string, string> = new Map([
-  [EtcdErrors.noLeader[1], MAJORITY],
-  [EtcdErrors.timeout[1], `the request may or may not have succeeded; ${MAJORITY}`],
-  [EtcdErrors.timeoutDueToLeaderFail[1], "the request may or may not have succeeded"],
-  [EtcdErrors.noSpace[1], "delete keys and compact, or free some disk space"],
-  [EtcdErrors.userEmpty[1], "this cluster has users; log in with --user"],
+const HINTS = new Map<EtcdErrorName | undefined, string>([
+  ["noLeader", MAJORITY],
+  ["timeout", `the request may or may not have succeeded; ${MAJORITY}`],
+  ["timeoutDueToLeaderFail", "the request may or may not have succeeded"],
+  ["noSpace", "delete keys and compact, or free some disk space"],
+  ["userEmpty", "this cluster has users; log in with --user"],
 ]);
 
 /** Runs `body` and converts its errors to `LatticeError`. */
-export async function tellingErrors<T>(body: () => Promise<T>): Promise<T> {
+export async function withLatticeErrors<T>(body: () => Promise<T>): Promise<T> {
   try {
     return await body();
   } catch (error) {
@@ -46,7 +46,7 @@ function ofClient(error: LatticeError): LatticeError {
 
 export function clusterError(error: unknown): LatticeError {
   if (!(error instanceof EtcdError)) return ofClient(LatticeError.from(error));
-  const hint = HINTS.get(error.message);
+  const hint = HINTS.get(etcdErrorName(error.message));
   const text = hint === undefined ? error.message : `${error.message}; ${hint}`;
   return new LatticeError(CODES.get(error.code) ?? "internal", text, { cause: error });
 }

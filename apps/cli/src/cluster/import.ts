@@ -2,11 +2,11 @@
 import type { ImportEvent, ImportOptions } from "@lattice/cluster";
 import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { clientOptions, tlsOf } from "./client.ts";
 import { listOf, userOfWord } from "./endpoint-words.ts";
-import { tellingErrors } from "./errors.ts";
+import { withLatticeErrors } from "./errors.ts";
 
 const REDRAWN_EVERY_MS = 250;
 /** Without a terminal, each report is a line. */
@@ -17,11 +17,11 @@ export async function runImport(context: Context, args: CommandArguments): Promi
   const { abortImport, importEtcd } = await import("@lattice/cluster");
   try {
     if (args.has("abort")) {
-      await tellingErrors(() => abortImport(options));
+      await withLatticeErrors(() => abortImport(options));
       show(context, { kind: "aborted" }, "the import is aborted, and the cluster has no keys");
       return;
     }
-    const { revision } = await tellingErrors(() => importEtcd(options));
+    const { revision } = await withLatticeErrors(() => importEtcd(options));
     const text = `switched at revision ${revision}: point the clients to the cluster and stop etcd now`;
     show(context, { kind: "switched", revision }, text);
   } catch (error) {

@@ -1,13 +1,13 @@
 /** Implements `cluster put`, `get`, `del` and `compact`. */
 import { etcdserverpb, type mvccpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
+import type { IMessageType } from "@protobuf-ts/runtime";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { toJson } from "../fields/json.ts";
-import type { MessageType } from "../fields/message.ts";
 import { bytesOfWord } from "../fields/value.ts";
-import type { Output } from "../output.ts";
+import type { Output } from "../terminal/output.ts";
 import { alignRows } from "../print/table.ts";
 import { bytesText } from "../print/value.ts";
 import { withCluster } from "./client.ts";
@@ -95,11 +95,11 @@ export function compact(context: Context, args: CommandArguments): Promise<void>
 /** Prints a reply, as JSON or as the given lines. */
 export function showMessage<T extends object>(
   output: Output,
-  type: { readonly typeName: string; create(): T },
+  type: Pick<IMessageType<T>, "fields" | "create">,
   message: T,
   lines: () => readonly string[],
 ): void {
-  if (output.json) output.document(toJson(type as unknown as MessageType, message));
+  if (output.json) output.document(toJson(type, message));
   else output.lines(lines());
 }
 
@@ -112,10 +112,10 @@ export function valueText(
 
 export function keyLines(
   kvs: readonly mvccpb.KeyValue[],
-  output: Pick<Output, "verbose" | "bytes" | "paint" | "onCut">,
+  output: Pick<Output, "verbose" | "bytes" | "paint" | "onShortened">,
   { areValuesShown }: { readonly areValuesShown: boolean },
 ): string[] {
-  const inline = { inline: true, bytes: output.bytes, onCut: output.onCut };
+  const inline = { inline: true, bytes: output.bytes, onShortened: output.onShortened };
   const rows = kvs.map((kv) => [
     bytesText(kv.key, inline),
     ...(areValuesShown ? [bytesText(kv.value, inline)] : []),

@@ -2,7 +2,7 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
 import { bytesText } from "../print/value.ts";
 import { openClient, withCluster } from "./client.ts";
@@ -60,7 +60,10 @@ export function timeToLive(context: Context, args: CommandArguments): Promise<vo
       alignRows([
         ["granted", `${response.grantedTTL} s`],
         ["left", `${response.ttl} s`],
-        ...response.keys.map((key) => ["key", bytesText(key, { inline: true, onCut: context.output.onCut })]),
+        ...response.keys.map((key) => [
+          "key",
+          bytesText(key, { inline: true, onShortened: context.output.onShortened }),
+        ]),
       ]),
     );
   });

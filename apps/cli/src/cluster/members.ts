@@ -3,11 +3,11 @@ import type { ClusterClient } from "@lattice/cluster/client";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { didYouMean, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
 import { openClient, withCluster, type ClusterCall } from "./client.ts";
-import { tellingErrors } from "./errors.ts";
+import { withLatticeErrors } from "./errors.ts";
 import { showMessage } from "./keys.ts";
 import { askMembers, type AskedMember } from "./status.ts";
 import { idText } from "./words.ts";
@@ -77,7 +77,7 @@ export function transferLeader(context: Context, args: CommandArguments): Promis
       throw new LatticeError("failed-precondition", `${name} is already the leader`);
     const client = await openClient(context, args, [leader.endpoint!]);
     try {
-      await tellingErrors(() => client.maintenance.moveLeader({ targetID: target }, call.options));
+      await withLatticeErrors(() => client.maintenance.moveLeader({ targetID: target }, call.options));
     } finally {
       await client.close();
     }

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { TrailingChecksum } from "@lattice/cluster/client";
 import { counted } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { syncDirectory, writeError } from "../written-files.ts";
 import { withCluster, type ClusterCall } from "./client.ts";
 import { restoreOptions } from "./restore-options.ts";
@@ -44,7 +44,8 @@ async function receive(
   try {
     const end = new TrailingChecksum();
     for await (const { blob } of client.maintenance.snapshot({}, options)) {
-      // Each message is garbage at once. By now all code is loaded.
+      // Each message is garbage as soon as it is written, so a small heap is enough. Tuning it must wait until all code
+      // is loaded.
       if (end.bytes === 0) session.options.keepHeapSmall?.();
       // The command has nothing else to do, and a write in another thread costs more.
       writeFileSync(file.fd, blob);

@@ -2,11 +2,11 @@
 import type { ClusterMember, ClusterMemberOptions } from "@lattice/cluster";
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
-import { ToldError, UsageError } from "../errors.ts";
-import { keepThreadsSmall, stopYoungGrowth } from "../keep-heap-small.ts";
+import type { Context } from "../line/context.ts";
+import { ReportedError, UsageError } from "../errors.ts";
+import { keepThreadsSmall, stopYoungGrowth } from "../process/keep-heap-small.ts";
 import { oneLine } from "../print/text.ts";
-import { aborted } from "../signals.ts";
+import { aborted } from "../process/signals.ts";
 import { packageVersion } from "../version.ts";
 import { parseFlagWords } from "./start/flag-words.ts";
 import { memberLog } from "./start/member-log.ts";
@@ -25,12 +25,12 @@ export async function startMember(context: Context, args: CommandArguments): Pro
   const asksFor = (name: string): boolean => flags.some((flag) => flag.name === name && flag.text === "true");
   if (asksFor("etcd-flags")) return print(context, (await import("./start/etcd-help.ts")).etcdHelp());
   if (asksFor("version")) return print(context, await versionLines());
-  const told = new Set<string>();
+  const reported = new Set<string>();
   try {
-    await runMember(context, await optionsOf(context, await readSettings(flags, env), told));
+    await runMember(context, await optionsOf(context, await readSettings(flags, env), reported));
   } catch (error) {
     const fault = LatticeError.from(error);
-    throw told.has(oneLine(fault.message)) ? new ToldError(fault) : error;
+    throw reported.has(oneLine(fault.message)) ? new ReportedError(fault) : error;
   }
 }
 
@@ -44,11 +44,11 @@ async function versionLines(): Promise<string[]> {
   return [`etcd Version: ${ETCD_VERSION}`, `Lattice Version: ${packageVersion()}`];
 }
 
-/** Errors that the member has already printed are added to `told`. */
+/** Errors that the member has already printed are added to `reported`. */
 async function optionsOf(
   context: Context,
   settings: Settings,
-  told: Set<string>,
+  reported: Set<string>,
 ): Promise<ClusterMemberOptions> {
   const ignored = checkUnsupported(settings);
   stopYoungGrowth();
@@ -59,7 +59,7 @@ async function optionsOf(
   ]);
   const options = await memberOptions(settings);
   const timing = checked(() => timingOf(options));
-  const log = memberLog(context, settings, told);
+  const log = memberLog(context, settings, reported);
   for (const warning of settings.warnings) log("warn", warning);
   if (ignored.length > 0)
     log("info", `these settings of etcd have no effect in Lattice: ${ignored.join(", ")}`);

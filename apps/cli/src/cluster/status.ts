@@ -1,16 +1,17 @@
 /** Implements `cluster status` and `cluster alarm`. It asks each member directly. */
 import type { ClusterClient } from "@lattice/cluster/client";
-import { EtcdErrors, etcdserverpb } from "@lattice/etcd-proto";
+import { etcdErrorName, etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError, sizeText } from "@lattice/model";
+import { releaseOf } from "../compat/member-release.ts";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import type { Json } from "../fields/json.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
 import { endpointsOf, openClient, withCluster, type ClusterCall } from "./client.ts";
 import { clusterError } from "./errors.ts";
 import { showMessage } from "./keys.ts";
-import { releaseOf, versionLine, type MemberVersions } from "./version-line.ts";
+import { versionLine, type MemberVersions } from "./version-line.ts";
 import { idText } from "./words.ts";
 
 export interface AskedMember {
@@ -205,7 +206,7 @@ function hashText({ hash }: etcdserverpb.HashKVResponse): string {
 
 /** A missing leader is reported once for the whole cluster. */
 function problemsOf({ status: found }: AskedMember): readonly string[] {
-  return (found?.errors ?? []).filter((text) => text !== EtcdErrors.noLeader[1]);
+  return (found?.errors ?? []).filter((text) => etcdErrorName(text) !== "noLeader");
 }
 
 function nameOf({ member }: AskedMember): string {

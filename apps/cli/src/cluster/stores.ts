@@ -1,19 +1,18 @@
 /**
  * Implements `cluster store`, which calls the methods of a cluster's stores like those of a node's stores.
  */
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
-import { runWords } from "../run-line.ts";
-import { Session } from "../session.ts";
+import { Session } from "../session/session.ts";
 import { clientOptions } from "./client.ts";
 
 export async function list(context: Context, args: CommandArguments): Promise<void> {
   await using client = await openClient(context, args);
-  const reply = await client.store.list({}, { signal: context.signal }).catch(tellIfStoreless);
+  const reply = await client.store.list({}, { signal: context.signal }).catch(explainIfStoreless);
   context.output.show("ListStoresReply", reply, () =>
     alignRows(
       reply.stores.map(({ name, type, problem }) => [
@@ -39,11 +38,11 @@ export async function call(context: Context, args: CommandArguments): Promise<vo
     connect: () => openClient(context, args),
   });
   try {
-    await inner.requireStore(signal).catch(tellIfStoreless);
+    await inner.requireStore(signal).catch(explainIfStoreless);
     if (words.length === 0) return await listMethods(inner, context);
     context.progress(undefined);
     // The words after the store's name are a command for that store.
-    await runWords(inner, ["store", "call", ...words], signal);
+    await context.runIn(inner, ["store", "call", ...words]);
     if (session.options.mode === "one-shot") return;
     await inner.subscriptions.ended();
     if (inner.subscriptions.hasFailed) throw new LatticeError("unavailable", "the stream failed");
@@ -62,7 +61,7 @@ async function listMethods(inner: Session, { output, signal }: Context): Promise
 }
 
 /** Neither etcd nor members started without a store implement these calls. */
-function tellIfStoreless(error: unknown): never {
+function explainIfStoreless(error: unknown): never {
   const { code } = LatticeError.from(error);
   if (code !== "unimplemented") throw error;
   throw new LatticeError(

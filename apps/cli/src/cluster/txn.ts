@@ -8,12 +8,12 @@
  */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { bytesOfWord } from "../fields/value.ts";
-import { takeFlags, type Flag } from "../flags.ts";
-import type { Output } from "../output.ts";
-import { tokenize } from "../tokenizer.ts";
+import { takeFlags, type Flag } from "../line/flags.ts";
+import type { Output } from "../terminal/output.ts";
+import { tokenize } from "../line/tokenizer.ts";
 import { withCluster } from "./client.ts";
 import { keyLines, revisionLines, showMessage } from "./keys.ts";
 import { idOfWord, rangeOfWords, wholeNumber } from "./words.ts";
@@ -52,7 +52,7 @@ export function compareOf(text: string): etcdserverpb.Compare {
   if (match === null) {
     throw new UsageError(`"${text}" is not a condition; write 'value(KEY) = VALUE' or 'version(KEY) > 0'`);
   }
-  const [, target, key, sign, word] = match as unknown as [string, string, string, string, string];
+  const [, target = "", key = "", sign = "", word = ""] = match;
   return {
     result: RESULTS[sign]!,
     ...against(target, oneWord(word, text)),

@@ -1,18 +1,10 @@
 /** Shows the cluster version and what prevents it from rising. */
-import type { etcdserverpb } from "@lattice/etcd-proto";
 
 /** The versions are undefined if the member does not answer. */
 export interface MemberVersions {
   readonly name: string;
   readonly supported: number | undefined;
   readonly inForce: number | undefined;
-}
-
-/** The first release does not report its version. */
-const FIRST_RELEASE = { name: "", supportedVersion: 1, clusterVersion: 1 };
-
-export function releaseOf({ release }: etcdserverpb.StatusResponse): etcdserverpb.MemberRelease {
-  return release ?? FIRST_RELEASE;
 }
 
 export function versionLine(members: readonly MemberVersions[]): string {

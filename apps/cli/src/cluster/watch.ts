@@ -1,10 +1,9 @@
 /** Implements `cluster watch`. */
 import { mvccpb } from "@lattice/etcd-proto";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { toJson } from "../fields/json.ts";
-import type { MessageType } from "../fields/message.ts";
-import type { Output } from "../output.ts";
+import type { Output } from "../terminal/output.ts";
 import { alignRows } from "../print/table.ts";
 import { bytesText } from "../print/value.ts";
 import { openClient } from "./client.ts";
@@ -28,7 +27,7 @@ export async function watch(context: Context, args: CommandArguments): Promise<v
       for await (const { events } of client.watch(request, { signal, onResume })) {
         for (const event of events) {
           yield output.json ? jsonLine(event) : eventLine(event, output);
-          output.noteCut();
+          output.noteShortened();
         }
       }
     } catch (error) {
@@ -42,11 +41,14 @@ export async function watch(context: Context, args: CommandArguments): Promise<v
 }
 
 function jsonLine(event: mvccpb.Event): string {
-  return JSON.stringify(toJson(mvccpb.Event as unknown as MessageType, event));
+  return JSON.stringify(toJson(mvccpb.Event, event));
 }
 
-function eventLine({ type, kv, prevKv }: mvccpb.Event, { verbose: isVerbose, bytes, onCut }: Output): string {
-  const inline = { inline: true, bytes, onCut };
+function eventLine(
+  { type, kv, prevKv }: mvccpb.Event,
+  { verbose: isVerbose, bytes, onShortened }: Output,
+): string {
+  const inline = { inline: true, bytes, onShortened };
   const isPut = type === mvccpb.Event_EventType.PUT;
   const cells = [
     isPut ? "put" : "delete",

@@ -1,4 +1,5 @@
 /** Parses key ranges, numbers and ids from the command line. */
+import { prefixEnd } from "@lattice/model";
 import { bytesOfWord } from "../fields/value.ts";
 import { UsageError } from "../errors.ts";
 
@@ -27,7 +28,7 @@ export function rangeOfWords({ key: word, end, isPrefix, isFromKey }: RangeWords
   const ways = [end !== undefined, isPrefix, isFromKey].filter(Boolean).length;
   if (ways > 1) throw new UsageError("use only one of END, --prefix and --from-key");
   const key = bytesOfWord(word, "key");
-  if (isPrefix) return key.length === 0 ? everything() : { key, rangeEnd: prefixEnd(key) };
+  if (isPrefix) return key.length === 0 ? everything() : { key, rangeEnd: prefixEnd(key) ?? TO_THE_END };
   if (isFromKey) return key.length === 0 ? everything() : { key, rangeEnd: TO_THE_END };
   if (end === undefined) return { key, rangeEnd: NOTHING };
   return { key, rangeEnd: bytesOfWord(end, "end") };
@@ -35,14 +36,6 @@ export function rangeOfWords({ key: word, end, isPrefix, isFromKey }: RangeWords
 
 function everything(): KeyRange {
   return { key: TO_THE_END, rangeEnd: TO_THE_END };
-}
-
-function prefixEnd(prefix: Uint8Array): Uint8Array {
-  const last = prefix.findLastIndex((byte) => byte < 0xff);
-  if (last < 0) return TO_THE_END;
-  const end = prefix.slice(0, last + 1);
-  end[last]! += 1;
-  return end;
 }
 
 export function wholeNumber(text: string, name: string): bigint {

@@ -2,7 +2,8 @@
  * The `cluster` commands. One runs a member, the others are clients. Each loads its implementation only when
  * it runs.
  */
-import type { Flag } from "../flags.ts";
+import { START_FLAGS } from "../cluster/start/start-flags.ts";
+import type { Flag } from "../line/flags.ts";
 import type { Command } from "./command.ts";
 
 /** Flags of all commands that connect to a cluster. */
@@ -22,52 +23,6 @@ const CLIENT_FLAGS: readonly Flag[] = [
 const RANGE_FLAGS: readonly Flag[] = [
   { name: "prefix", help: "all keys that start with KEY" },
   { name: "from-key", help: "KEY and all keys after it" },
-];
-
-export const START_FLAGS: readonly Flag[] = [
-  { name: "name", value: "NAME", help: "name of this member, as in --initial" },
-  { name: "data", value: "DIR", help: "data directory" },
-  { name: "client", value: "HOST:PORT", help: "address for clients (127.0.0.1:2379)" },
-  { name: "peer", value: "HOST:PORT", help: "address for other members (127.0.0.1:2380)" },
-  { name: "initial", value: "NAME=HOST:PORT,…", help: "members of a new cluster, the same on every member" },
-  { name: "token", value: "TEXT", help: "distinguishes new clusters with the same addresses" },
-  { name: "join", value: "HOST:PORT,…", help: "members of an existing cluster to join" },
-  { name: "force-new-cluster", help: "continue as the only member, after a majority was lost for good" },
-  { name: "advertise-client", value: "URL,…", help: "address that clients use, if it is not --client" },
-  { name: "advertise-peer", value: "HOST:PORT", help: "address that members use, if it is not --peer" },
-  {
-    name: "store",
-    value: "[NAME=]TYPE",
-    help: "add a store of this type, NAMESPACE:NAME; the same on every member",
-    repeated: true,
-  },
-  {
-    name: "types",
-    value: "MODULE",
-    help: "load store types from a file or a package",
-    repeated: true,
-  },
-  { name: "snapshot-count", value: "N", help: "entries between snapshots (10000)" },
-  { name: "quota-backend-bytes", value: "N", help: "size limit of the state (2 GiB)" },
-  { name: "election-timeout", value: "MS", help: "leader silence before a new election (1000)" },
-  { name: "heartbeat-interval", value: "MS", help: "time between heartbeats of the leader (100)" },
-  { name: "lease-reads", help: "let the leader answer reads without asking others; relies on clocks" },
-  {
-    name: "clock-drift",
-    value: "PERCENT",
-    help: "how much slower one clock may run, with --lease-reads (10)",
-  },
-  { name: "front", value: "KIND", help: "HTTP/2 implementation: own or native (Node's)" },
-  { name: "cert-file", value: "FILE", help: "server certificate for clients" },
-  { name: "key-file", value: "FILE", help: "private key of that certificate" },
-  { name: "trusted-ca-file", value: "FILE", help: "CA of client certificates" },
-  { name: "client-cert-auth", help: "require client certificates" },
-  { name: "peer-cert-file", value: "FILE", help: "certificate for connections between members" },
-  { name: "peer-key-file", value: "FILE", help: "private key of that certificate" },
-  { name: "peer-trusted-ca-file", value: "FILE", help: "CA of member certificates" },
-  { name: "peer-client-cert-auth", help: "require member certificates; always on if members use TLS" },
-  { name: "etcd-flags", help: "list etcd's flags and ETCD_… variables, which work as well" },
-  { name: "like-etcd", help: "use etcd's defaults, even without any of its flags and variables" },
 ];
 
 export const clusterCommands: readonly Command[] = [

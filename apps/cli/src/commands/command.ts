@@ -2,10 +2,10 @@
  * Describes a command of the table. Single commands, the prompt, completion and help all use the same
  * entries.
  */
-import type { Context } from "../context.ts";
-import type { Completes, Flag } from "../flags.ts";
-import { LINE_FLAGS, OUTPUT_FLAGS } from "../invocation.ts";
-import type { DaemonMessage } from "../output.ts";
+import type { Context } from "../line/context.ts";
+import type { Completes, Flag } from "../line/flags.ts";
+import { LINE_FLAGS, OUTPUT_FLAGS } from "../line/invocation.ts";
+import type { DaemonMessage } from "../terminal/output.ts";
 
 /** Describes the output of `--json`: one document, or each line of a stream. */
 export type JsonAnswer = DaemonMessage | { readonly etcd: string } | { readonly text: string };

@@ -1,6 +1,6 @@
-import { collectPages, LIMIT_FLAGS, limitOf } from "../pages.ts";
-import { storeKey } from "../store-key.ts";
-import type { Context } from "../context.ts";
+import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { Context } from "../line/context.ts";
 import type { Command } from "./command.ts";
 
 export const debugCommands: readonly Command[] = [

@@ -1,10 +1,10 @@
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { bytesOfWord } from "../fields/value.ts";
-import { storeKey } from "../store-key.ts";
-import type { StoreMethod } from "../store-methods.ts";
-import { quoteForShell, quoteWord } from "../tokenizer.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { StoreMethod } from "../session/store-methods.ts";
+import { quoteForShell, quoteWord } from "../line/quote.ts";
 import type { Command } from "./command.ts";
 
 export const explainCommand: Command = {

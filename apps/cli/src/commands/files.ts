@@ -1,9 +1,11 @@
 /** Implements `store files`. */
 import { counted, sizeText, utf8 } from "@lattice/model";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import { storeKey } from "../store-key.ts";
-import { explainOlderNode } from "../wait.ts";
+import { quoteWord } from "../line/quote.ts";
+import { oneLine } from "../print/text.ts";
+import { storeKey } from "../session/store-key.ts";
+import { explainOldNode } from "../compat/old-node.ts";
 import type { Command, CommandArguments } from "./command.ts";
 
 const PAGE_COUNT = 5_000;
@@ -23,7 +25,7 @@ export const filesCommand: Command = {
     { name: "drop", help: "free this node's copies of files that connected members hold" },
     { name: "prefix", value: "TEXT", help: "with --drop: only files whose keys start with TEXT" },
   ],
-  run: (context, args) => showFiles(context, args).catch(explainOlderNode),
+  run: (context, args) => showFiles(context, args).catch(explainOldNode),
 };
 
 async function showFiles(context: Context, args: CommandArguments): Promise<void> {
@@ -47,6 +49,7 @@ async function showFiles(context: Context, args: CommandArguments): Promise<void
         `${counted(keptCount, "file stays", "files stay")}, because no connected member has confirmed a copy`,
       );
   }
+  if (args.has("free") || args.has("drop")) await noteChildren(context, store);
   const reply = await service.listFiles({ store, limit: PAGE_COUNT, refresh: true }, { signal });
   while (reply.next.length > 0) {
     const page = await service.listFiles({ store, limit: PAGE_COUNT, cursor: reply.next }, { signal });
@@ -56,4 +59,24 @@ async function showFiles(context: Context, args: CommandArguments): Promise<void
   if (reply.problem !== "") output.warn(reply.problem);
   const { fileLines } = await import("../print/files.ts");
   output.show("ListFilesReply", reply, () => fileLines(reply, output));
+}
+
+/** `--free` and `--drop` work on one store, so someone who needs space must learn where the rest is. */
+async function noteChildren(context: Context, top: string): Promise<void> {
+  const { output, signal } = context;
+  const { store: service } = await context.client();
+  const { stores } = await service.list({}, { signal });
+  const family = new Set([top]);
+  // Parents come before their children.
+  for (const child of stores) {
+    if (child.parentId.length === 0 || !family.has(storeKey({ id: child.parentId }))) continue;
+    const store = storeKey(child);
+    family.add(store);
+    if (child.problem !== "" || child.status !== "") continue;
+    const { storedSize } = await service.listFiles({ store, limit: 1 }, { signal });
+    if (storedSize === 0n) continue;
+    const isUnique = child.name !== "" && stores.filter(({ name }) => name === child.name).length === 1;
+    const word = isUnique ? quoteWord(oneLine(child.name)) : store;
+    output.note(`a child store has ${sizeText(storedSize)} of files: repeat this with --store ${word}`);
+  }
 }

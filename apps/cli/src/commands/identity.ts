@@ -1,5 +1,5 @@
 /** Commands that export a node's identity, and import it into another data directory. */
-import type { Flag } from "../flags.ts";
+import type { Flag } from "../line/flags.ts";
 import type { Command } from "./command.ts";
 
 const PASSPHRASE_FILE: Flag = {

@@ -1,6 +1,6 @@
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
-import { storeHex, storeKey } from "../store-key.ts";
+import type { Context } from "../line/context.ts";
+import { storeHex, storeKey } from "../session/store-key.ts";
 import type { Command } from "./command.ts";
 
 export const joinCommand: Command = {

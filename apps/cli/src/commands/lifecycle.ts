@@ -1,15 +1,16 @@
-/** The commands that put a store away, or take it off this node. */
+/** The commands that archive or destroy a store, or remove it from this node. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import type { Flag } from "../flags.ts";
+import type { Flag } from "../line/flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
-import { ancestry, isInUse } from "../store-family.ts";
-import { storeHex, storeKey } from "../store-key.ts";
-import { explainOlderNode, WAIT_FLAGS } from "../wait.ts";
+import { ancestry, isInUse } from "../session/store-family.ts";
+import { storeHex, storeKey } from "../session/store-key.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import { WAIT_FLAGS } from "../session/wait.ts";
 import type { Command, CommandArguments, Positional } from "./command.ts";
 import { writeToRoot } from "./root-write.ts";
 
@@ -89,7 +90,7 @@ async function leave(context: Context, args: CommandArguments): Promise<void> {
     await context.client()
   ).store
     .leave({ store: storeKey(store) }, { signal })
-    .catch(explainOlderNode);
+    .catch(explainOldNode);
   output.show("Store", left, () => [oneLine(left.statusText)]);
 }
 
@@ -108,7 +109,7 @@ async function setStatus(
   await writeToRoot(context, { store, args }, async () => {
     const reply = await (
       await context.client()
-    ).store[verb]({ store: storeKey(store) }, { signal }).catch(explainOlderNode);
+    ).store[verb]({ store: storeKey(store) }, { signal }).catch(explainOldNode);
     const was = store.status === reply.store!.status ? "was already" : "is";
     output.show("ArchiveReply", reply, () => [`${labelOf(store)} ${was} ${reply.store!.status || "open"}`]);
     if (verb === "destroy") output.note('each member removes its own copy with "store delete"');
@@ -121,7 +122,8 @@ async function setStatus(
 async function deleteCopy(context: Context, args: CommandArguments): Promise<void> {
   const { output, session, signal } = context;
   const store = await namedStore(context, args);
-  if (store.parentId.length === 0 && isInUse(store))
+  // The node says why a store is not open, and what to do.
+  if (store.parentId.length === 0 && store.problem === "" && isInUse(store))
     throw new LatticeError(
       "failed-precondition",
       `${labelOf(store)} is in use: run "store leave" or "store destroy" first`,
@@ -132,7 +134,7 @@ async function deleteCopy(context: Context, args: CommandArguments): Promise<voi
   });
   const client = await context.client();
   const request = { store: storeKey(store), force: args.has("force") };
-  const reply = await client.store.delete(request, { signal }).catch(explainOlderNode);
+  const reply = await client.store.delete(request, { signal }).catch(explainOldNode);
   const { stores } = await client.store.list({}, { signal });
   const { current } = session;
   if (current !== undefined && !stores.some((each) => storeHex(each) === storeHex(current)))
@@ -146,11 +148,7 @@ async function syncChildren(context: Context, args: CommandArguments): Promise<v
   if (pattern === "")
     throw new UsageError('PATTERN is empty; use all, none, or names such as "notes,photos-*"');
   const request = { store: storeKey(await context.store()), pattern: pattern ?? "" };
-  const reply = await (
-    await context.client()
-  ).store
-    .syncChildren(request, { signal })
-    .catch(explainOlderNode);
+  const reply = await (await context.client()).store.syncChildren(request, { signal }).catch(explainOldNode);
   output.show("SyncChildrenReply", reply, () => [
     `fetches: ${oneLine(reply.pattern)}`,
     ...alignRows(reply.children.map((child) => [childLabel(child), choiceText(child)])),
@@ -179,7 +177,7 @@ async function namedStore(context: Context, args: CommandArguments): Promise<dae
   const name = args.maybeText("store");
   if (name === "") throw new UsageError("STORE is empty; see: store list");
   const store = name ?? storeKey(await context.store());
-  // Otherwise a repeated command would hit the next store.
+  // The store must be named. Otherwise a repeated command would apply to whichever store is the default next.
   if (name === undefined && context.storeQuery === undefined && context.session.isGuess)
     throw new UsageError("there are several stores; name the one that you mean (see: store list)");
   return (await context.client()).store.resolve({ store }, { signal: context.signal });

@@ -1,7 +1,7 @@
-import { parseDurationMs } from "../duration.ts";
+import { parseDurationMs } from "../line/duration.ts";
 import { UsageError } from "../errors.ts";
-import { storeKey } from "../store-key.ts";
-import { explainOlderNode } from "../wait.ts";
+import { storeKey } from "../session/store-key.ts";
+import { explainOldNode } from "../compat/old-node.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { warnIfRemoved } from "./root-write.ts";
@@ -47,7 +47,7 @@ export const peerCommands: readonly Command[] = [
         await client()
       ).node
         .connectPeer({ address: args.text("address") }, { signal })
-        .catch(explainOlderNode);
+        .catch(explainOldNode);
       const { labelOf } = await import("../doctor/steps.ts");
       output.show("ConnectPeerReply", reply, () => [`connected to ${labelOf(reply)}`]);
       if (!reply.member)
@@ -110,7 +110,7 @@ export const peerCommands: readonly Command[] = [
         await context.client()
       ).store
         .link(request, { signal: context.signal })
-        .catch(explainOlderNode);
+        .catch(explainOldNode);
       context.output.show("LinkReply", reply, () => [reply.link]);
     },
   },

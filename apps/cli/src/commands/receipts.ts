@@ -1,15 +1,9 @@
 /** The commands that show who holds what, and wait for it. */
-import type { Context } from "../context.ts";
-import { parseDurationMs } from "../duration.ts";
-import { storeKey } from "../store-key.ts";
-import {
-  explainOlderNode,
-  WAIT_FLAGS,
-  WAIT_TIMEOUT_FLAG,
-  waitFor,
-  waitTimeoutMs,
-  writeAndWait,
-} from "../wait.ts";
+import type { Context } from "../line/context.ts";
+import { parseDurationMs } from "../line/duration.ts";
+import { storeKey } from "../session/store-key.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import { WAIT_FLAGS, WAIT_TIMEOUT_FLAG, waitFor, waitTimeoutMs, writeAndWait } from "../session/wait.ts";
 import type { Command } from "./command.ts";
 
 export const receiptCommands: readonly Command[] = [
@@ -24,7 +18,7 @@ export const receiptCommands: readonly Command[] = [
       const awayMs = away === undefined ? 0n : BigInt(parseDurationMs(away));
       const request = { store: storeKey(await context.store()), awayMs, refresh: true };
       const { store } = await context.client();
-      const reply = await store.receipts(request, { signal: context.signal }).catch(explainOlderNode);
+      const reply = await store.receipts(request, { signal: context.signal }).catch(explainOldNode);
       const { receiptLines } = await import("../print/receipts.ts");
       context.output.show("ReceiptsReply", reply, () => receiptLines(reply, context.output));
     },
@@ -57,11 +51,9 @@ export function withWait(command: Command): Command {
   };
 }
 
-/** Lets the next request see the receipts for a write of a moment ago. That request reports any error. */
+/** Lets the next request see the receipts for a write of a moment ago. */
 export async function refreshReceipts({ client, signal }: Context, store: string): Promise<void> {
-  await (
-    await client()
-  ).store
-    .receipts({ store, refresh: true, brief: true }, { signal })
-    .catch(() => undefined);
+  const { receipts } = (await client()).store;
+  // The next request meets the same error, and reports it.
+  await receipts({ store, refresh: true, brief: true }, { signal }).catch(() => undefined);
 }

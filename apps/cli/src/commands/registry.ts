@@ -1,7 +1,7 @@
 /** The table of all commands, and how to find one. */
 import { didYouMean } from "@lattice/model";
 import { UsageError } from "../errors.ts";
-import { takeFlags, unknownFlag, type FlagValues } from "../flags.ts";
+import { takeFlags, unknownFlag, type FlagValues } from "../line/flags.ts";
 import { CommandArguments, lineFlagsOf, usageOf, type Command, type Positional } from "./command.ts";
 import { clusterCommands } from "./cluster.ts";
 import { debugCommands } from "./debug.ts";
@@ -40,7 +40,7 @@ export const COMMANDS: readonly Command[] = [
 ].map((command) => (command.writes === true ? withWait(command) : command));
 
 /** First words of names with several words. */
-const FAMILIES: ReadonlySet<string> = new Set(
+const COMMAND_PREFIXES: ReadonlySet<string> = new Set(
   COMMANDS.filter((command) => command.path.length > 1).map((command) => command.path[0]!),
 );
 
@@ -56,7 +56,7 @@ export function commandsBelow(words: readonly string[]): readonly Command[] {
 /** Returns the leading words that are the incomplete name of a command; undefined if there are none. */
 export function halfCommand(words: readonly string[]): readonly string[] | undefined {
   const first = words[0];
-  if (first === undefined || !FAMILIES.has(first)) return undefined;
+  if (first === undefined || !COMMAND_PREFIXES.has(first)) return undefined;
   let length = 1;
   while (length < words.length && commandsBelow(words.slice(0, length + 1)).length > 0) length++;
   return words.slice(0, length);

@@ -1,11 +1,12 @@
 /** The commands that change who may do what in a store. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
-import type { Flag } from "../flags.ts";
-import { parseMomentMs } from "../moment.ts";
-import { storeKey } from "../store-key.ts";
-import { explainOlderNode, WAIT_FLAGS } from "../wait.ts";
+import type { Context } from "../line/context.ts";
+import type { Flag } from "../line/flags.ts";
+import { parseMomentMs } from "../line/moment.ts";
+import { storeKey } from "../session/store-key.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import { WAIT_FLAGS } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { writeToRoot } from "./root-write.ts";
@@ -74,7 +75,7 @@ async function changeRole(context: Context, args: CommandArguments, role: string
       role === undefined
         ? client.store.revoke({ ...request, force: args.has("force") }, { signal })
         : client.store.setRole({ ...request, role }, { signal })
-    ).catch(explainOlderNode);
+    ).catch(explainOldNode);
   };
   const { roleChangeLines } = await import("../print/role-change.ts");
   const show = (reply: daemon.RoleReply): void =>
@@ -102,7 +103,7 @@ async function assertReversible(
   const paused = plan.outdated.map(labelOf).join(", ");
   const effects = [
     plan.raisesFence &&
-      `the store will need a newer Lattice than the first release${paused && `, so ${paused} may show old values until updated`}`,
+      `the store will need a newer Lattice than 0.1${paused && `, so ${paused} may show old values until updated`}`,
     cutCount > 0 && `${counted(cutCount, "write")} of ${labelOf(plan)} will have no effect`,
     dropped.length > 0 && `${dropped.map(labelOf).join(", ")} will lose the role that it granted`,
   ].filter((effect) => effect !== false);
@@ -118,7 +119,7 @@ async function readmit(context: Context, args: CommandArguments): Promise<void> 
   const [client, store] = [await context.client(), await context.store()];
   const request = { store: storeKey(store), member: args.text("member"), role: args.maybeText("role") ?? "" };
   await writeToRoot(context, { store, args }, async () => {
-    const reply = await client.store.readmit(request, { signal }).catch(explainOlderNode);
+    const reply = await client.store.readmit(request, { signal }).catch(explainOldNode);
     const { roleText } = await import("../print/role-change.ts");
     output.show("RoleReply", reply, () => [roleText(reply)]);
     output.note(

@@ -1,8 +1,8 @@
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
-import { ancestry } from "../store-family.ts";
-import { storeKey } from "../store-key.ts";
-import { writeAndWait } from "../wait.ts";
+import type { Context } from "../line/context.ts";
+import { ancestry } from "../session/store-family.ts";
+import { storeKey } from "../session/store-key.ts";
+import { writeAndWait } from "../session/wait.ts";
 import type { CommandArguments } from "./command.ts";
 
 /** Runs a write about `store`, and honors `--wait`. Roles and the status of stores are in the log of the root. */

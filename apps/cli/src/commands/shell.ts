@@ -33,7 +33,7 @@ export const shellCommands: readonly Command[] = [
     summary: "Print the script for completion with Tab",
     positionals: [{ name: "shell", completes: "shell" }],
     async run({ output }, args) {
-      const { SHELLS, SHELL_SCRIPTS } = await import("../shell-scripts.ts");
+      const { SHELLS, SHELL_SCRIPTS } = await import("../completion/shell-scripts.ts");
       const shell = SHELLS.find((each) => each === args.text("shell"));
       if (shell === undefined)
         throw new UsageError(

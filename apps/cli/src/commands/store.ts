@@ -1,12 +1,13 @@
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
-import { collectPages, LIMIT_FLAGS, limitOf } from "../pages.ts";
+import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
 import { oneLine } from "../print/text.ts";
-import { ancestry, isInUse } from "../store-family.ts";
-import { storeHex, storeKey } from "../store-key.ts";
-import type { Context } from "../context.ts";
-import { explainOlderNode, WAIT_FLAGS, writeAndWait } from "../wait.ts";
+import { ancestry, isInUse } from "../session/store-family.ts";
+import { storeHex, storeKey } from "../session/store-key.ts";
+import type { Context } from "../line/context.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import { WAIT_FLAGS, writeAndWait } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
@@ -20,7 +21,7 @@ export const storeCommands: readonly Command[] = [
     positionals: [{ name: "name", optional: true }],
     flags: [
       { name: "root", help: "create a root store with its own members" },
-      { name: "type", value: "TYPE", help: "store type (see: node types)", completes: "type" },
+      { name: "type", value: "TYPE", help: "store type, such as rows (see: node types)", completes: "type" },
       { name: "parent", value: "STORE", help: "create it below this store", completes: "store" },
       ...WAIT_FLAGS,
     ],
@@ -34,6 +35,7 @@ export const storeCommands: readonly Command[] = [
     async run(context) {
       const { output, session, signal } = context;
       const reply = await (await context.client()).store.list({}, { signal });
+      // The list is needed most when the selection is invalid. It then marks no store.
       const current = await session.seekStore(signal).catch(() => undefined);
       const { storeTree } = await import("../print/store-tree.ts");
       output.show("ListStoresReply", reply, () => storeTree(reply.stores, current?.id));
@@ -94,7 +96,7 @@ export const storeCommands: readonly Command[] = [
       );
       const reply = await store.sync(request, { signal: context.signal });
       const { output, signal } = context;
-      // The sync may have brought the news.
+      // The sync may have changed the store's status, for example by bringing a revocation.
       const { status: kind, statusText } = await store.resolve(request, { signal });
       const isRefused = reply.peers.every(({ error }) => error !== "");
       if (isRefused && (kind === "removed" || kind === "left"))
@@ -158,7 +160,7 @@ export const storeCommands: readonly Command[] = [
         await context.client()
       ).store
         .resumeWrites(request, { signal })
-        .catch(explainOlderNode);
+        .catch(explainOldNode);
       output.show("ResumeWritesReply", reply, () => []);
       output.note(
         reply.storeCount === 0
@@ -210,6 +212,7 @@ function tellTask(context: Context, { store, kind }: { store: string; kind: stri
 
 /** Updates the progress text every second until it is disposed. */
 function tellEverySecond(context: Context, text: () => Promise<string>): Disposable {
+  // If an update fails, the old text stays. The command itself reports what is wrong.
   const timer = setInterval(() => void text().then(context.progress, () => undefined), 1_000).unref();
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
@@ -223,7 +226,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
   const selected = args.has("root") || parent !== undefined ? undefined : await defaultParent(context);
   const request = {
     name: args.maybeText("name") ?? "",
-    type: args.value("type") ?? "",
+    type: await typeNamed(context, args.value("type") ?? ""),
     parent: parent ?? (selected === undefined ? "" : storeKey(selected)),
   };
   if (request.parent === "" && args.values("wait").length > 0)
@@ -237,6 +240,14 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     const isShown = session.options.mode === "one-shot" || output.verbose;
     output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
   });
+}
+
+/** The name after the colon is short for a type, unless several end like that. The node reports an unknown type. */
+async function typeNamed({ client, signal }: Context, name: string): Promise<string> {
+  if (name === "" || name.includes(":")) return name;
+  const { types } = await (await client()).node.listTypes({}, { signal });
+  const fitting = types.filter(({ type }) => type === name || type.endsWith(`:${name}`));
+  return fitting.length === 1 ? fitting[0]!.type : name;
 }
 
 /** Skips stores that are not in use, unless the user has named one. Undefined means a new root store. */

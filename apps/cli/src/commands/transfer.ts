@@ -1,5 +1,5 @@
 /** Commands that move the data of a store to and from files. */
-import type { Flag } from "../flags.ts";
+import type { Flag } from "../line/flags.ts";
 import type { Command } from "./command.ts";
 
 const FORMAT: Flag = {
@@ -8,12 +8,18 @@ const FORMAT: Flag = {
   help: "lattice, jsonl, csv or tsv; by default, the file decides",
 };
 
+const TABLE: Flag = {
+  name: "table",
+  value: "NAME",
+  help: "JSON Lines, CSV: the table, in a store of rows; default: the name of the file",
+};
+
 export const transferCommands: readonly Command[] = [
   {
     path: ["store", "export"],
     json: { text: '{"file", "format", "total_count", "bytes"}, and "missing" if it lacks something' },
     group: "store",
-    summary: "Save the store and its child stores as a signed file, or its keys as .jsonl or .csv",
+    summary: "Save the store and its child stores as a signed file, or keys or rows as .jsonl or .csv",
     positionals: [{ name: "file" }],
     flags: [
       FORMAT,
@@ -21,7 +27,8 @@ export const transferCommands: readonly Command[] = [
       { name: "accept-ahead", help: "signed: export even if unsent writes are dated ahead" },
       { name: "accept-incomplete", help: "signed: succeed even if the export lacks a child store or a file" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
-      { name: "bare", help: "CSV: no apostrophe before cells that a spreadsheet would run as formulas" },
+      TABLE,
+      { name: "bare", help: "CSV: do not guard cells that a spreadsheet would run as formulas" },
       { name: "force", help: "replace FILE if it exists" },
     ],
     run: async (context, args) => (await import("../transfer/export.ts")).exportStore(context, args),
@@ -32,19 +39,27 @@ export const transferCommands: readonly Command[] = [
       text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}',
     },
     group: "store",
-    summary: "Import signed exports, or keys from .jsonl or .csv files",
+    summary: "Import signed exports, or keys or rows from .jsonl or .csv files",
     writes: true,
     positionals: [{ name: "file", rest: true, plain: true }],
     flags: [
       FORMAT,
       { name: "dry-run", help: "only check the files" },
-      { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys" },
+      TABLE,
+      { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
+      { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },
       { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },
       { name: "encoding", value: "NAME", help: "JSON Lines, CSV: text encoding, such as shift_jis" },
       { name: "skip-invalid", help: "JSON Lines, CSV: report invalid lines and import the others" },
       { name: "restart", help: "JSON Lines, CSV: do not resume an interrupted import" },
       { name: "delimiter", value: "CHAR", help: "CSV: the character between cells, or tab" },
+      {
+        name: "text",
+        value: "NAME",
+        repeated: true,
+        help: "CSV: keep this column of a table as text, even if it has numbers",
+      },
       { name: "header", value: "LINE", help: "CSV: the line with the column names; 0 if there is none" },
       {
         name: "decimal",

@@ -1,11 +1,10 @@
 /** Implements `store upgrade`, which enables features that all members must support. */
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
-import { escapeText } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
-import { storeKey } from "../store-key.ts";
+import { peerName } from "../print/value.ts";
+import { storeKey } from "../session/store-key.ts";
 import type { Command, CommandArguments } from "./command.ts";
 
 const { MemberReadiness_Readiness: Readiness } = daemon;
@@ -40,7 +39,7 @@ async function upgradeStore(context: Context, args: CommandArguments): Promise<v
 function assertNobodyWaits({ members }: daemon.UpgradeStoreReply): void {
   const affected = members.filter(({ readiness }) => readiness !== Readiness.READY);
   if (affected.length === 0) return;
-  const names = affected.map(nameOf).join(", ");
+  const names = affected.map(peerName).join(", ");
   throw new LatticeError(
     "failed-precondition",
     `${names} may not see new data until they are updated, and this cannot be undone: ` +
@@ -52,7 +51,7 @@ function upgradeLines({ schemaFrom, schemaTo, levelFrom, levelTo, members }: dae
   return alignRows([
     ["schema", stepText(schemaFrom, schemaTo)],
     ["level", stepText(levelFrom, levelTo)],
-    ...members.map((member) => [nameOf(member), READINESS[member.readiness]]),
+    ...members.map((member) => [peerName(member), READINESS[member.readiness]]),
   ]);
 }
 
@@ -65,7 +64,3 @@ const READINESS: Readonly<Record<daemon.MemberReadiness_Readiness, string>> = {
   [Readiness.WAITING]: "shows old values until its software is updated",
   [Readiness.UNSPECIFIED]: "unknown: has not been connected since this node was updated",
 };
-
-function nameOf({ name, peer }: daemon.MemberReadiness): string {
-  return name === "" ? shortHex(peer) : escapeText(name);
-}

@@ -1,5 +1,5 @@
 /** Runs all checks of `node doctor`: first those that need no node, then the node and its stores. */
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { examineMachine } from "./machine.ts";
 import { examineNode } from "./node.ts";
 import type { Finding } from "./finding.ts";

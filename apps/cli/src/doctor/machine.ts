@@ -4,7 +4,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { counted } from "@lattice/model";
 import { socketPath } from "../node-access.ts";
-import { quoteForShell } from "../tokenizer.ts";
+import { quoteForShell } from "../line/quote.ts";
 import { ok, problem, warning, type Finding } from "./finding.ts";
 
 /** Below the first limit, `node doctor` warns. Below the second, it reports a problem. */

@@ -1,12 +1,14 @@
 /** Checks the running node and its stores. */
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import { counted, durationText, hlcToMs, LatticeError, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
+import { lacksMethod, REMEDY_WITHOUT_REASON } from "../compat/old-node.ts";
+import type { Context } from "../line/context.ts";
+import { errorText } from "../errors.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
-import { storeKey } from "../store-key.ts";
-import { quoteForShell } from "../tokenizer.ts";
+import { storeKey } from "../session/store-key.ts";
+import { quoteForShell } from "../line/quote.ts";
 import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "./finding.ts";
 import { about, labelOf, toFinding } from "./steps.ts";
@@ -19,7 +21,8 @@ export async function examineNode(context: Context): Promise<Finding[]> {
   try {
     client = await context.client();
   } catch (error) {
-    const { code, message, details } = LatticeError.from(error);
+    const { code, details } = LatticeError.from(error);
+    const message = errorText(error);
     if (code === "permission-denied")
       return [problem("node", oneLine(message), "run this as the user of the node")];
     if ("running" in details) return [problem("node", oneLine(message), "")];
@@ -72,13 +75,7 @@ async function examineStore(
 ): Promise<Finding[]> {
   const name = `store ${oneLine(store.name) || shortHex(store.id)}`;
   if (store.problem !== "") {
-    return [
-      problem(
-        name,
-        oneLine(store.problem),
-        "do what the message says; store rebuild rebuilds the state from the log",
-      ),
-    ];
+    return [problem(name, oneLine(store.problem), "do what the message says")];
   }
   // The node's own warnings say that it was removed or is leaving. Its members are of no concern then.
   if (store.status === "removed" || store.status === "leaving") return [];
@@ -118,7 +115,7 @@ async function examineFiles(
       ...warnings.map((text) => warning(name, oneLine(text), "")),
     ];
   } catch (error) {
-    if (LatticeError.from(error).code !== "unimplemented") throw error;
+    if (!lacksMethod(error)) throw error;
     return [warning(name, "the running node is too old to check files", "restart it with this version")];
   }
 }
@@ -136,7 +133,7 @@ function ofCopies(name: string, { receipts, store }: daemon.StoreStatus): Findin
 
 function ofStatus(name: string, status: daemon.StoreStatus): Finding[] {
   const { projectionPaused, floatingCount } = status;
-  // An admin has decided on the cut ones.
+  // Writes that a revocation has cut are not a problem, because an admin has decided so.
   const poisonCount = status.poisonCount - status.cutCount;
   return [
     ...(projectionPaused === ""
@@ -196,8 +193,7 @@ function ofPeers(name: string, { parentId }: daemon.Store, peers: readonly daemo
     .filter((peer) => peer.problem !== undefined || !peer.route.startsWith("page"))
     .map((peer) => {
       const text = `${labelOf(peer)} is not connected`;
-      // An older node gives no reason.
-      if (peer.problem === undefined) return warning(name, text, "store sync tries again");
+      if (peer.problem === undefined) return warning(name, text, REMEDY_WITHOUT_REASON);
       const finding = about(name, peer.problem);
       return { ...finding, verdict: "warning", text: `${text}; ${finding.text}` };
     });

@@ -6,15 +6,17 @@
  *   --name WORD    the same, and --name=WORD
  *   --name         a bool; --no-name for false
  *   --             all following words are positional
+ *   NAME=VALUE     a value in the request's JSON object. In a command, all such words are, whatever their name
  *
  * Bools, maps, members of a oneof, and fields marked as named in the .proto are never positional.
  */
-import { hasPresence, isRepeated, setValue } from "@lattice/api/reflecting";
+import { hasPresence, isRepeated, setValue } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import { UsageError } from "../errors.ts";
-import { unknownFlag } from "../flags.ts";
-import { LINE_FLAGS } from "../invocation.ts";
+import { unknownFlag } from "../line/flags.ts";
+import { LINE_FLAGS } from "../line/invocation.ts";
 import { fileFieldsOf } from "./file-field.ts";
+import { Pairs, pairsFieldOf } from "./json-words.ts";
 import { isBool, oneofMember, type MessageType } from "./message.ts";
 import { fieldSpellings, isNamedOnly, kebabCase } from "./names.ts";
 import { parseBool, parseElements, parseEntry, parseValue } from "./value.ts";
@@ -38,7 +40,7 @@ export interface ArgumentOptions {
 }
 
 export function parseArguments(type: MessageType, given: ArgumentWords, options: ArgumentOptions): object {
-  return new ArgumentParser(type, options).parse(given, options);
+  return new ArgumentParser(type, options).parse(given);
 }
 
 export function positionalFields(type: MessageType): readonly FieldInfo[] {
@@ -66,21 +68,25 @@ class ArgumentParser {
 
   readonly #input: Uint8Array | undefined;
   readonly #defers: ArgumentOptions["defers"];
+  readonly #isComplete: boolean;
+  readonly #pairs = new Pairs();
 
-  constructor(type: MessageType, { input, defers }: ArgumentOptions) {
+  constructor(type: MessageType, { input, defers, isComplete }: ArgumentOptions) {
+    this.#isComplete = isComplete;
     this.#type = type;
     this.#input = input;
     this.#defers = defers;
     this.#message = type.create();
   }
 
-  parse({ words, literal = [] }: ArgumentWords, { isComplete }: ArgumentOptions): object {
+  parse({ words, literal = [] }: ArgumentWords): object {
     const positional = [...this.#takeNamed(words), ...literal];
+    if (!this.#pairs.isEmpty) this.#set(pairsFieldOf(this.#type)!, this.#pairs.text());
     const standIns = namedFields(this.#type).filter(
       (field) => this.#given.has(field) && hasPresence(field),
     ).length;
     const missing = this.#takePositional(positional);
-    if (isComplete && missing.length > standIns) {
+    if (this.#isComplete && missing.length > standIns) {
       throw new UsageError(`${missing[0]!.name.toUpperCase()} is missing`);
     }
     return this.#message;
@@ -108,9 +114,12 @@ class ArgumentParser {
   #takeAssignment(word: string): boolean {
     const at = word.indexOf("=");
     const field = at < 0 ? undefined : this.#fieldOf(word.slice(0, at));
-    if (field === undefined) return false;
-    this.#assign(field, word.slice(at + 1));
-    return true;
+    const isPair = pairsFieldOf(this.#type) !== undefined && at > 0 && !/^\s*\{/.test(word);
+    // A write replaces a whole value, so a path into one would lose the rest of it.
+    if (isPair && this.#isComplete) this.#pairs.set(word.slice(0, at), word.slice(at + 1));
+    else if (field !== undefined) this.#assign(field, word.slice(at + 1));
+    else if (isPair) this.#pairs.setPath(word.slice(0, at), word.slice(at + 1));
+    return isPair || field !== undefined;
   }
 
   #takeSwitch(name: string, value: string | undefined): boolean {
@@ -144,7 +153,7 @@ class ArgumentParser {
       (this.#message[field.localName] as unknown[]).push(...parseElements(field, word, this.#input));
       this.#given.add(field);
     } else if (this.#defers?.(field, word) === true) {
-      this.#set(field, new Uint8Array());
+      this.#set(field, field.kind === "message" ? field.T().create() : new Uint8Array());
     } else {
       this.#set(field, parseValue(field, word, this.#input));
     }
@@ -170,7 +179,8 @@ class ArgumentParser {
       const taken = words.slice(at, at + count);
       for (const word of taken) this.#assign(field, word);
       at += taken.length;
-      if (taken.length === 0 && !hasPresence(field)) missing.push(field);
+      if (taken.length === 0 && !hasPresence(field) && field !== pairsFieldOf(this.#type))
+        missing.push(field);
     });
     if (at < words.length) throw new UsageError(`"${words[at]}" is an unexpected argument`);
     return missing;

@@ -1,5 +1,5 @@
 /** Recognizes messages that carry either a value or a file: `bytes value` beside `file { size, hash }` (docs/files.md). */
-import { isBytes, isRepeated } from "@lattice/api/reflecting";
+import { isBytes, isRepeated } from "@lattice/rpc/reflecting";
 import { sizeText, toHex, type FileRef } from "@lattice/model";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import type { MessageType } from "./message.ts";
@@ -12,16 +12,32 @@ export interface FileFields {
 }
 
 export function fileFieldsOf({ fields }: Pick<MessageType, "fields">): FileFields | undefined {
-  const file = fields.find((field) => field.name === "file" && !isRepeated(field));
+  const file = fileFieldOf(fields);
   const value = fields.find((field) => field.name === "value" && isBytes(field) && !isRepeated(field));
-  if (file?.kind !== "message" || value === undefined) return undefined;
-  const names = file.T().fields.map(({ name }) => name);
-  return names.includes("size") && names.includes("hash") ? { value, file } : undefined;
+  return file && value && { value, file };
+}
+
+/** Returns the file of a message that has no `value` beside it. Even small content must then be a file. */
+export function soleFileFieldOf({ fields }: Pick<MessageType, "fields">): FieldInfo | undefined {
+  return fields.some(({ name }) => name === "value") ? undefined : fileFieldOf(fields);
+}
+
+/** Whether a query's reply is content that can be saved. */
+export function isContent(reply: Pick<MessageType, "fields">): boolean {
+  return (
+    fileFieldsOf(reply) !== undefined || (reply.fields.length === 1 && soleFileFieldOf(reply) !== undefined)
+  );
+}
+
+function fileFieldOf(fields: readonly FieldInfo[]): FieldInfo | undefined {
+  const file = fields.find((field) => field.name === "file" && !isRepeated(field));
+  const names = file?.kind === "message" ? file.T().fields.map(({ name }) => name) : [];
+  return names.includes("size") && names.includes("hash") ? file : undefined;
 }
 
 /** Undefined if the message has an ordinary value. */
 export function fileOf(type: Pick<MessageType, "fields">, message: object): FileRef | undefined {
-  const { file } = fileFieldsOf(type) === undefined ? {} : (message as { file?: FileRef });
+  const { file } = isContent(type) ? (message as { file?: FileRef }) : {};
   return file && { size: BigInt(file.size), hash: file.hash };
 }
 

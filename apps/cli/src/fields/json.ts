@@ -6,6 +6,7 @@
  *   ids, hashes    hex
  *   64-bit numbers numbers up to 2^53, strings above
  *   enums          the name in kebab case without the common prefix; a number if it has no name
+ *   JSON strings   that JSON itself; omitted if the string is empty
  *   absent fields  omitted if absence differs from the default; otherwise the default
  *
  * Invariants
@@ -14,12 +15,14 @@
 import {
   type ElementInfo,
   elementOf,
+  embeddedJson,
   isIdField,
   isLong,
   isRepeated,
+  jsonFormOf,
   setValue,
   valueOf,
-} from "@lattice/api/reflecting";
+} from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import { didYouMean, fromHex, toHex } from "@lattice/model";
 import { UsageError } from "../errors.ts";
@@ -30,18 +33,22 @@ import { parseFloating, parseInteger } from "./numbers.ts";
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-export function toJson(type: MessageType, message: object): Json {
+export function toJson(type: Pick<MessageType, "fields">, message: object): Json {
   const json: Record<string, Json> = {};
   for (const field of type.fields) {
     const value = valueOf(message, field);
-    if (value !== undefined) define(json, field.name, fieldToJson(field, value));
+    const isAbsent = value === undefined || (value === "" && jsonFormOf(field) !== undefined);
+    if (!isAbsent) define(json, field.name, fieldToJson(field, value));
   }
   return json;
 }
 
 function fieldToJson(field: FieldInfo, value: unknown): Json {
   const element = elementOf(field);
-  const one = (item: unknown) => elementToJson(element, item, isIdField(field));
+  const one = (item: unknown): Json =>
+    jsonFormOf(field) === undefined
+      ? elementToJson(element, item, isIdField(field))
+      : (embeddedJson(item as string) ?? null);
   if (field.kind === "map") {
     const json: Record<string, Json> = {};
     for (const [key, item] of Object.entries(value as Record<string, unknown>)) define(json, key, one(item));
@@ -96,7 +103,7 @@ export function fromJson(type: MessageType, json: Json, name: string): Record<st
       const hint = didYouMean(key, known) || `, only: ${known.join(", ")}`;
       throw new UsageError(`${name} has no field "${key}"${hint}`);
     }
-    if (value === null) continue;
+    if (value === null && jsonFormOf(field) !== "value") continue;
     if (oneofMember(message, field) !== undefined) {
       throw new UsageError(`only one ${field.oneof} can be given`);
     }
@@ -107,7 +114,10 @@ export function fromJson(type: MessageType, json: Json, name: string): Record<st
 
 function fieldFromJson(field: FieldInfo, json: Json): unknown {
   const element = elementOf(field);
-  const one = (item: Json) => elementFromJson(element, item, { name: field.name, isId: isIdField(field) });
+  const one = (item: Json) =>
+    jsonFormOf(field) !== undefined
+      ? JSON.stringify(item)
+      : elementFromJson(element, item, { name: field.name, isId: isIdField(field) });
   if (field.kind === "map") {
     if (!isObject(json)) throw new UsageError(`${field.name} must be a JSON object`);
     const map = {};
@@ -124,7 +134,8 @@ function elementFromJson(element: ElementInfo, json: Json, field: { name: string
     case "message":
       return fromJson(element.T(), json, field.name);
     case "enum": {
-      const value = typeof json === "number" ? json : enumNames(element).get(String(json));
+      const value =
+        typeof json === "number" ? json : typeof json === "string" ? enumNames(element).get(json) : undefined;
       if (value !== undefined) return value;
       throw new UsageError(`${field.name} must be one of: ${[...enumNames(element).keys()].join(", ")}`);
     }
@@ -142,7 +153,8 @@ function scalarFromJson(
   if (type === ScalarType.BYTES) return bytesFromJson(json, field);
   if (type === ScalarType.STRING && typeof json === "string") return json;
   if (type === ScalarType.BOOL && typeof json === "boolean") return json;
-  if (type !== ScalarType.STRING && type !== ScalarType.BOOL && ["number", "string"].includes(typeof json)) {
+  const isNumeric = typeof json === "number" || typeof json === "string";
+  if (type !== ScalarType.STRING && type !== ScalarType.BOOL && isNumeric) {
     if (type === ScalarType.DOUBLE || type === ScalarType.FLOAT)
       return parseFloating(String(json), field.name);
     const value = parseInteger(String(json), { type, name: field.name });
@@ -161,6 +173,6 @@ function bytesFromJson(json: Json, field: { name: string; isId: boolean }): Uint
   throw new UsageError(`${field.name} must be ${field.isId ? "hex" : 'text, or {"base64": "…"}'}`);
 }
 
-function isObject(json: Json): json is { readonly [name: string]: Json } {
+export function isObject(json: Json): json is { readonly [name: string]: Json } {
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }

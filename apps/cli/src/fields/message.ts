@@ -1,11 +1,11 @@
-/** Reflection functions that only the command line needs, in addition to `@lattice/api/reflecting`. */
+/** Reflection functions that only the command line needs, in addition to `@lattice/rpc/reflecting`. */
 import {
   hasPresence,
   isRepeated,
   valueOf,
   type ReflectedMessage,
   type ReflectedType,
-} from "@lattice/api/reflecting";
+} from "@lattice/rpc/reflecting";
 import { LongType, ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 
 export type Message = ReflectedMessage;

@@ -1,5 +1,5 @@
 /** Names of fields, methods and enum values on the command line. */
-import { isBytes, timeFormOf, type ElementInfo } from "@lattice/api/reflecting";
+import { isBytes, timeFormOf, type ElementInfo } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 
 /** Whether the field is an opaque position: the next page, or where a stream resumes. */
@@ -48,6 +48,13 @@ export function fieldSpellings(field: FieldInfo): readonly string[] {
 
 export function isNamedOnly(field: FieldInfo): boolean {
   return field.options?.["lattice.options.v1.named"] === true;
+}
+
+/** Returns the fields of a message that people see by default. Undefined if they see all. */
+export function briefFieldsOf(field: FieldInfo): readonly FieldInfo[] | undefined {
+  const names = field.options?.["lattice.options.v1.brief"];
+  if (typeof names !== "string" || field.kind !== "message") return undefined;
+  return names.split(" ").flatMap((name) => field.T().fields.filter((each) => each.name === name));
 }
 
 /** Returns the option that says where existing values are found; see options.proto. */

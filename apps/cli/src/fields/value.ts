@@ -1,10 +1,19 @@
 /** Parses a word of the command line as the value of a field. */
-import { type ElementInfo, elementOf, isIdField, isLong, timeFormOf } from "@lattice/api/reflecting";
+import {
+  type ElementInfo,
+  elementOf,
+  isIdField,
+  isLong,
+  isRepeated,
+  jsonFormOf,
+  timeFormOf,
+} from "@lattice/rpc/reflecting";
 import { readFileSync } from "node:fs";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import { fromHex } from "@lattice/model";
 import { UsageError } from "../errors.ts";
-import { fromJson, type Json } from "./json.ts";
+import { jsonOfWord, valueOfWord } from "./json-words.ts";
+import { fromJson, isObject, type Json } from "./json.ts";
 import { longValue, type MessageType } from "./message.ts";
 import { enumNames, kebabCase } from "./names.ts";
 import { parseFloating, parseInteger } from "./numbers.ts";
@@ -63,7 +72,7 @@ function parseScalar(
   const { name } = field;
   switch (type) {
     case ScalarType.STRING:
-      return word;
+      return parseString(field, word);
     case ScalarType.BYTES:
       return parseBytes(word, { field, input });
     case ScalarType.BOOL:
@@ -76,6 +85,15 @@ function parseScalar(
       return isLong(type) ? longValue(value, form) : Number(value);
     }
   }
+}
+
+function parseString(field: FieldInfo, word: string): string {
+  const form = jsonFormOf(field);
+  if (form === "value") return JSON.stringify(valueOfWord(word));
+  if (form === undefined || isObject(jsonOfWord(word.trim()) ?? null)) return word;
+  throw new UsageError(
+    `${field.name}: "${word}" is not a JSON object${isRepeated(field) ? "" : " or NAME=VALUE"}`,
+  );
 }
 
 /** Parses a date for a field in milliseconds since 1970. */

@@ -1,9 +1,10 @@
 /** Converts a request to command-line arguments; the inverse of `parseArguments`. */
-import { elementOf, isIdField, isRepeated, valueOf } from "@lattice/api/reflecting";
+import { elementOf, isIdField, isRepeated, valueOf } from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import { toHex } from "@lattice/model";
 import { decodePrintable } from "../print/text.ts";
 import { positionalFields } from "./arguments.ts";
+import { pairsFieldOf } from "./json-words.ts";
 import { elementToJson } from "./json.ts";
 import { isBool, isPopulated, type MessageType } from "./message.ts";
 import { fieldSpellings, kebabCase } from "./names.ts";
@@ -17,7 +18,7 @@ export function wordsOf(type: MessageType, message: object): string[] {
   for (const field of [...bare, ...type.fields.filter((each) => !bare.has(each))]) {
     if (!isPopulated(message, field)) continue;
     for (const word of wordsOfField(field, valueOf(message, field))) {
-      words.push(bare.has(field) && isSafe(word, type) ? word : named(field, word));
+      words.push(bare.has(field) && isSafe(word, type) ? word : named(field, word, type));
     }
   }
   return words;
@@ -49,11 +50,12 @@ function wordOf(field: FieldInfo, value: unknown): string {
 /** Whether the word cannot be mistaken for a flag or a named field. */
 function isSafe(word: string, type: MessageType): boolean {
   const name = word.slice(0, Math.max(0, word.indexOf("=")));
+  if (name !== "" && !word.startsWith("{") && pairsFieldOf(type) !== undefined) return false;
   return !word.startsWith("--") && !type.fields.some((field) => fieldSpellings(field).includes(name));
 }
 
-function named(field: FieldInfo, word: string): string {
+function named(field: FieldInfo, word: string, type: MessageType): string {
   const name = kebabCase(field.name);
   if (isBool(field) && !isRepeated(field)) return word === "true" ? `--${name}` : `--no-${name}`;
-  return `${name}=${word}`;
+  return `${pairsFieldOf(type) === undefined ? "" : "--"}${name}=${word}`;
 }

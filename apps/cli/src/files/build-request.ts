@@ -1,11 +1,11 @@
 /** Builds the request of a method. If it can carry a file, `@FILE` and `-` for its value are streamed. */
 import type { FileRef } from "@lattice/model";
 import type { FieldInfo } from "@protobuf-ts/runtime";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import type { ArgumentWords } from "../fields/arguments.ts";
-import { fileFieldsOf, fileOf } from "../fields/file-field.ts";
-import { parseRequest, type StoreMethod } from "../store-methods.ts";
+import { fileFieldsOf, fileOf, soleFileFieldOf } from "../fields/file-field.ts";
+import { parseRequest, type StoreMethod } from "../session/store-methods.ts";
 
 export interface BuiltRequest {
   readonly message: Uint8Array;
@@ -18,6 +18,8 @@ export async function buildRequest(
   method: StoreMethod,
   given: ArgumentWords,
 ): Promise<BuiltRequest> {
+  const sole = method.kind === "command" ? soleFileFieldOf(method.request) : undefined;
+  if (sole !== undefined) return await buildWithFile(context, { method, given, field: sole });
   const fields = method.kind === "command" ? fileFieldsOf(method.request) : undefined;
   const words = [...given.words, ...(given.literal ?? [])];
   let deferred: string | undefined;
@@ -42,6 +44,23 @@ export async function buildRequest(
   }
   const file = fileOf(method.request, request);
   return { message: method.request.toBinary(request), files: file === undefined ? [] : [file] };
+}
+
+async function buildWithFile(
+  context: Context,
+  { method, given, field }: { method: StoreMethod; given: ArgumentWords; field: FieldInfo },
+): Promise<BuiltRequest> {
+  let source: string | undefined;
+  const request = parseRequest(method, given, {
+    defers: (each, word) => each === field && /^(@|-$)/.test(word) && Boolean((source = word)),
+  });
+  if (source !== undefined) {
+    const { readFile } = await import("./read-content.ts");
+    Object.assign(request["file"] as object, await readFile(context, source));
+  }
+  const file = request["file"] as FileRef | undefined;
+  const files = file === undefined ? [] : [{ size: BigInt(file.size), hash: file.hash }];
+  return { message: method.request.toBinary(request), files };
 }
 
 /** Whether `-` is the word of this field and of no other. It reads no file. */

@@ -1,6 +1,6 @@
-import { fileFieldsOf } from "../fields/file-field.ts";
-import type { Flag } from "../flags.ts";
-import type { StoreMethod } from "../store-methods.ts";
+import { isContent } from "../fields/file-field.ts";
+import type { Flag } from "../line/flags.ts";
+import type { StoreMethod } from "../session/store-methods.ts";
 
 const OUTPUT_FLAGS: readonly Flag[] = [
   { name: "output", value: "FILE", help: "save the value to this file" },
@@ -10,5 +10,5 @@ const OUTPUT_FLAGS: readonly Flag[] = [
 /** The flags of a query whose answer can be a file. Fields of the method keep their names. */
 export function outputFlagsOf({ kind, request, reply }: StoreMethod): readonly Flag[] {
   const isTaken = request.fields.some((field) => OUTPUT_FLAGS.some(({ name }) => name === field.name));
-  return kind === "query" && !isTaken && fileFieldsOf(reply) !== undefined ? OUTPUT_FLAGS : [];
+  return kind === "query" && !isTaken && isContent(reply) ? OUTPUT_FLAGS : [];
 }

@@ -1,6 +1,7 @@
 /** Reads `@FILE` or standard input for a write: small content becomes the value, and large content is uploaded. */
 import { open, type FileHandle } from "node:fs/promises";
-import { fileTooLarge, smallOrStream, uploadFile } from "@lattice/api/files";
+import { basename, extname } from "node:path";
+import { fileTooLarge, smallOrStream, uploadFile, type UploadOptions } from "@lattice/rpc/files";
 import {
   CHUNK_BYTES,
   FILE_BYTES_MAX,
@@ -10,12 +11,35 @@ import {
   systemErrorName,
   type FileRef,
 } from "@lattice/model";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { bytesOfWord, unreadableFile } from "../fields/value.ts";
-import { storeKey } from "../store-key.ts";
+import { storeKey } from "../session/store-key.ts";
+
+/** The types that pages commonly show. A browser also leaves the type empty if it does not know the extension. */
+const MEDIA_TYPES: ReadonlyMap<string, string> = new Map([
+  ...["png", "jpeg", "gif", "webp", "avif"].map((name) => [`.${name}`, `image/${name}`] as const),
+  ...["pdf", "json", "zip"].map((name) => [`.${name}`, `application/${name}`] as const),
+  [".jpg", "image/jpeg"],
+  [".svg", "image/svg+xml"],
+  [".mp3", "audio/mpeg"],
+  [".mp4", "video/mp4"],
+  [".txt", "text/plain"],
+  [".csv", "text/csv"],
+]);
 
 export type Content = { readonly value: Uint8Array } | { readonly file: FileRef };
+
+/** Uploads content of any size. The name and the media type are for messages that have such fields. */
+export async function readFile(
+  context: Context,
+  word: string,
+): Promise<FileRef & { name: string; type: string }> {
+  const content = await readContent(context, word);
+  const file = "file" in content ? content.file : await upload(context, [content.value]);
+  const name = word === "-" ? "" : basename(word.slice(1));
+  return { ...file, name, type: MEDIA_TYPES.get(extname(name).toLowerCase()) ?? "" };
+}
 
 /** `word` is `@FILE` or `-`. */
 export async function readContent(context: Context, word: string): Promise<Content> {
@@ -41,15 +65,17 @@ export async function readContent(context: Context, word: string): Promise<Conte
 
 async function take(context: Context, parts: AsyncIterable<unknown>, size?: bigint): Promise<Content> {
   const content = await smallOrStream(parts as AsyncIterable<Uint8Array>, INLINE_BYTES_MAX);
-  if (content instanceof Uint8Array) return { value: content };
+  return content instanceof Uint8Array ? { value: content } : { file: await upload(context, content, size) };
+}
+
+async function upload(context: Context, content: UploadOptions["content"], size?: bigint): Promise<FileRef> {
   const total = size === undefined ? "" : ` of ${sizeText(size)}`;
-  const file = await uploadFile(await context.client(), {
+  return await uploadFile(await context.client(), {
     store: storeKey(await context.store()),
     content,
     signal: context.signal,
     onProgress: (bytes) => context.progress(`storing the file: ${sizeText(bytes)}${total}`),
   });
-  return { file };
 }
 
 async function* partsOf(handle: FileHandle, path: string): AsyncIterable<Uint8Array> {

@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { syncDirectory, writeError } from "../written-files.ts";
 import { askPassphrase, givenPassphrase } from "./passphrase.ts";

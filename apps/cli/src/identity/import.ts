@@ -1,7 +1,7 @@
 /** Implements `node identity import`, which puts an exported identity into a data directory. */
 import { LatticeError, toHex } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { writeError } from "../written-files.ts";
 import { askPassphrase, givenPassphrase } from "./passphrase.ts";

@@ -1,7 +1,7 @@
 /** Gets a passphrase from a file, the environment or the terminal. */
 import { decodeText, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { readSmallFile } from "./small-file.ts";
 

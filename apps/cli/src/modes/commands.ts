@@ -1,13 +1,13 @@
 /** Runs commands at a prompt, from a script or from the command line, on a running or embedded node. */
-import type { LatticeClient } from "@lattice/api";
+import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
-import { askSecretly } from "../ask-secretly.ts";
+import { askSecretly } from "../terminal/ask-secretly.ts";
 import { findCommand } from "../commands/registry.ts";
-import { streamConsole } from "../console.ts";
-import type { Invocation } from "../invocation.ts";
-import { Session, type SessionOptions } from "../session.ts";
-import { StateFiles } from "../state-files.ts";
-import { quoteForShell } from "../tokenizer.ts";
+import { streamConsole } from "../terminal/console.ts";
+import type { Invocation } from "../line/invocation.ts";
+import { Session, type SessionOptions } from "../session/session.ts";
+import { StateFiles } from "../session/state-files.ts";
+import { quoteForShell } from "../line/quote.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 import { runOneShot } from "./one-shot.ts";

@@ -7,15 +7,17 @@
  *   fish       like zsh, but only the last word is as typed; the others are unquoted
  */
 import { existsSync } from "node:fs";
-import { candidates, typedWords, type Candidate, type TypedWords } from "../completion.ts";
-import { streamConsole } from "../console.ts";
-import { takeFlags } from "../flags.ts";
-import { LINE_FLAGS, PROCESS_FLAGS, type Invocation } from "../invocation.ts";
+import type { Candidate } from "../completion/candidate.ts";
+import { candidates, typedWords, type TypedWords } from "../completion/completion.ts";
+import { streamConsole } from "../terminal/console.ts";
+import { takeFlags } from "../line/flags.ts";
+import { LINE_FLAGS, PROCESS_FLAGS, type Invocation } from "../line/invocation.ts";
 import { defaultDataDirectory, socketPath } from "../node-access.ts";
 import { oneLine } from "../print/text.ts";
-import { Session } from "../session.ts";
-import { StateFiles } from "../state-files.ts";
-import { quoteForShell, splitWords } from "../tokenizer.ts";
+import { Session } from "../session/session.ts";
+import { StateFiles } from "../session/state-files.ts";
+import { quoteForShell } from "../line/quote.ts";
+import { splitWords } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 
 export async function runComplete(world: World, { words: asked }: Invocation): Promise<number> {
@@ -48,7 +50,7 @@ function withoutProgram({ before, last }: TypedWords): TypedWords {
 }
 
 async function candidatesIn(world: World, typed: TypedWords): Promise<readonly Candidate[]> {
-  const { data, store } = placeOf(typed.before);
+  const { data, store } = selectionOf(typed.before);
   const dataDirectory = data ?? defaultDataDirectory(world.env);
   const console = streamConsole(world);
   const session = new Session({
@@ -79,7 +81,7 @@ async function candidatesIn(world: World, typed: TypedWords): Promise<readonly C
   }
 }
 
-function placeOf(before: readonly string[]): { data: string | undefined; store: string | undefined } {
+function selectionOf(before: readonly string[]): { data: string | undefined; store: string | undefined } {
   try {
     const { values } = takeFlags(before, [...PROCESS_FLAGS, ...LINE_FLAGS]);
     return { data: values.get("data")?.[0], store: values.get("store")?.[0] };

@@ -2,14 +2,17 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { toHex } from "@lattice/model";
-import { streamConsole } from "../console.ts";
-import type { Invocation } from "../invocation.ts";
-import { aborted, stopOnSignal } from "../signals.ts";
+import { streamConsole } from "../terminal/console.ts";
+import type { Invocation } from "../line/invocation.ts";
+import { aborted, stopOnSignal } from "../process/signals.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 
 const SHORT_KEY_DIGITS = 8;
-/** While a node opens more stores than this, its heap grows for good. That costs more than loading code without the cache. */
+/**
+ * With more stores than this, the heap is limited before they open, because it would not shrink again. That is worth
+ * losing V8's code cache.
+ */
 const FEW_STORES_COUNT_MAX = 128;
 
 export async function runDaemon(world: World, invocation: Invocation): Promise<number> {

@@ -1,7 +1,7 @@
 /** Opens a node in this process, as configured by flags. */
-import { streamConsole } from "../console.ts";
-import type { Invocation } from "../invocation.ts";
-import { openLog } from "../log.ts";
+import { streamConsole } from "../terminal/console.ts";
+import type { Invocation } from "../line/invocation.ts";
+import { openLog } from "../process/log.ts";
 import type { RunningNode } from "../node-access.ts";
 import { oneLine } from "../print/text.ts";
 import type { World } from "../world.ts";

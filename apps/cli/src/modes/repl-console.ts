@@ -6,11 +6,11 @@
  *  2. After `close`, lines go directly to the streams.
  */
 import { createInterface, cursorTo, moveCursor, clearScreenDown, type Interface } from "node:readline";
-import { paints, type Console } from "../console.ts";
+import { paints, type Console } from "../terminal/console.ts";
 import type { ColorChoice, Paint } from "../print/paint.ts";
-import { ProgressLine } from "../progress-line.ts";
+import { ProgressLine } from "../terminal/progress-line.ts";
 import type { World } from "../world.ts";
-import { HISTORY_COUNT_MAX } from "../state-files.ts";
+import { HISTORY_COUNT_MAX } from "../session/state-files.ts";
 
 export interface ReplHandlers {
   line(text: string): void;

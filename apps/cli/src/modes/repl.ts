@@ -5,14 +5,14 @@
 import { daemon } from "@lattice/proto";
 import { LatticeError } from "@lattice/model";
 import { findCommand } from "../commands/registry.ts";
-import { complete } from "../completion.ts";
+import { complete } from "../completion/completion.ts";
 import { formatError } from "../errors.ts";
 import { oneLine } from "../print/text.ts";
-import { asksForJson, runWords } from "../run-line.ts";
-import type { Session } from "../session.ts";
-import { storeHex } from "../store-key.ts";
-import { untilAborted } from "../subscriptions.ts";
-import { isUnfinished, joinLines, splitWords, tokenize } from "../tokenizer.ts";
+import { asksForJson, runWords } from "../line/run-line.ts";
+import type { Session } from "../session/session.ts";
+import { storeHex } from "../session/store-key.ts";
+import { untilAborted } from "../session/subscriptions.ts";
+import { isUnfinished, joinLines, splitWords, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 import type { ReplConsole } from "./repl-console.ts";
 

@@ -1,7 +1,7 @@
 /** Splits a script into commands, with any kind of line ending. */
 import { decodeTextParts, isText } from "@lattice/model";
-import { untilAborted } from "../subscriptions.ts";
-import { isUnfinished, joinLines } from "../tokenizer.ts";
+import { untilAborted } from "../session/subscriptions.ts";
+import { isUnfinished, joinLines } from "../line/tokenizer.ts";
 
 export interface ScriptLine {
   readonly text: string;

@@ -6,16 +6,17 @@
  */
 import { isErrorCode, isText, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { AuthorNames } from "../author-names.ts";
+import { AuthorNames } from "../session/author-names.ts";
 import { firstWords } from "../commands/registry.ts";
-import { hasPartialPages } from "../method-pages.ts";
-import { Output } from "../output.ts";
-import { Progress } from "../progress.ts";
-import { showAnswer } from "../run-line.ts";
-import type { Session } from "../session.ts";
-import { storeKey } from "../store-key.ts";
-import { encodeRequest, type StoreMethod } from "../store-methods.ts";
-import { tokenize } from "../tokenizer.ts";
+import { lacksMethod } from "../compat/old-node.ts";
+import { hasPartialPages } from "../session/method-pages.ts";
+import { Output } from "../terminal/output.ts";
+import { Progress } from "../terminal/progress.ts";
+import { showAnswer } from "../line/run-line.ts";
+import type { Session } from "../session/session.ts";
+import { storeKey } from "../session/store-key.ts";
+import { encodeRequest, type StoreMethod } from "../session/store-methods.ts";
+import { tokenize } from "../line/tokenizer.ts";
 import type { ScriptLine } from "./script-lines.ts";
 
 const CALL_COUNT_MAX = 512;
@@ -61,8 +62,7 @@ export class ScriptPipeline {
       using _progress = new Progress(this.#session.options.console, calls[0]!.method.name);
       reply = await this.#send(calls);
     } catch (error) {
-      // Nodes of the first release lack the method.
-      this.#isSupported = LatticeError.from(error).code !== "unimplemented";
+      this.#isSupported = !lacksMethod(error);
       return this.#isSupported ? { doneCount: calls[0]!.offset, error } : { doneCount: 0 };
     }
     this.#callCountMax = Math.min(CALL_COUNT_MAX, 2 * this.#callCountMax);
@@ -103,6 +103,7 @@ export class ScriptPipeline {
       if (!isText(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";
       return { method, message: encodeRequest(method, { words }) };
     } catch {
+      // The line then runs alone, which reports the error with its line number.
       return "alone";
     }
   }

@@ -4,10 +4,10 @@
  */
 import { isText, LatticeError } from "@lattice/model";
 import { EXIT_FAILURE, formatError, UsageError } from "../errors.ts";
-import { asksForJson, runWords } from "../run-line.ts";
-import type { Session } from "../session.ts";
-import { aborted, stopOnSignal } from "../signals.ts";
-import { isComment, tokenize } from "../tokenizer.ts";
+import { asksForJson, runWords } from "../line/run-line.ts";
+import type { Session } from "../session/session.ts";
+import { aborted, stopOnSignal } from "../process/signals.ts";
+import { isComment, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 import { scriptLines, type ScriptLine } from "./script-lines.ts";
 import { ScriptPipeline } from "./script-pipeline.ts";

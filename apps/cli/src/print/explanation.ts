@@ -1,17 +1,16 @@
 /** Formats the reply of `explain`: the concurrent writes and how to resolve them. */
 import type { daemon } from "@lattice/proto";
 import { hlcToMs } from "@lattice/model";
-import type { BytesForm } from "./value.ts";
 import { plainPaint, type Paint } from "./paint.ts";
 import { alignRows } from "./table.ts";
-import { escapeText, oneLine } from "./text.ts";
-import { bytesText, shortHex } from "./value.ts";
+import { oneLine } from "./text.ts";
+import { bytesText, peerName, shortHex, type BytesForm } from "./value.ts";
 
 export interface ExplanationOptions {
   readonly bytes?: BytesForm;
   readonly paint?: Paint;
   /** See `ValueOptions`. */
-  readonly onCut?: (() => void) | undefined;
+  readonly onShortened?: (() => void) | undefined;
   /** Returns the command that resolves the conflict this way, ready to paste. */
   readonly command: (resolution: daemon.Resolution) => string;
 }
@@ -38,9 +37,9 @@ export function explanationLines(reply: daemon.ExplainReply, options: Explanatio
 }
 
 function rowOf(head: daemon.ExplainedHead, index: number, options: ExplanationOptions): readonly string[] {
-  const { paint = plainPaint, bytes = "text", onCut } = options;
+  const { paint = plainPaint, bytes = "text", onShortened } = options;
   const value =
-    head.value === undefined ? "(removed)" : bytesText(head.value, { inline: true, bytes, onCut });
+    head.value === undefined ? "(removed)" : bytesText(head.value, { inline: true, bytes, onShortened });
   return [
     `${index === 0 ? "*" : " "} ${paint("id", shortHex(head.hash))}`,
     writerText({ ...head, name: head.authorName }),
@@ -61,5 +60,5 @@ function seenText(head: daemon.ExplainedHead, heads: readonly daemon.ExplainedHe
 }
 
 function writerText({ author, name, seq }: { author: Uint8Array; name: string; seq: bigint }): string {
-  return `${name === "" ? shortHex(author) : escapeText(name)}:${seq}`;
+  return `${peerName({ name, peer: author })}:${seq}`;
 }

@@ -1,13 +1,12 @@
 /** Formats intentions as a list, as a graph, or one in full. */
 import { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model";
-import type { MessageType } from "../fields/message.ts";
 import { drawGraph } from "./graph.ts";
 import { paintLanes, plainPaint } from "./paint.ts";
 import { renderBlock, type RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
-import { shortHex } from "./value.ts";
+import { peerName, shortHex } from "./value.ts";
 
 const MS_PER_HLC_BITS = 16n;
 
@@ -33,12 +32,11 @@ export function logLines(intentions: readonly daemon.IntentionInfo[], options: R
 }
 
 export function intentionLines(intention: daemon.IntentionInfo): string[] {
-  const type = daemon.IntentionInfo as unknown as MessageType;
-  return renderBlock(type.fields, intention, { verbose: true });
+  return renderBlock(daemon.IntentionInfo.fields, intention, { verbose: true });
 }
 
 function cellsOf(intention: daemon.IntentionInfo, options: RenderOptions): string[] {
-  const author = intention.authorName === "" ? shortHex(intention.author) : escapeText(intention.authorName);
+  const author = peerName({ name: intention.authorName, peer: intention.author });
   const ms = Number(intention.timestamp >> MS_PER_HLC_BITS);
   const { paint = plainPaint } = options;
   const note = intention.note === "" ? [] : [paint("warning", `(${escapeText(intention.note)})`)];

@@ -3,7 +3,7 @@ import { plainPaint } from "./paint.ts";
 import type { RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
-import { shortHex } from "./value.ts";
+import { peerName } from "./value.ts";
 
 /** The rows of `store status`: the summary, and the members that need attention. */
 export function copiesRows(reply: daemon.ReceiptsReply, options: RenderOptions): string[][] {
@@ -19,7 +19,7 @@ export function copiesRows(reply: daemon.ReceiptsReply, options: RenderOptions):
 
 export function receiptLines(reply: daemon.ReceiptsReply, options: RenderOptions): string[] {
   const stable = reply.stableFrontier.map(
-    ({ author, name, seq }) => `up to write ${seq} of ${nameOf(name, author)}`,
+    ({ author, name, seq }) => `up to write ${seq} of ${peerName({ name, peer: author })}`,
   );
   return alignRows([
     ...labelled("copies", [summaryText(reply, options)], options),
@@ -43,15 +43,11 @@ function summaryText(
 }
 
 function memberText({ name, peer, summary, away }: daemon.MemberReceipt): string {
-  return `${nameOf(name, peer)} ${escapeText(summary)}${away ? " (away)" : ""}`;
+  return `${peerName({ name, peer })} ${escapeText(summary)}${away ? " (away)" : ""}`;
 }
 
 function childText({ path, summary }: daemon.ChildCopies): string {
   return escapeText(`${path}: ${summary}`);
-}
-
-function nameOf(name: string, key: Uint8Array): string {
-  return escapeText(name) || shortHex(key);
 }
 
 function labelled(

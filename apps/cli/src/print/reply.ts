@@ -7,13 +7,13 @@
  *   a token for the next page             nothing; see `moreText`
  *   no value, but one was possible        `missing`
  */
-import { hasPresence, helpOf, isIdField, isRepeated, valueOf } from "@lattice/api/reflecting";
+import { hasPresence, helpOf, isIdField, isRepeated, valueOf } from "@lattice/rpc/reflecting";
 import type { FileRef } from "@lattice/model";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import { fileFieldsOf, fileOf, fileText } from "../fields/file-field.ts";
-import { isBool, isMark, isPopulated } from "../fields/message.ts";
-import type { Message, MessageType } from "../fields/message.ts";
-import { isTokenField, kebabCase, labelOf } from "../fields/names.ts";
+import { isBool, isMark, isPopulated, type Message, type MessageType } from "../fields/message.ts";
+import { briefFieldsOf, isTokenField, kebabCase, labelOf } from "../fields/names.ts";
+import { objectColumns, objectLines } from "./json-object.ts";
 import { alignRows } from "./table.ts";
 import { plainPaint, type Paint } from "./paint.ts";
 import { formatElement, formatValue, type BytesForm, type NameOf, type ValueOptions } from "./value.ts";
@@ -32,7 +32,7 @@ export interface RenderOptions {
   readonly bytes?: BytesForm;
   readonly paint?: Paint;
   /** See `ValueOptions`. */
-  readonly onCut?: (() => void) | undefined;
+  readonly onShortened?: (() => void) | undefined;
   /** See `ValueOptions`. */
   readonly nameOf?: NameOf;
 }
@@ -43,7 +43,7 @@ const FLATTEN_DEPTH_MAX = 2;
 export function renderReply(type: MessageType, message: object, options: RenderOptions): Rendering {
   const marks = type.fields.filter(isMark);
   const file = fileOf(type, message);
-  if (file !== undefined && type.fields.length - marks.length === 2) {
+  if (file !== undefined && type.fields.length - marks.length <= 2) {
     const notes = ["add --output FILE to save it", ...markNotes(type, message)];
     return { lines: [fileText(file)], notes, missing: false };
   }
@@ -89,8 +89,13 @@ export function blockRows(fields: readonly FieldInfo[], message: object, options
   const { paint = plainPaint } = options;
   const inline = { ...options, inline: true };
   return fields
-    .map((field) => [labelOf(field), formatValue(field, valueOf(message, field), inline)] as const)
-    .filter(([, text]) => text !== "")
+    .flatMap((field) => {
+      const value = valueOf(message, field);
+      const lines = objectLines(field, value);
+      if (lines !== undefined) return lines;
+      const text = formatValue(field, value, inline);
+      return text === "" ? [] : [[labelOf(field), text] as const];
+    })
     .map(([label, text]) => [paint("faint", label), text]);
 }
 
@@ -121,9 +126,9 @@ function renderBare(field: FieldInfo, value: unknown, options: RenderOptions): s
     return alignRows(entries.map(([key, item]) => [key, formatElement(field, item, inline)]));
   }
   if (field.kind === "message") {
-    if (isRepeated(field)) return renderTable(field.T(), value as object[], options);
-    const type: MessageType = field.T();
-    return renderBlock(type.fields, value as object, options);
+    const fields = (options.verbose ? undefined : briefFieldsOf(field)) ?? field.T().fields;
+    if (isRepeated(field)) return renderTable({ fields }, value as object[], options);
+    return renderBlock(fields, value as object, options);
   }
   if (isRepeated(field)) return (value as unknown[]).map((item) => formatElement(field, item, inline));
   return [formatElement(field, value, { ...options, inline: false })];
@@ -143,6 +148,8 @@ function markNote(field: FieldInfo): string {
   return help === "" ? kebabCase(field.name) : `${kebabCase(field.name)}: ${help}`;
 }
 
+type Fields = Pick<MessageType, "fields">;
+
 interface Column {
   /** The nested messages that lead to the field. */
   readonly path: readonly FieldInfo[];
@@ -152,29 +159,38 @@ interface Column {
 }
 
 /** Formats a table with a header, without empty columns. */
-function renderTable(type: MessageType, rows: readonly object[], options: RenderOptions): string[] {
+function renderTable(type: Fields, rows: readonly object[], options: RenderOptions): string[] {
   const { paint = plainPaint } = options;
   const [columns, marks] = columnsOf(type, options);
   const inline = { ...options, inline: true };
-  const cells = rows.map((row) => columns.map((column) => cellOf(column, row, inline)));
-  const filled = columns.map((_, index) => cells.some((row) => row[index] !== ""));
-  const body = cells.map((row, index) => [
-    ...row.filter((_, column) => filled[column]).map((cell) => (cell === "" ? "-" : cell)),
-    ...marksOf(marks, rows[index]!),
+  const filled = columns
+    .flatMap(
+      (column) =>
+        objectColumns(
+          column.field,
+          rows.map((row) => lookUp(column, row)),
+          options,
+        ) ?? {
+          label: labelOf(column.field).toUpperCase(),
+          cells: rows.map((row) => cellOf(column, row, inline)),
+        },
+    )
+    .filter(({ cells }) => cells.some((cell) => cell !== ""));
+  const body = rows.map((row, at) => [
+    ...filled.map(({ cells }) => cells[at] || "-"),
+    ...marksOf(marks, row),
   ]);
-  const head = columns
-    .filter((_, index) => filled[index])
-    .map((column) => paint("title", labelOf(column.field).toUpperCase()));
+  const head = filled.map(({ label }) => paint("title", label));
   if (rows.length === 0) return [];
   return alignRows(head.length > 1 ? [head, ...body] : body);
 }
 
-function columnsOf(type: MessageType, options: RenderOptions): [columns: Column[], marks: Column[]] {
+function columnsOf(type: Fields, options: RenderOptions): [columns: Column[], marks: Column[]] {
   const all = flatten(type, []).filter(({ field }) => options.verbose || !isTokenField(field));
   return [all.filter(({ field }) => !isMark(field)), all.filter(({ field }) => isMark(field))];
 }
 
-function flatten(type: MessageType, path: readonly FieldInfo[]): Column[] {
+function flatten(type: Fields, path: readonly FieldInfo[]): Column[] {
   const { value, file } = fileFieldsOf(type) ?? {};
   return type.fields
     .filter((field) => field !== file)
@@ -196,7 +212,7 @@ function cellOf(column: Column, message: object, options: ValueOptions): string 
   if (file !== undefined) return fileText(file);
   const value = lookUp(column, message);
   const { field } = column;
-  if (isBool(field) && !isRepeated(field)) return value === undefined ? "" : String(value);
+  if (isBool(field) && !isRepeated(field)) return typeof value === "boolean" ? String(value) : "";
   const text = formatValue(field, value, options);
   if (text === "" && value !== undefined && hasPresence(field)) return '""';
   return isDefaultEnum(field, value) ? "" : text;

@@ -74,12 +74,12 @@ function softwareTexts(reply: daemon.RoleReply): string[] {
   const serves = reply.roleTo === "" ? `, and still syncs with ${labelOf(reply)},` : "";
   return [
     ...(reply.raisesFence
-      ? ["from then on, the store needs a newer Lattice than the first release; this cannot be undone"]
+      ? ["from then on, the store needs a newer Lattice than 0.1; this cannot be undone"]
       : []),
     ...reply.outdated.map((member) =>
       member.readiness === daemon.MemberReadiness_Readiness.WAITING
         ? `${labelOf(member)} shows old values${serves} until it is updated`
-        : `${labelOf(member)} has an unknown version; the first release shows old values until it is updated`,
+        : `${labelOf(member)} has an unknown version; Lattice 0.1 shows old values until it is updated`,
     ),
   ];
 }

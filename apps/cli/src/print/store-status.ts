@@ -1,13 +1,12 @@
 import { daemon } from "@lattice/proto";
 import { counted, LatticeError } from "@lattice/model";
-import type { MessageType } from "../fields/message.ts";
-import { storeKey } from "../store-key.ts";
+import { storeKey } from "../session/store-key.ts";
 import { plainPaint } from "./paint.ts";
 import { copiesRows } from "./receipts.ts";
 import { blockRows, type RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText, oneLine } from "./text.ts";
-import { shortHex } from "./value.ts";
+import { peerName } from "./value.ts";
 
 /** Shows the store itself, then its status, without fields that are empty or 0. */
 export function statusLines(status: daemon.StoreStatus, options: RenderOptions): string[] {
@@ -25,9 +24,8 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
         ]
           .filter((row) => row[1] !== "")
           .map(([label, text]) => [(options.paint ?? plainPaint)("faint", label!), text!]);
-  const type = daemon.StoreStatus as unknown as MessageType;
   const rest = blockRows(
-    type.fields.filter((field) => field.name !== "store" && field.name !== "receipts"),
+    daemon.StoreStatus.fields.filter((field) => field.name !== "store" && field.name !== "receipts"),
     { ...status, warnings: status.warnings.filter((text) => text !== store?.statusText) },
     options,
   );
@@ -35,7 +33,7 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
   return alignRows([...own, ...rest, ...copies]);
 }
 
-/** Returns an error if no member could be reached; undefined otherwise. */
+/** Returns an error if the sync failed with every member, for their reasons or those of this node; undefined otherwise. */
 export function syncProblem({ peers }: daemon.SyncReply): LatticeError | undefined {
   const [first, ...others] = peers;
   if (first === undefined) {
@@ -48,7 +46,7 @@ export function syncProblem({ peers }: daemon.SyncReply): LatticeError | undefin
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return new LatticeError(
     "unavailable",
-    `no member is reachable; ${peerName(first)}: ${oneLine(first.error)}${more}`,
+    `could not sync with any member; ${peerName(first)}: ${oneLine(first.error)}${more}`,
   );
 }
 
@@ -68,8 +66,4 @@ export function verifyProblem(reply: daemon.VerifyReply): LatticeError | undefin
     );
   }
   return undefined;
-}
-
-function peerName({ name, peer }: Pick<daemon.PeerSync, "name" | "peer">): string {
-  return escapeText(name) || shortHex(peer);
 }

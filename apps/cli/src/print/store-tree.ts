@@ -1,5 +1,5 @@
 import type { daemon } from "@lattice/proto";
-import { storeHex } from "../store-key.ts";
+import { storeHex } from "../session/store-key.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
 import { shortHex } from "./value.ts";

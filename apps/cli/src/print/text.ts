@@ -32,7 +32,12 @@ export function escapeText(text: string): string {
   return text.replace(UNSAFE_ALL, (character) => ESCAPES[character] ?? escapeCode(character));
 }
 
-function escapeCode(character: string): string {
+/** Returns JSON on one line. It escapes the unsafe characters that JSON would allow. */
+export function jsonText(value: unknown): string {
+  return escapeText(JSON.stringify(value));
+}
+
+export function escapeCode(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 

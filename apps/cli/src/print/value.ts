@@ -1,9 +1,19 @@
 /** Formats a single value for people. */
-import { type ElementInfo, elementOf, isIdField, isRepeated, timeFormOf } from "@lattice/api/reflecting";
+import {
+  type ElementInfo,
+  elementOf,
+  isIdField,
+  isRepeated,
+  embeddedJson,
+  jsonFormOf,
+  timeFormOf,
+  valueOf,
+} from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
-import { hlcToMs, ID_BYTES, toHex } from "@lattice/model";
-import { elementToJson } from "../fields/json.ts";
-import { enumName } from "../fields/names.ts";
+import { hlcToMs, ID_BYTES, sizeText, toHex } from "@lattice/model";
+import { wordOfValue } from "../fields/json-words.ts";
+import { elementToJson, isObject, type Json } from "../fields/json.ts";
+import { briefFieldsOf, enumName } from "../fields/names.ts";
 import { decodePrintable, escapeText } from "./text.ts";
 
 /** Enough to distinguish a million ids. All commands accept shortened ids. */
@@ -28,17 +38,17 @@ export interface ValueOptions {
    * Called when a long value was shortened. Without this function, values are never shortened; neither are
    * those with `inline: false`.
    */
-  readonly onCut?: (() => void) | undefined;
+  readonly onShortened?: (() => void) | undefined;
   /** Replaces the keys in fields named `author`, except with `verbose`. */
   readonly nameOf?: NameOf;
 }
 
 /** How many characters of a shortened value are shown. */
-const CUT_CHARACTERS = 160;
+const SHOWN_CHARACTERS = 160;
 /**
- * Text is shortened only above this length, because people read it; hex and base64 above `CUT_CHARACTERS`.
+ * Text is shortened only above this length, because people read it; hex and base64 above `SHOWN_CHARACTERS`.
  */
-const TEXT_CHARACTERS_MAX = 4 * CUT_CHARACTERS;
+const TEXT_CHARACTERS_MAX = 4 * SHOWN_CHARACTERS;
 
 /** How to show bytes that are not ids. `text` falls back to hex if they are not printable. */
 export type BytesForm = "text" | "hex" | "base64";
@@ -46,6 +56,11 @@ export type BytesForm = "text" | "hex" | "base64";
 export function shortHex(bytes: Uint8Array): string {
   const distinct = bytes.length === ID_BYTES ? bytes.subarray(ID_TIME_BYTES) : bytes;
   return toHex(distinct).slice(0, SHORT_HEX_DIGITS);
+}
+
+/** The name of a member, or else the start of its key. */
+export function peerName({ name, peer }: { name: string; peer: Uint8Array }): string {
+  return escapeText(name) || shortHex(peer);
 }
 
 /** Returns an empty text if there is nothing to show. */
@@ -61,6 +76,9 @@ export function formatValue(field: FieldInfo, value: unknown, options: ValueOpti
 
 export function formatElement(field: FieldInfo, value: unknown, options: ValueOptions): string {
   const element = elementOf(field);
+  const brief = options.verbose ? undefined : briefFieldsOf(field);
+  if (brief !== undefined) return formatBrief(brief, value as object, options);
+  if (jsonFormOf(field) !== undefined) return formatJson(field, value as string, options);
   switch (element.kind) {
     case "message":
       return shortened(escapeText(JSON.stringify(elementToJson(element, value, false))), options);
@@ -69,6 +87,32 @@ export function formatElement(field: FieldInfo, value: unknown, options: ValueOp
     case "scalar":
       return formatScalar(field, value, options);
   }
+}
+
+/** Returns the first field, and the others in parentheses. */
+function formatBrief(fields: readonly FieldInfo[], message: object, options: ValueOptions): string {
+  const [first, ...others] = fields.map((field) => {
+    const value = valueOf(message, field);
+    return field.name === "size" && typeof value === "bigint"
+      ? sizeText(value)
+      : formatValue(field, value, options);
+  });
+  const rest = others.filter((text) => text !== "").join(", ");
+  return `${first || "-"}${rest && ` (${rest})`}`;
+}
+
+/** Returns an object as NAME=VALUE, as people type it. */
+function formatJson(field: FieldInfo, text: string, options: ValueOptions): string {
+  const json = embeddedJson(text);
+  if (json === undefined) return "";
+  if (jsonFormOf(field) !== "object" || !isObject(json))
+    return shortened(escapeText(wordOfValue(json)), options);
+  const pairText = ([name, value]: [string, Json]): string => {
+    const word =
+      typeof value === "string" && /[\s=]/.test(value) ? JSON.stringify(value) : wordOfValue(value);
+    return shortened(escapeText(`${name}=${word}`), options);
+  };
+  return Object.entries(json).map(pairText).join(" ");
 }
 
 function formatScalar(field: FieldInfo, value: unknown, options: ValueOptions): string {
@@ -96,19 +140,19 @@ function formatBytes(field: FieldInfo, bytes: Uint8Array, options: ValueOptions)
   return (/(^|_)authors?$/.test(field.name) ? options.nameOf?.(bytes) : undefined) ?? shortHex(bytes);
 }
 
-type BytesOptions = Pick<ValueOptions, "inline" | "bytes" | "onCut">;
+type BytesOptions = Pick<ValueOptions, "inline" | "bytes" | "onShortened">;
 
 /** Formats bytes as requested; by default, as text if they are printable, otherwise as hex. */
 export function bytesText(bytes: Uint8Array, options: BytesOptions): string {
-  const { inline, onCut, bytes: form = "text" } = options;
-  if (!inline || onCut === undefined) return wholeText(bytes, options);
+  const { inline, onShortened, bytes: form = "text" } = options;
+  if (!inline || onShortened === undefined) return wholeText(bytes, options);
   const isText = form === "text" && decodePrintable(bytes) !== undefined;
   if (isText && bytes.length <= TEXT_CHARACTERS_MAX) return wholeText(bytes, options);
   const shown = isText
     ? escapeText(beginningOf(bytes))
-    : wholeText(bytes.subarray(0, CUT_CHARACTERS), options);
-  if (!isText && bytes.length <= CUT_CHARACTERS && shown.length <= CUT_CHARACTERS) return shown;
-  onCut();
+    : wholeText(bytes.subarray(0, SHOWN_CHARACTERS), options);
+  if (!isText && bytes.length <= SHOWN_CHARACTERS && shown.length <= SHOWN_CHARACTERS) return shown;
+  onShortened();
   return `${cut(shown)}… (${bytes.length} bytes)`;
 }
 
@@ -117,16 +161,16 @@ function beginningOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes.subarray(0, TEXT_CHARACTERS_MAX), { stream: true });
 }
 
-function shortened(text: string, { inline, onCut }: BytesOptions): string {
-  if (!inline || onCut === undefined || text.length <= TEXT_CHARACTERS_MAX) return text;
-  onCut();
+function shortened(text: string, { inline, onShortened }: BytesOptions): string {
+  if (!inline || onShortened === undefined || text.length <= TEXT_CHARACTERS_MAX) return text;
+  onShortened();
   return `${cut(text)}… (${text.length} characters)`;
 }
 
 /** Never splits a surrogate pair. */
 function cut(text: string): string {
-  const isHalf = /[\ud800-\udbff]/.test(text[CUT_CHARACTERS - 1] ?? "");
-  return text.slice(0, isHalf ? CUT_CHARACTERS - 1 : CUT_CHARACTERS);
+  const isHalf = /[\ud800-\udbff]/.test(text[SHOWN_CHARACTERS - 1] ?? "");
+  return text.slice(0, isHalf ? SHOWN_CHARACTERS - 1 : SHOWN_CHARACTERS);
 }
 
 function wholeText(bytes: Uint8Array, options: Pick<ValueOptions, "inline" | "bytes">): string {

@@ -1,6 +1,6 @@
 /** Writes the rows of a file in batches. One batch is in flight at a time, so the store sees them in order. */
 import { LatticeError } from "@lattice/model";
-import type { Entry, KeyValueStore } from "./key-value-store.ts";
+import type { Entry } from "./key-value-store.ts";
 
 /** Every member applies a batch in one step, which must not keep it from answering. */
 const BATCH_COUNT_MAX = 400;
@@ -11,6 +11,11 @@ interface ValidRow {
   readonly entry: Entry;
 }
 
+interface Sink {
+  /** Takes all entries or none. */
+  write(entries: readonly Entry[]): Promise<void>;
+}
+
 interface Listener {
   /** Called when all rows up to this line are on disk. */
   readonly written: (line: number) => void;
@@ -19,14 +24,14 @@ interface Listener {
 }
 
 export class BatchWriter {
-  readonly #store: KeyValueStore;
+  readonly #store: Sink;
   readonly #listener: Listener;
   readonly #rows: ValidRow[] = [];
   #bytes = 0;
   #inFlight: Promise<void> = Promise.resolve();
   writtenCount = 0;
 
-  constructor(store: KeyValueStore, listener: Listener) {
+  constructor(store: Sink, listener: Listener) {
     this.#store = store;
     this.#listener = listener;
   }
@@ -61,6 +66,7 @@ export class BatchWriter {
       this.#listener.written(rows.at(-1)!.line);
     } catch (cause) {
       const error = LatticeError.from(cause);
+      if (error.details["unknown"] === "table") throw error;
       if (error.code !== "too-large" && error.code !== "invalid-argument")
         throw new LatticeError(
           error.code,

@@ -10,7 +10,12 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** A record of a file, with the number of its first line. */
 export type Row =
   | { readonly line: number; readonly entry: Entry; readonly doubt: string | undefined }
-  | { readonly line: number; readonly problem: string };
+  | Problem;
+
+export interface Problem {
+  readonly line: number;
+  readonly problem: string;
+}
 
 /** Names the fields of an entry. */
 export interface Mapping {
@@ -22,7 +27,7 @@ export interface Mapping {
 
 /** Control characters other than tabs and line feeds do not survive editors, and U+FFFD looks like damage. */
 const NOT_TEXT = /[^\P{Cc}\t\n]|\ufffd/u;
-const TOTAL = /^(Grand [Tt]otal|Subtotal|Totals?|TOTALS?|Sum):?$/;
+export const TOTAL = /^(Grand [Tt]otal|Subtotal|Totals?|TOTALS?|Sum):?$/;
 
 export function toFields({ key, value }: Entry): Readonly<Record<string, string>> {
   return { ...toField("key", key), ...toField("value", value) };
@@ -55,13 +60,13 @@ export function toRow(line: number, fields: Fields, mapping: Mapping): Row {
   if (typeof value === "string") return { line, problem: value };
   return {
     line,
-    doubt: doubtOf(fields, mapping),
+    doubt: warningOf(fields, mapping),
     entry: { key: mapping.prefix === "" ? key : Buffer.concat([Buffer.from(mapping.prefix), key]), value },
   };
 }
 
 /** Says why a valid row may not be imported as its author meant it. */
-function doubtOf(fields: Fields, mapping: Mapping): string | undefined {
+function warningOf(fields: Fields, mapping: Mapping): string | undefined {
   const key = fields[mapping.key];
   if (typeof key === "string" && key !== key.trim()) return "the key keeps the spaces around it";
   if (typeof key === "string" && TOTAL.test(key)) return "a row of totals is imported like any other row";

@@ -1,25 +1,28 @@
 /** Implements `store export`. */
 import { existsSync, realpathSync } from "node:fs";
-import { verifyExport } from "@lattice/api/backup";
+import { verifyExport } from "@lattice/rpc/backup";
 import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { escapeText } from "../print/text.ts";
-import { storeKey } from "../store-key.ts";
+import { storeKey } from "../session/store-key.ts";
 import { guardFormulas } from "./csv/formulas.ts";
-import { csvHeader, csvLine } from "./csv/write-csv.ts";
-import { toFields } from "./entry-fields.ts";
+import { csvLine, csvStart } from "./csv/write-csv.ts";
+import { ENTRY_FIELDS, toFields } from "./entry-fields.ts";
 import { checkFlags, namedFormat, type Format, type PlainFormat } from "./format.ts";
 import { InputFile } from "./input-file.ts";
 import { KeyValueStore, type Entry } from "./key-value-store.ts";
-import { explainOldNode } from "./old-node.ts";
+import { StoreCalls } from "./store-calls.ts";
+import { Table } from "./tables/table.ts";
+import { tableParts } from "./tables/write-rows.ts";
+import { explainOldNode } from "../compat/old-node.ts";
 import { writeOutput } from "./write-output.ts";
 
 interface Part {
   readonly data: Uint8Array;
-  /** Intentions or keys so far. */
+  /** Intentions, keys or rows so far. */
   readonly count: number;
   /** What a signed export lacks. */
   readonly missing?: readonly string[];
@@ -30,7 +33,7 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
   const path = args.text("file");
   const format = formatOf(context, args);
   checkFlags(format, args);
-  const parts = format === "lattice" ? signedParts(context, args) : plainParts(context, args, format);
+  const { parts, noun } = await contentOf(context, args, format);
   const total = { count: 0, bytes: 0 };
   const missing: string[] = [];
   async function* counting(): AsyncGenerator<Uint8Array> {
@@ -43,8 +46,10 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
       yield data;
     }
   }
-  await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch(explainOldNode);
-  const content = counted(total.count, format === "lattice" ? "intention" : "key");
+  await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch((error: unknown) =>
+    explainOldNode(error, "signed exports"),
+  );
+  const content = counted(total.count, noun);
   if (output.json)
     output.document({
       file: path,
@@ -56,6 +61,19 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
   else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
   if (missing.length > 0 && !args.has("accept-incomplete"))
     throw incomplete("the export is written, but incomplete");
+}
+
+async function contentOf(
+  context: Context,
+  args: CommandArguments,
+  format: Format,
+): Promise<{ parts: AsyncIterable<Part>; noun: string }> {
+  if (format === "lattice") return { parts: signedParts(context, args), noun: "intention" };
+  const calls = await StoreCalls.open(context);
+  const table = Table.find(calls, args, args.text("file"));
+  return table === undefined
+    ? { parts: keyParts(context, new KeyValueStore(calls), { args, format }), noun: "key" }
+    : { parts: tableParts(context, table, { args, format }), noun: "row" };
 }
 
 function incomplete(what: string): LatticeError {
@@ -103,21 +121,25 @@ async function earlierHeader(
   return await file.named(verifyExport(file.chunks("checking")));
 }
 
-async function* plainParts(
+async function* keyParts(
   context: Context,
-  args: CommandArguments,
-  format: PlainFormat,
+  store: KeyValueStore,
+  { args, format }: { args: CommandArguments; format: PlainFormat },
 ): AsyncGenerator<Part> {
-  const store = await KeyValueStore.open(context);
   const delimiter = format === "tsv" ? "\t" : ",";
   const cellsOf = args.has("bare") ? toFields : (entry: Entry) => guardFormulas(toFields(entry));
-  const lineOf = (entry: Entry): string =>
-    format === "jsonl" ? `${JSON.stringify(toFields(entry))}\n` : csvLine(cellsOf(entry), delimiter);
+  const lineOf = (entry: Entry): string => {
+    if (format === "jsonl") return `${JSON.stringify(toFields(entry))}\n`;
+    const cells = cellsOf(entry);
+    return csvLine(
+      ENTRY_FIELDS.map((name) => cells[name] ?? ""),
+      delimiter,
+    );
+  };
   let count = 0;
   let conflictCount = 0;
-  // Without a byte order mark, Excel does not read a file as UTF-8.
-  const mark = args.text("file") === "-" ? "" : "\ufeff";
-  if (format !== "jsonl") yield { data: utf8(mark + csvHeader(delimiter)), count };
+  if (format !== "jsonl")
+    yield { data: utf8(csvStart(args.text("file")) + csvLine(ENTRY_FIELDS, delimiter)), count };
   for await (const entries of store.pages(utf8(args.value("prefix") ?? ""))) {
     count += entries.length;
     conflictCount += entries.filter(({ conflicted }) => conflicted).length;

@@ -19,11 +19,11 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
 const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
   { flags: ["since", "accept-ahead", "accept-incomplete"], formats: ["lattice"], text: "signed exports" },
   {
-    flags: ["key", "value", "prefix", "encoding", "skip-invalid", "restart"],
+    flags: ["key", "value", "prefix", "encoding", "skip-invalid", "restart", "table", "new"],
     formats: ["jsonl", "csv", "tsv"],
     text: "JSON Lines and CSV",
   },
-  { flags: ["delimiter", "header", "decimal", "bare"], formats: ["csv", "tsv"], text: "CSV" },
+  { flags: ["delimiter", "header", "decimal", "bare", "text"], formats: ["csv", "tsv"], text: "CSV" },
 ];
 
 /** Returns the format that `--format` or the extension names. */

@@ -1,8 +1,8 @@
 /** Implements `store import`. Signed exports come first, then the other files in the given order. */
-import { EXPORT_MAGIC } from "@lattice/api/backup";
+import { EXPORT_MAGIC } from "@lattice/rpc/backup";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";

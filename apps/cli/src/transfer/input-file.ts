@@ -4,7 +4,7 @@ import { open, rm, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LatticeError, systemErrorName } from "@lattice/model";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { writeError } from "../written-files.ts";
 

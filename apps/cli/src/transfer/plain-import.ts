@@ -1,7 +1,7 @@
 /** Imports one JSON Lines or CSV file. It checks all lines before it writes the first one. */
 import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
 import { BatchWriter } from "./batch-writer.ts";
 import { readCsv } from "./csv/read-csv.ts";
@@ -12,7 +12,10 @@ import { readJsonLines } from "./read-json-lines.ts";
 import { RepeatedKeys } from "./repeated-keys.ts";
 import { ResumePoint } from "./resume-point.ts";
 import type { RowSource } from "./row-source.ts";
+import { StoreCalls } from "./store-calls.ts";
 import { StoredEntries } from "./stored-entries.ts";
+import { readRows } from "./tables/read-rows.ts";
+import { Table } from "./tables/table.ts";
 import { openText } from "./text-file.ts";
 
 /** Invalid lines that a failing import lists. With `--skip-invalid`, all are listed. */
@@ -25,7 +28,9 @@ export class PlainImport {
   readonly #args: CommandArguments;
   readonly #file: InputFile;
   readonly #doubts = new Set<string>();
-  #firstInvalidLine = 0;
+  /** The lines that a table has refused in the check. */
+  readonly #refusedLines = new Set<number>();
+  #firstInvalidLine = Infinity;
   #validCount = 0;
   #invalidCount = 0;
 
@@ -37,20 +42,59 @@ export class PlainImport {
 
   async run(format: PlainFormat): Promise<void> {
     const { output } = this.#context;
-    const store = await KeyValueStore.open(this.#context);
-    const writtenCount = await this.#file.named(this.#import(store, format));
+    const calls = await StoreCalls.open(this.#context);
+    const table = Table.find(calls, this.#args, this.#file.path);
+    const writtenCount = await this.#file.named(
+      table === undefined ? this.#import(new KeyValueStore(calls), format) : this.#importRows(table, format),
+    );
     const counts = {
       total_count: this.#validCount,
       written_count: writtenCount,
       invalid_count: this.#invalidCount,
+      ...(table && { table: table.name }),
     };
-    if (output.json) return output.document({ file: this.#file.path, format, store: store.id, ...counts });
+    if (output.json) return output.document({ file: this.#file.path, format, store: calls.id, ...counts });
     const verb = this.#args.has("dry-run") ? "would import" : "imported";
     const skipped =
       this.#invalidCount === 0 ? "" : `, without ${counted(this.#invalidCount, "invalid line")}`;
-    output.line(
-      `${verb} ${counted(this.#validCount, "entry", "entries")} from ${escapeText(this.#file.name)}${skipped}`,
+    const what = table ? counted(this.#validCount, "row") : counted(this.#validCount, "entry", "entries");
+    const place = table ? ` into ${table.name}${changesText(table.counts)}` : "";
+    output.line(escapeText(`${verb} ${what} from ${this.#file.name}${place}${skipped}`));
+  }
+
+  /** A table writes no row that it already has, so an interrupted import needs no resume point. */
+  async #importRows(table: Table, format: PlainFormat): Promise<number> {
+    const args = this.#args;
+    const text = await openText(this.#file, args.value("encoding"));
+    const source = await readRows({ text, args, table }, format);
+    for (const note of [...text.notes, ...source.notes]) this.#note(note);
+    const checker = new BatchWriter(
+      { write: (entries) => table.check(entries, { allowsNew: args.has("new") }) },
+      { written: () => undefined, refused: (line, error) => this.#onRefusedInCheck(line, error) },
     );
+    await this.#check(source, checker);
+    if (args.has("dry-run")) return 0;
+    const writer = new BatchWriter(table, {
+      written: () => undefined,
+      refused: (line, error) => this.#onRefused(line, error),
+    });
+    for await (const rows of source.rows("importing"))
+      await writer.add(
+        rows.filter((row) => "entry" in row).filter(({ line }) => !this.#refusedLines.has(line)),
+      );
+    await writer.finish();
+    return table.counts.inserted + table.counts.updated;
+  }
+
+  /** A mistake in a name or a kind of value is usually in every line, and the way out is the same for all. */
+  #onRefusedInCheck(line: number, error: LatticeError): void {
+    const { unknown } = error.details;
+    const message = error.message.replace(/^row 1: /, "");
+    if (unknown !== undefined && (unknown !== "kind" || !this.#args.has("skip-invalid")))
+      throw new LatticeError(error.code, `nothing was imported: line ${line}: ${message}`);
+    this.#refusedLines.add(line);
+    this.#validCount--;
+    this.#reportInvalid(line, message);
   }
 
   /** Returns the number of entries that it wrote. */
@@ -65,7 +109,7 @@ export class PlainImport {
     return this.#write(source, store, new ResumePoint(this.#context.session.options.dataDirectory, identity));
   }
 
-  async #check(source: RowSource): Promise<void> {
+  async #check(source: RowSource, checker?: BatchWriter): Promise<void> {
     const keys = new RepeatedKeys();
     for await (const rows of source.rows("checking")) {
       for (const row of rows) {
@@ -76,7 +120,9 @@ export class PlainImport {
           if (row.doubt !== undefined) this.#noteOnce(row.line, row.doubt);
         }
       }
+      await checker?.add(rows.filter((row) => "entry" in row));
     }
+    await checker?.finish();
     if (this.#invalidCount > 0 && (this.#validCount === 0 || !this.#args.has("skip-invalid"))) {
       const more = this.#invalidCount === 1 ? "is" : `and ${this.#invalidCount - 1} more are`;
       const remedy = this.#validCount === 0 ? "check the format" : "correct the file, or add --skip-invalid";
@@ -88,11 +134,11 @@ export class PlainImport {
     const lines = await keys.example(source.rows("checking"));
     if (lines === undefined) return;
     const place = `as in lines ${lines.join(" and ")}`;
-    if (source.guessedKey === undefined)
+    if (source.uniqueKey === undefined)
       return this.#warn(`keys repeat, ${place}; the last line of each key counts`);
     throw new LatticeError(
       "invalid-argument",
-      `the column "${source.guessedKey}" has duplicates, ${place}: choose the column of the keys with --key`,
+      `the column "${source.uniqueKey}" has duplicates, ${place}: choose the column of the ${checker ? "ids" : "keys"} with --key`,
     );
   }
 
@@ -130,7 +176,7 @@ export class PlainImport {
 
   #reportInvalid(line: number, problem: string): void {
     this.#invalidCount++;
-    this.#firstInvalidLine ||= line;
+    this.#firstInvalidLine = Math.min(this.#firstInvalidLine, line);
     if (this.#invalidCount <= LISTED_COUNT_MAX || this.#args.has("skip-invalid"))
       this.#warn(`line ${line}: ${problem}`);
   }
@@ -150,4 +196,8 @@ export class PlainImport {
   #warn(text: string): void {
     this.#context.output.warn(`${this.#file.name}: ${text}`);
   }
+}
+
+function changesText({ inserted, updated, unchanged }: Table["counts"]): string {
+  return updated + unchanged === 0 ? "" : ` (${inserted} new, ${updated} changed, ${unchanged} unchanged)`;
 }

@@ -2,7 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { jsonExcess } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import { findKeyName, findName, toRow, type Fields, type Row } from "./entry-fields.ts";
+import { findKeyName, findName, toRow, type Fields, type Problem, type Row } from "./entry-fields.ts";
 import type { RowSource } from "./row-source.ts";
 import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
@@ -15,14 +15,17 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
   isRawJSON: (value: unknown) => boolean;
 };
 
-/** The object of a line, with the name of the field that holds the keys of the file. */
-interface Line {
+export interface JsonLine {
   readonly line: number;
   readonly fields: Fields;
+}
+
+/** The object of a line, with the name of the field that holds the keys of the file. */
+interface Line extends JsonLine {
   readonly key: string;
 }
 
-type Parsed = Line | Extract<Row, { problem: string }>;
+type Parsed = Line | Problem;
 
 export async function readJsonLines(file: TextFile, args: CommandArguments): Promise<RowSource> {
   const [value, prefix] = [args.value("value"), args.value("prefix") ?? ""];
@@ -54,18 +57,8 @@ function valueNameOf(fields: Fields): string {
 }
 
 async function* linesOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Parsed[]> {
-  let line = 0;
   let key = args.value("key");
-  const read = (text: string): Parsed | [] => {
-    line++;
-    if (text.trim() === "") return [];
-    if (line === 1 && text.startsWith("["))
-      throw new LatticeError(
-        "invalid-argument",
-        "expected one JSON object per line; convert an array with: jq -c '.[]'",
-      );
-    const fields = file.problemOf(text) ?? parseObject(text.trim());
-    if (typeof fields === "string") return { line, problem: fields };
+  const withKey = ({ line, fields }: JsonLine): Parsed => {
     // One field holds the keys of the whole file, even if later lines have both "key" and "id".
     key ??= findKeyName(Object.keys(fields));
     if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
@@ -74,6 +67,24 @@ async function* linesOf(file: TextFile, args: CommandArguments, activity: string
     if (typeof given !== "string" && !isRawJSON(given))
       return { line, problem: `the key ("${key}") must be text or a number` };
     return { line, fields, key };
+  };
+  for await (const lines of jsonLines(file, activity))
+    yield lines.map((each) => ("problem" in each ? each : withKey(each)));
+}
+
+/** Yields the objects of each part of the file. Their numbers are raw JSON. */
+export async function* jsonLines(file: TextFile, activity: string): AsyncGenerator<(JsonLine | Problem)[]> {
+  let line = 0;
+  const read = (text: string): JsonLine | Problem | [] => {
+    line++;
+    if (text.trim() === "") return [];
+    if (line === 1 && text.startsWith("["))
+      throw new LatticeError(
+        "invalid-argument",
+        "expected one JSON object per line; convert an array with: jq -c '.[]'",
+      );
+    const fields = file.problemOf(text) ?? parseObject(text.trim());
+    return typeof fields === "string" ? { line, problem: fields } : { line, fields };
   };
   let rest = "";
   for await (const part of file.parts(activity)) {
@@ -103,6 +114,11 @@ function parseObject(text: string): Fields | string {
   } catch (error) {
     return `invalid JSON: ${(error as Error).message.replace(/ \(line \d+ column \d+\)$/, "")}`;
   }
+}
+
+/** Returns undefined if the value is not a number of a line. */
+export function digitsOf(value: unknown): string | undefined {
+  return isRawJSON(value) ? (value as { rawJSON: string }).rawJSON : undefined;
 }
 
 /** A double would round long numbers, such as 64-bit ids. */

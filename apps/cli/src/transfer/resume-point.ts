@@ -42,6 +42,7 @@ function attempt<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {
+    // A resume point only saves work. Without it, an import starts at the first line.
     return undefined;
   }
 }

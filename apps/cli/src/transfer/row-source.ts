@@ -4,8 +4,8 @@ import type { Row } from "./entry-fields.ts";
 export interface RowSource {
   /** Guesses and changes, one line each. */
   readonly notes: readonly string[];
-  /** The column that became the key only because it is the first one. */
-  readonly guessedKey?: string | undefined;
+  /** The column of the keys, if they must not repeat: it was only guessed, or it has the ids of rows. */
+  readonly uniqueKey?: string | undefined;
   /** Reads the file from its start, and yields the rows of each part. */
   rows(activity: string): AsyncIterable<readonly Row[]>;
 }

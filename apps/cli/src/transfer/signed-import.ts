@@ -1,12 +1,13 @@
 /** Imports signed exports in an order in which each finds what it builds on. It verifies all files first. */
-import { importExport, verifyExport } from "@lattice/api/backup";
+import { importExport, verifyExport } from "@lattice/rpc/backup";
 import { counted, formatStoreId, LatticeError, sha256, storeIdOf, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
-import { storeKey } from "../store-key.ts";
+import { storeKey } from "../session/store-key.ts";
+import { ImportTrial } from "./import-trial.ts";
 import type { InputFile } from "./input-file.ts";
-import { explainOldNode } from "./old-node.ts";
+import { explainOldNode } from "../compat/old-node.ts";
 
 interface Verified {
   readonly file: InputFile;
@@ -14,19 +15,25 @@ interface Verified {
 }
 
 export async function importSigned(context: Context, files: readonly InputFile[]): Promise<void> {
-  const waiting = await verifyAll(context, files);
+  const waiting = await verifyAll(context, files, verifyExport);
+  const { signal } = context;
   const warnings = new Map<string, readonly string[]>();
   while (waiting.length > 0) {
-    const next = await takeImportable(context, waiting);
+    const { store } = await context.client();
+    const next = await takeImportable(waiting, (header) => store.checkImport(header, { signal }));
     // Only the last warnings of a store count, because a later file can admit this node.
     warnings.set(idOf(next.header.stores[0]!), await importOne(context, next));
   }
   for (const text of [...warnings.values()].flat()) context.output.warn(text);
 }
 
-/** Says what each file contains. */
+/** Says what each file contains, and fails if the import would. */
 export async function describeSigned(context: Context, files: readonly InputFile[]): Promise<void> {
-  for (const verified of await verifyAll(context, files)) {
+  if (files.length === 0) return;
+  const trial = await ImportTrial.begin(context);
+  const waiting = await verifyAll(context, files, (file) => trial.verify(file));
+  while (waiting.length > 0) {
+    const verified = await takeImportable(waiting, (header) => trial.accept(header));
     const { stores, exporter, createdMs, missing } = verified.header;
     const kind = stores.some(({ base }) => base.length > 0)
       ? "incremental"
@@ -38,13 +45,18 @@ export async function describeSigned(context: Context, files: readonly InputFile
     show(context, verified, { text, newCount: 0 });
     for (const each of missing) context.output.warn(`${verified.file.name} lacks ${each}`);
   }
+  context.output.note(trial.unchecked);
 }
 
 /** Returns the oldest first. */
-async function verifyAll(context: Context, files: readonly InputFile[]): Promise<Verified[]> {
+async function verifyAll(
+  context: Context,
+  files: readonly InputFile[],
+  verify: (file: AsyncIterable<Uint8Array>) => Promise<daemon.ExportHeader>,
+): Promise<Verified[]> {
   const verified: Verified[] = [];
   for (const file of files) {
-    const header = await file.named(verifyExport(file.chunks("checking")));
+    const header = await file.named(verify(file.chunks("checking")));
     await file.named(assertWantedStore(context, header));
     verified.push({ file, header });
   }
@@ -70,18 +82,20 @@ async function assertWantedStore(context: Context, { stores }: daemon.ExportHead
 }
 
 /** Files from different nodes may have been made with different clocks, so their times are only a hint. */
-async function takeImportable({ client, signal }: Context, waiting: Verified[]): Promise<Verified> {
-  const { store } = await client();
+async function takeImportable(
+  waiting: Verified[],
+  check: (header: daemon.ExportHeader) => Promise<unknown>,
+): Promise<Verified> {
   let firstError: unknown;
   for (const [at, { file, header }] of waiting.entries()) {
     try {
-      await file.named(store.checkImport(header, { signal }));
+      await file.named(check(header));
       return waiting.splice(at, 1)[0]!;
     } catch (error) {
       firstError ??= error;
     }
   }
-  return explainOldNode(firstError);
+  return explainOldNode(firstError, "signed exports");
 }
 
 /** Returns the node's warnings. */
@@ -90,6 +104,7 @@ async function importOne(context: Context, verified: Verified): Promise<readonly
   const { file, header } = verified;
   const importing = importExport(await context.client(), file.chunks("importing"), { signal });
   const { store, newCount, warnings } = await file.named(importing);
+  // If no store can be selected, for whatever reason, the imported one takes its place.
   if ((await session.seekStore(signal).catch(() => undefined)) === undefined) session.select(store);
   show(context, verified, {
     text: `imported ${contentOf(header)} from ${file.name}, ${newCount} new`,

@@ -4,7 +4,7 @@ import { TextDecoder } from "node:util";
 import { LatticeError } from "@lattice/model";
 import { UsageError } from "../errors.ts";
 import type { InputFile } from "./input-file.ts";
-import { findNonsense } from "./western-text.ts";
+import { findMojibake } from "./western-text.ts";
 
 /** Longer records are not held in memory. The largest value fits even if all of it is escaped. */
 export const RECORD_LENGTH_MAX = 4 << 20;
@@ -22,7 +22,7 @@ export interface TextFile {
 /** Without a byte order mark, a file is Windows-1252 only if none of it looks like UTF-8, and it reads like Western text. */
 export async function openText(file: InputFile, wanted: string | undefined): Promise<TextFile> {
   const start = await file.start();
-  const known = wanted ?? evidentEncoding(start);
+  const known = wanted ?? detectedEncoding(start);
   if (
     decoderOf(known ?? "utf-8")
       .decode(start.subarray(0, 256))
@@ -32,11 +32,11 @@ export async function openText(file: InputFile, wanted: string | undefined): Pro
   const { digest, isValid, hasWideText } = await scan(file, known ?? "utf-8");
   const isLegacy = known === undefined && !isValid && !hasWideText;
   const encoding = isLegacy ? "windows-1252" : (known ?? "utf-8");
-  const nonsense = isLegacy ? await findNonsense(decodeAll(file.chunks("reading"), encoding)) : undefined;
-  if (nonsense !== undefined)
+  const mojibake = isLegacy ? await findMojibake(decodeAll(file.chunks("reading"), encoding)) : undefined;
+  if (mojibake !== undefined)
     throw new LatticeError(
       "invalid-argument",
-      `the text is not UTF-8, and as Windows-1252 it reads "${nonsense}": add --encoding, such as windows-1251, windows-1250, macintosh or shift_jis`,
+      `the text is not UTF-8, and as Windows-1252 it reads "${mojibake}": add --encoding, such as windows-1251, windows-1250, macintosh or shift_jis`,
     );
   const problem = `the text is not valid ${encoding.toUpperCase()}; correct it, or add --encoding`;
   return {
@@ -47,7 +47,7 @@ export async function openText(file: InputFile, wanted: string | undefined): Pro
   };
 }
 
-function evidentEncoding([first, second, third]: Uint8Array): string | undefined {
+function detectedEncoding([first, second, third]: Uint8Array): string | undefined {
   if (first === 0xef && second === 0xbb && third === 0xbf) return "utf-8";
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : undefined;
@@ -84,6 +84,7 @@ function decodes(decoder: TextDecoder, chunk: Uint8Array | undefined): boolean {
     decoder.decode(chunk, { stream: chunk !== undefined });
     return true;
   } catch {
+    // The decoder reports invalid text only by throwing.
     return false;
   }
 }

@@ -2,7 +2,7 @@
 
 const FOREIGN = /\P{ASCII}/gu;
 /** Western languages have few accented letters in a row, and no symbols inside their words. */
-const NONSENSE = new RegExp(
+const MOJIBAKE = new RegExp(
   [
     // Whole words without a plain letter, as Cyrillic, Greek, Hebrew and Arabic give.
     /(?<!\p{L})[À-ÖØ-öø-ÿ]{2,}(?!\p{L})/u,
@@ -17,20 +17,20 @@ const NONSENSE = new RegExp(
   "gu",
 );
 /** A few odd characters may be real. */
-const NONSENSE_SHARE_MAX = 0.2;
+const MOJIBAKE_SHARE_MAX = 0.2;
 
 /** Takes text that was decoded as Windows-1252. Returns a sample of it if another encoding is likely. */
-export async function findNonsense(parts: AsyncIterable<string>): Promise<string | undefined> {
-  let [foreignCount, nonsenseCount] = [0, 0];
+export async function findMojibake(parts: AsyncIterable<string>): Promise<string | undefined> {
+  let [foreignCount, mojibakeCount] = [0, 0];
   let sample: string | undefined;
   for await (const part of parts) {
     foreignCount += part.match(FOREIGN)?.length ?? 0;
-    for (const { 0: found, index } of part.matchAll(NONSENSE)) {
-      nonsenseCount += found.length;
+    for (const { 0: found, index } of part.matchAll(MOJIBAKE)) {
+      mojibakeCount += found.length;
       sample ??= wordAt(part, index);
     }
   }
-  return nonsenseCount > foreignCount * NONSENSE_SHARE_MAX ? sample : undefined;
+  return mojibakeCount > foreignCount * MOJIBAKE_SHARE_MAX ? sample : undefined;
 }
 
 function wordAt(text: string, index: number): string {

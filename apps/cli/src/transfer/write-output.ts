@@ -4,7 +4,7 @@ import { realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
-import type { Context } from "../context.ts";
+import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { syncDirectory, writeError } from "../written-files.ts";
 

@@ -68,6 +68,10 @@ export function isLeader({ role }: daemon.ClusterMember): boolean {
   return role === Role.LEADER;
 }
 
+export function followsLeader(member: daemon.ClusterMember): boolean {
+  return !isAway(member) && (member.role === Role.FOLLOWER || member.role === Role.LEARNER);
+}
+
 function roleText(member: daemon.ClusterMember): string {
   if (isAway(member)) return "away";
   switch (member.role) {
@@ -87,18 +91,18 @@ export function idText(id: bigint): string {
   return id.toString(16);
 }
 
-/** Describes the leader and the number of reachable members. `isWell` is false without a leader. */
+/** Describes the leader and the number of reachable members. `isHealthy` is false without a leader. */
 export function clusterSummary({ members }: ClusterLines): {
   readonly text: string;
-  readonly isWell: boolean;
+  readonly isHealthy: boolean;
 } {
   const there = members.filter(({ member }) => !isAway(member)).length;
   const answering = `${there} of ${members.length} ${members.length === 1 ? "member answers" : "members answer"}`;
   // A disconnected member may still consider itself the leader of an older term.
   const leader = members.find(({ member, behind }) => isLeader(member) && behind?.terms === 0n);
   if (leader !== undefined) {
-    return { text: `${leader.title} leads in term ${leader.member.term}; ${answering}.`, isWell: true };
+    return { text: `${leader.title} leads in term ${leader.member.term}; ${answering}.`, isHealthy: true };
   }
   const text = `There is no leader: ${answering}. A majority must be running and connected.`;
-  return { text, isWell: false };
+  return { text, isHealthy: false };
 }

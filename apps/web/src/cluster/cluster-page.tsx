@@ -44,13 +44,13 @@ function Cluster({ cluster }: { readonly cluster: ClusterLines }): ReactNode {
       </section>
     );
   }
-  const { text, isWell } = clusterSummary(cluster);
+  const { text, isHealthy } = clusterSummary(cluster);
   return (
     <section aria-labelledby={heading} className="stack">
       <h2 id={heading}>
         Cluster <code>{cluster.id}</code>
       </h2>
-      {isWell ? <p role="status">{text}</p> : <Notice kind="warning">{text}</Notice>}
+      {isHealthy ? <p role="status">{text}</p> : <Notice kind="warning">{text}</Notice>}
       <ClusterTable cluster={cluster} label={`Members of cluster ${cluster.id}`} />
     </section>
   );

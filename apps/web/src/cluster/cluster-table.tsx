@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Icon } from "../parts/icon.tsx";
 import { countText, sizeText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
-import { idText, isLeader, type ClusterLines, type MemberLine } from "./cluster-lines.ts";
+import { idText, followsLeader, isLeader, type ClusterLines, type MemberLine } from "./cluster-lines.ts";
 
 export interface ClusterTableProps {
   readonly cluster: ClusterLines;
@@ -70,12 +70,8 @@ function MemberRow({ line }: { readonly line: MemberLine }): ReactNode {
   );
 }
 
-function Role({ line: { member, role, behind } }: { readonly line: MemberLine }): ReactNode {
-  const kind = isLeader(member)
-    ? "badge-good"
-    : behind === undefined || role === "no leader"
-      ? "badge-bad"
-      : "";
+function Role({ line: { member, role } }: { readonly line: MemberLine }): ReactNode {
+  const kind = isLeader(member) ? "badge-good" : followsLeader(member) ? "" : "badge-bad";
   return <span className={`badge ${kind}`}>{role}</span>;
 }
 
@@ -119,11 +115,11 @@ function BehindBy({ count }: { readonly count: bigint }): ReactNode {
 
 /** Shows alarms and errors, or why the member does not answer. */
 function MemberState({ line: { member } }: { readonly line: MemberLine }): ReactNode {
-  const worries = [member.away, ...member.errors].filter((worry) => worry !== "");
-  if (worries.length === 0) return <span className="muted">OK</span>;
+  const problems = [member.away, ...member.errors].filter((problem) => problem !== "");
+  if (problems.length === 0) return <span className="muted">OK</span>;
   return (
     <span className="worry">
-      <Icon name="warning" /> {worries.map(shownText).join(", ")}
+      <Icon name="warning" /> {problems.map(shownText).join(", ")}
     </span>
   );
 }

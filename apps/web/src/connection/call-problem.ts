@@ -1,10 +1,11 @@
 /** Classifies and describes errors of calls. */
-import { LatticeError } from "@lattice/model/errors";
+import { LatticeError, reasonOf, say } from "@lattice/model/errors";
 import { shownText } from "../text/shown-text.ts";
+import { PAGE_WORDING } from "../text/wording.ts";
 
 /** Returns one line: what is wrong and, if possible, what to do. */
 export function problemText(error: unknown): string {
-  const { message } = LatticeError.from(error);
+  const message = say(reasonOf(error), PAGE_WORDING);
   return message === "" ? "something went wrong" : shownText(message);
 }
 
@@ -24,5 +25,6 @@ export function isCancelled(error: unknown): boolean {
 
 /** Parts of the page are loaded on demand. After an update of the node, their file names have changed. */
 export function isOfOlderVersion(error: unknown): boolean {
+  // Browsers have no code for this error.
   return error instanceof Error && /dynamically imported module|module script failed/i.test(error.message);
 }

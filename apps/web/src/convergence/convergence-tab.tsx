@@ -149,7 +149,12 @@ function MatrixRow({ peer, knowledge, asked }: MatrixRowProps): ReactNode {
         />
       ))}
       <td className="muted">
-        <Evidence peer={peer} verdict={verdict} asked={asked} toldMs={knowledge.toldMs.get(holder)} />
+        <Evidence
+          peer={peer}
+          verdict={verdict}
+          asked={asked}
+          lastWriteMs={knowledge.lastWriteMs.get(holder)}
+        />
       </td>
     </tr>
   );
@@ -184,10 +189,10 @@ interface EvidenceProps {
   readonly peer: daemon.Peer;
   readonly verdict: daemon.PeerDigest_Verdict | undefined;
   readonly asked: Asked | undefined;
-  readonly toldMs: number | undefined;
+  readonly lastWriteMs: number | undefined;
 }
 
-function Evidence({ peer, verdict, asked, toldMs }: EvidenceProps): ReactNode {
+function Evidence({ peer, verdict, asked, lastWriteMs }: EvidenceProps): ReactNode {
   if (peer.self) return "this node";
   if (peer.same) return "connected, with the same writes";
   switch (verdict) {
@@ -208,11 +213,11 @@ function Evidence({ peer, verdict, asked, toldMs }: EvidenceProps): ReactNode {
     case undefined:
       return (
         <>
-          {toldMs === undefined ? (
+          {lastWriteMs === undefined ? (
             "it has not written yet"
           ) : (
             <>
-              its last write, <Ago ms={toldMs} />
+              its last write, <Ago ms={lastWriteMs} />
             </>
           )}
           {verdict === Verdict.UNREACHABLE ? "; it did not answer" : ""}

@@ -14,7 +14,7 @@ export interface Knowledge {
   /** By member and author: how many of the author's intentions the member certainly has. */
   readonly known: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** By member: when it wrote its latest intention, in milliseconds since 1970. */
-  readonly toldMs: ReadonlyMap<string, number>;
+  readonly lastWriteMs: ReadonlyMap<string, number>;
 }
 
 /** Takes intentions in log order. References to others are ignored. */
@@ -41,7 +41,7 @@ export function knowledgeOf(intentions: readonly daemon.IntentionInfo[]): Knowle
     authors,
     tips: new Map([...last].map(([author, { seq }]) => [author, Number(seq)])),
     known,
-    toldMs: new Map([...last].map(([author, { timestamp }]) => [author, Number(timestamp >> 16n)])),
+    lastWriteMs: new Map([...last].map(([author, { timestamp }]) => [author, Number(timestamp >> 16n)])),
   };
 }
 

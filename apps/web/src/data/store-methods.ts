@@ -1,7 +1,7 @@
 /** Reads the methods of a store type from the node's descriptors, so any type works. */
 import type { IMessageType } from "@protobuf-ts/runtime";
-import type { LatticeClient } from "@lattice/api/calling";
-import { messageTypesOf } from "@lattice/api/reflecting";
+import type { LatticeClient } from "@lattice/rpc/calling";
+import { messageTypesOf } from "@lattice/rpc/reflecting";
 import { LatticeError } from "@lattice/model/errors";
 import { daemon } from "@lattice/proto";
 

@@ -2,7 +2,7 @@
  * The unsaved input of a message form. It is plain data, so it can be stored. It contains only changed
  * fields; others have their initial value.
  */
-import { type ElementInfo, elementOf, hasPresence, isBytes, isRepeated } from "@lattice/api/reflecting";
+import { type ElementInfo, elementOf, hasPresence, isBytes, isRepeated } from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import type { BytesForm } from "../text/bytes-text.ts";
 import { enumValues } from "./field.ts";

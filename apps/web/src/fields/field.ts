@@ -1,5 +1,5 @@
-/** Reflection functions for forms, in addition to `@lattice/api/reflecting`. */
-import { timeFormOf, type ElementInfo } from "@lattice/api/reflecting";
+/** Reflection functions for forms, in addition to `@lattice/rpc/reflecting`. */
+import { timeFormOf, type ElementInfo } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 
 export function keyElementOf(field: FieldInfo & { kind: "map" }): ElementInfo {

@@ -1,5 +1,5 @@
 /** A form for any message, with a suitable input for each field. */
-import { type ElementInfo, elementOf, hasPresence, helpOf, isBytes } from "@lattice/api/reflecting";
+import { type ElementInfo, elementOf, hasPresence, helpOf, isBytes } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import { ScalarType } from "@protobuf-ts/runtime";
 import { useId, type KeyboardEvent, type ReactNode } from "react";

@@ -2,7 +2,15 @@
  * Formats a message as JSON for people: names as in the `.proto`, ids in hex, other bytes as text if
  * possible.
  */
-import { type ElementInfo, elementOf, isIdField, isRepeated, valueOf } from "@lattice/api/reflecting";
+import {
+  type ElementInfo,
+  elementOf,
+  embeddedJson,
+  isIdField,
+  isRepeated,
+  jsonFormOf,
+  valueOf,
+} from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import type { Message, MessageType } from "../data/store-methods.ts";
 import { printableText, toBase64 } from "../text/bytes-text.ts";
@@ -20,7 +28,10 @@ export function messageJson(type: MessageType, message: Message): Json {
 }
 
 function fieldJson(field: FieldInfo, value: unknown): Json {
-  const one = (item: unknown): Json => elementJson(elementOf(field), item, isIdField(field));
+  const one = (item: unknown): Json =>
+    jsonFormOf(field) !== undefined
+      ? (embeddedJson(item as string) ?? null)
+      : elementJson(elementOf(field), item, isIdField(field));
   if (field.kind === "map") {
     return Object.fromEntries(Object.entries(value as object).map(([key, item]) => [key, one(item)]));
   }

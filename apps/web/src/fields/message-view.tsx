@@ -6,7 +6,7 @@ import {
   isRepeated,
   timeFormOf,
   valueOf,
-} from "@lattice/api/reflecting";
+} from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import { useState, type ReactNode } from "react";
 import type { Message, MessageType } from "../data/store-methods.ts";

@@ -4,7 +4,7 @@
  * Invariants
  *  1. The resulting message can always be encoded.
  */
-import { type ElementInfo, elementOf, isLong, setValue } from "@lattice/api/reflecting";
+import { type ElementInfo, elementOf, isLong, setValue } from "@lattice/rpc/reflecting";
 import { LongType, ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import type { Message, MessageType } from "../data/store-methods.ts";
 import { readBytes } from "../text/bytes-text.ts";

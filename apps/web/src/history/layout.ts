@@ -36,7 +36,7 @@ export interface HistoryLayout {
   readonly edgeChild: Int32Array;
   readonly edgeParent: Int32Array;
   /** 1 if a parent is older than the loaded history. */
-  readonly isCut: Uint8Array;
+  readonly hasUnloadedParent: Uint8Array;
 }
 
 export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): HistoryLayout {
@@ -45,7 +45,7 @@ export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): Hist
   const lanes = new LaneTable();
   const column = new Int32Array(count);
   const lane = new Int32Array(count);
-  const isCut = new Uint8Array(count);
+  const hasUnloadedParent = new Uint8Array(count);
   const edges: number[] = [];
   let columnCount = 0;
   intentions.forEach((intention, at) => {
@@ -54,7 +54,7 @@ export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): Hist
     for (const parent of parentsOf(intention)) {
       const index = indexById.get(parent);
       // In a log, parents always come before their children.
-      if (index === undefined || index >= at) isCut[at] = 1;
+      if (index === undefined || index >= at) hasUnloadedParent[at] = 1;
       else {
         edges.push(at, index);
         own = Math.max(own, column[index]! + 1);
@@ -76,7 +76,7 @@ export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): Hist
     columnStart,
     edgeChild: Int32Array.from({ length: edges.length / 2 }, (_, at) => edges[at * 2]!),
     edgeParent: Int32Array.from({ length: edges.length / 2 }, (_, at) => edges[at * 2 + 1]!),
-    isCut,
+    hasUnloadedParent,
   };
 }
 

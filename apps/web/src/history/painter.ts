@@ -68,7 +68,7 @@ export function intentionAt(scene: Scene, x: number, y: number): number {
   let best = -1;
   let nearest = 16 ** 2;
   forColumns(layout, at - reach, at + reach, (index) => {
-    const distance = (placeX(scene, index) - x) ** 2 + (placeY(scene, index) - y) ** 2;
+    const distance = (xOf(scene, index) - x) ** 2 + (yOf(scene, index) - y) ** 2;
     if (distance >= nearest) return;
     nearest = distance;
     best = index;
@@ -76,11 +76,11 @@ export function intentionAt(scene: Scene, x: number, y: number): number {
   return best;
 }
 
-function placeX({ layout, view }: Scene, index: number): number {
+function xOf({ layout, view }: Scene, index: number): number {
   return columnX(view, layout.column[index]!);
 }
 
-function placeY({ layout, view }: Scene, index: number): number {
+function yOf({ layout, view }: Scene, index: number): number {
   return laneY(view, layout.lane[index]!) + layout.stack[index]! * STACK_PX;
 }
 
@@ -145,10 +145,10 @@ function paintSelectedEdges(context: CanvasRenderingContext2D, scene: Scene): vo
 }
 
 function addEdge(path: Path2D, scene: Scene, child: number, parent: number): void {
-  const x1 = placeX(scene, parent);
-  const y1 = placeY(scene, parent);
-  const x2 = placeX(scene, child);
-  const y2 = placeY(scene, child);
+  const x1 = xOf(scene, parent);
+  const y1 = yOf(scene, parent);
+  const x2 = xOf(scene, child);
+  const y2 = yOf(scene, child);
   path.moveTo(x1, y1);
   if (y1 === y2 || scene.view.columnPx < SHAPES_PX) {
     path.lineTo(x2, y2);
@@ -164,10 +164,10 @@ function paintShapes(context: CanvasRenderingContext2D, scene: Scene): void {
   const { layout, palette } = scene;
   forColumns(layout, firstColumn(scene), lastColumn(scene), (index) => {
     const { kind, note } = layout.intentions[index]!;
-    const x = placeX(scene, index);
-    const y = placeY(scene, index);
+    const x = xOf(scene, index);
+    const y = yOf(scene, index);
     const colour = palette.hues[hueOf(layout, index)]!;
-    if (layout.isCut[index] === 1) paintCut(context, { x, y, colour });
+    if (layout.hasUnloadedParent[index] === 1) paintUnloaded(context, { x, y, colour });
     context.beginPath();
     addShape(context, { kind, x, y });
     context.fillStyle = kind === "merge" ? palette.surface : colour;
@@ -194,7 +194,7 @@ function addShape(
 }
 
 /** A dashed line to the left stands for parents that are not loaded. */
-function paintCut(
+function paintUnloaded(
   context: CanvasRenderingContext2D,
   { x, y, colour }: { x: number; y: number; colour: string },
 ): void {
@@ -217,18 +217,18 @@ function paintSpecks(context: CanvasRenderingContext2D, scene: Scene): void {
   let colour = "";
   forColumns(layout, firstColumn(scene), lastColumn(scene), (index) => {
     const lane = layout.lane[index]!;
-    const x = Math.round(placeX(scene, index));
+    const x = Math.round(xOf(scene, index));
     if (painted[lane] === x) return;
     painted[lane] = x;
     if (hues[lane] !== colour) context.fillStyle = colour = hues[lane]!;
-    context.fillRect(x - width / 2, placeY(scene, index) - 5, width, 10);
+    context.fillRect(x - width / 2, yOf(scene, index) - 5, width, 10);
   });
 }
 
 function paintMark(context: CanvasRenderingContext2D, scene: Scene, index: number, colour: string): void {
   if (index < 0) return;
   context.beginPath();
-  context.arc(placeX(scene, index), placeY(scene, index), RADIUS_PX + 4, 0, 2 * Math.PI);
+  context.arc(xOf(scene, index), yOf(scene, index), RADIUS_PX + 4, 0, 2 * Math.PI);
   context.lineWidth = 2.5;
   context.strokeStyle = colour;
   context.stroke();

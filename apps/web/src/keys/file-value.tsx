@@ -1,7 +1,7 @@
 /** Shows a value that is a file, and stores a file of this computer as a value. The browser streams both. */
 import { useMutation } from "@tanstack/react-query";
 import { useId, useRef, type ReactNode } from "react";
-import { fileTooLarge, uploadFile } from "@lattice/api/files";
+import { fileTooLarge, uploadFile } from "@lattice/rpc/files";
 import { CHUNK_BYTES, FILE_BYTES_MAX, INLINE_BYTES_MAX } from "@lattice/model/file-ref";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
@@ -53,7 +53,8 @@ export function FileUpload(
 ): ReactNode {
   const { id, entryKey, methods, heads } = props;
   const inputId = useId();
-  // The browser's file dialog hides the page. A file that is dropped has no click.
+  // The heads are noted at the click, because the user cannot see later changes behind the file dialog. A dropped file
+  // has no click.
   const headsAtClick = useRef<readonly Head[]>(undefined);
   const put = useMutation({
     mutationFn: async (chosen: Blob) => {

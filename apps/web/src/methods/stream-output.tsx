@@ -19,14 +19,14 @@ interface StreamOutputProps {
   readonly onClose: () => void;
 }
 
-interface Told {
+interface Received {
   readonly number: number;
   readonly timeMs: number;
   readonly line: string;
 }
 
 export function StreamOutput({ methods, method, request, onClose }: StreamOutputProps): ReactNode {
-  const [told, setTold] = useState<readonly Told[]>([]);
+  const [received, setReceived] = useState<readonly Received[]>([]);
   const [isStopped, setIsStopped] = useState(false);
   const count = useRef(0);
   const state = useStream<Message>({
@@ -34,7 +34,7 @@ export function StreamOutput({ methods, method, request, onClose }: StreamOutput
     open: (signal) => methods.subscribe<Message>(method.name, request, { signal }),
     onItem: (message) => {
       const next = { number: count.current++, timeMs: Date.now(), line: messageLine(method.reply, message) };
-      setTold((before) => [next, ...before].slice(0, KEPT_COUNT_MAX));
+      setReceived((before) => [next, ...before].slice(0, KEPT_COUNT_MAX));
     },
   });
   return (
@@ -42,7 +42,7 @@ export function StreamOutput({ methods, method, request, onClose }: StreamOutput
       <div className="section-head">
         <p className="muted" role="status">
           {isStopped ? "stopped" : stateText(state)},{" "}
-          {countOf(told.length === 0 ? 0 : told[0]!.number + 1, "message")}
+          {countOf(received.length === 0 ? 0 : received[0]!.number + 1, "message")}
         </p>
         <button type="button" className="button" onClick={() => (isStopped ? onClose() : setIsStopped(true))}>
           <Icon name={isStopped ? "close" : "stop"} /> {isStopped ? "Close" : "Stop"}
@@ -50,7 +50,7 @@ export function StreamOutput({ methods, method, request, onClose }: StreamOutput
       </div>
       {state.kind === "failed" ? <Problem what="The stream failed" error={state.error} /> : null}
       <ol className="stream-lines" tabIndex={0} aria-label="Messages, latest first">
-        {told.map(({ number, timeMs, line }) => (
+        {received.map(({ number, timeMs, line }) => (
           <li key={number}>
             <time>{clockText(timeMs)}</time> <code>{line}</code>
           </li>

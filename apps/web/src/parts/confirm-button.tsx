@@ -7,7 +7,7 @@ export interface ConfirmButtonProps {
   readonly question: string;
   /** Label of the confirming button. */
   readonly verb: string;
-  /** The one from the time of the question runs, so that the answer is about what the user saw then. */
+  /** The callback from the moment of the question runs, so that the user confirms what they saw then. */
   readonly onConfirm: () => void;
   readonly disabled?: boolean;
 }

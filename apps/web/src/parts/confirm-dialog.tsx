@@ -2,7 +2,6 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
 import { problemText } from "../connection/call-problem.ts";
-import { withoutCommands } from "../text/without-commands.ts";
 import { Dialog } from "./dialog.tsx";
 import { Notice } from "./notice.tsx";
 
@@ -28,9 +27,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
     <Dialog title={title} onClose={onClose}>
       <form onSubmit={onSubmit}>
         {children}
-        {action.error === null ? null : (
-          <Notice kind="problem">{withoutCommands(problemText(action.error))}</Notice>
-        )}
+        {action.error === null ? null : <Notice kind="problem">{problemText(action.error)}</Notice>}
         <div className="form-end">
           <button type="button" className="button" onClick={onClose}>
             Cancel

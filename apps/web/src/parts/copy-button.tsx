@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { Icon } from "./icon.tsx";
 
-const TOLD_MS = 1_500;
+const SHOWN_MS = 1_500;
 
 /** `what` names the copied text, such as "the key". */
 export function CopyButton({
@@ -16,7 +16,7 @@ export function CopyButton({
   const [outcome, setOutcome] = useState<"none" | "copied" | "failed">("none");
   useEffect(() => {
     if (outcome === "none") return undefined;
-    const timer = setTimeout(() => setOutcome("none"), TOLD_MS);
+    const timer = setTimeout(() => setOutcome("none"), SHOWN_MS);
     return () => clearTimeout(timer);
   }, [outcome]);
   const copy = (): void => {

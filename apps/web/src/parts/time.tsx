@@ -4,7 +4,7 @@ import { useNow } from "./use-now.ts";
 
 interface AgoProps {
   readonly ms: number;
-  /** It has happened, even if it is dated slightly ahead, as a revocation can be. */
+  /** Whether to show it as past even if it is dated slightly ahead, as a revocation can be. */
   readonly isPast?: boolean;
 }
 

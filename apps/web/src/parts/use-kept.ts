@@ -19,6 +19,7 @@ function readStored(key: string): unknown {
     const text = sessionStorage.getItem(PREFIX + key);
     return text === null ? undefined : (JSON.parse(text) as unknown);
   } catch {
+    // The browser may block storage, and the value may be damaged. Then the default applies.
     return undefined;
   }
 }

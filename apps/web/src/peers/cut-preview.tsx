@@ -127,9 +127,7 @@ function Fence({ reply: { raisesFence, outdated } }: { readonly reply: daemon.Ro
   if (!raisesFence && outdated.length === 0) return null;
   return (
     <Notice kind={outdated.length === 0 ? "note" : "warning"}>
-      {raisesFence ? (
-        <p>All members will need a newer Lattice than the first release. This cannot be undone.</p>
-      ) : null}
+      {raisesFence ? <p>All members will need a newer Lattice than 0.1. This cannot be undone.</p> : null}
       {paused.length === 0 ? null : (
         <p>
           Paused until they update: <strong>{memberNames(paused)}</strong>.

@@ -62,6 +62,7 @@ function storeRoute([store = "", tab, item, ...more]: readonly string[]): Route 
   try {
     return { page: "store", store, tab, item: item === undefined ? undefined : decodeURIComponent(item) };
   } catch {
+    // An address with invalid escapes names no page.
     return undefined;
   }
 }

@@ -23,7 +23,7 @@ import { SignIn } from "./sign-in.tsx";
 
 export function App(): ReactNode {
   const { data: status, error } = useNodeStatus();
-  useReadAnewOnReturn();
+  useRefetchOnReturn();
   useEventStream(status !== undefined && !isSignedOut(error));
   if (isSignedOut(error)) return <SignIn />;
   return <Frame />;
@@ -33,7 +33,7 @@ export function App(): ReactNode {
  * Reloads all data after an interruption or a restart, because the node may have other stores or a new
  * version.
  */
-function useReadAnewOnReturn(): void {
+function useRefetchOnReturn(): void {
   const { data: status, error } = useNodeStatus();
   const isAway = error !== null;
   const wasAway = useRef(false);
@@ -56,7 +56,7 @@ function Frame(): ReactNode {
   const [dialog, setDialog] = useState<ShellDialog>();
   const [isNavOpen, setIsNavOpen] = useState(false);
   const route = useRoute();
-  const place = formatRoute(route);
+  const path = formatRoute(route);
   const shortcuts = shortcutsOf(setDialog);
   const close = (): void => setDialog(undefined);
   useShortcuts(shortcuts);
@@ -73,7 +73,7 @@ function Frame(): ReactNode {
         </aside>
         <main className="content" id="content">
           <ConnectionBar />
-          <PageBoundary place={place}>
+          <PageBoundary path={path}>
             <RoutedPage route={route} />
           </PageBoundary>
         </main>
@@ -84,13 +84,13 @@ function Frame(): ReactNode {
 }
 
 /** Moves the focus to the heading after navigation, for keyboards and screen readers. */
-function useHeadingFocus(place: string): void {
-  const known = useRef(place);
+function useHeadingFocus(path: string): void {
+  const known = useRef(path);
   useEffect(() => {
-    if (known.current === place) return;
-    known.current = place;
+    if (known.current === path) return;
+    known.current = path;
     document.querySelector<HTMLElement>("#content h1")?.focus({ preventScroll: true });
-  }, [place]);
+  }, [path]);
 }
 
 function PhoneBar({

@@ -5,17 +5,17 @@ import { Notice, Problem } from "../parts/notice.tsx";
 
 interface PageBoundaryProps {
   /** A change resets the error. */
-  readonly place: string;
+  readonly path: string;
   readonly children: ReactNode;
 }
 
 interface PageBoundaryState {
   readonly error: unknown;
-  readonly place: string;
+  readonly path: string;
 }
 
 export class PageBoundary extends Component<PageBoundaryProps, PageBoundaryState> {
-  override state: PageBoundaryState = { error: undefined, place: this.props.place };
+  override state: PageBoundaryState = { error: undefined, path: this.props.path };
 
   static getDerivedStateFromError(error: unknown): Partial<PageBoundaryState> {
     return { error };
@@ -25,7 +25,7 @@ export class PageBoundary extends Component<PageBoundaryProps, PageBoundaryState
     props: PageBoundaryProps,
     state: PageBoundaryState,
   ): Partial<PageBoundaryState> | null {
-    return props.place === state.place ? null : { error: undefined, place: props.place };
+    return props.path === state.path ? null : { error: undefined, path: props.path };
   }
 
   override componentDidCatch(error: unknown, info: ErrorInfo): void {

@@ -12,7 +12,7 @@ interface PaletteProps {
   readonly onClose: () => void;
 }
 
-interface Goal {
+interface Destination {
   readonly label: string;
   readonly note: string;
   readonly run: () => void;
@@ -24,18 +24,18 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
   const [text, setText] = useState("");
   const [at, setAt] = useState(0);
   const listId = useId();
-  const goals = matching(useGoals(shortcuts), text).slice(0, SHOWN_MAX);
-  const chosen = goals[Math.min(at, goals.length - 1)];
-  const choose = (goal: Goal | undefined): void => {
-    if (goal === undefined) return;
+  const destinations = matching(useDestinations(shortcuts), text).slice(0, SHOWN_MAX);
+  const chosen = destinations[Math.min(at, destinations.length - 1)];
+  const choose = (destination: Destination | undefined): void => {
+    if (destination === undefined) return;
     onClose();
-    goal.run();
+    destination.run();
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-    if (step !== 0 && goals.length > 0) {
+    if (step !== 0 && destinations.length > 0) {
       event.preventDefault();
-      setAt((Math.min(at, goals.length - 1) + step + goals.length) % goals.length);
+      setAt((Math.min(at, destinations.length - 1) + step + destinations.length) % destinations.length);
     }
     if (event.key === "Enter") {
       event.preventDefault();
@@ -51,7 +51,7 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
         aria-label="Name of a store, page or command"
         aria-expanded="true"
         aria-controls={listId}
-        aria-activedescendant={chosen === undefined ? undefined : `${listId}-${goals.indexOf(chosen)}`}
+        aria-activedescendant={chosen === undefined ? undefined : `${listId}-${destinations.indexOf(chosen)}`}
         placeholder="Store, page or command"
         value={text}
         onChange={(event) => {
@@ -61,30 +61,30 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
         onKeyDown={onKeyDown}
       />
       <ul className="palette-list" id={listId} role="listbox" aria-label="Matches">
-        {goals.map((goal, index) => (
+        {destinations.map((destination, index) => (
           <li
-            key={`${goal.label} ${goal.note}`}
+            key={`${destination.label} ${destination.note}`}
             id={`${listId}-${index}`}
             role="option"
-            aria-selected={goal === chosen}
+            aria-selected={destination === chosen}
             onMouseDown={(event) => {
               event.preventDefault();
-              choose(goal);
+              choose(destination);
             }}
           >
-            <span>{goal.label}</span>
-            <span className="muted">{goal.note}</span>
+            <span>{destination.label}</span>
+            <span className="muted">{destination.note}</span>
           </li>
         ))}
       </ul>
-      {goals.length === 0 ? <p className="muted">No match.</p> : null}
+      {destinations.length === 0 ? <p className="muted">No match.</p> : null}
     </Dialog>
   );
 }
 
-function useGoals(shortcuts: readonly Shortcut[]): readonly Goal[] {
+function useDestinations(shortcuts: readonly Shortcut[]): readonly Destination[] {
   const { data: stores = [] } = useStores();
-  const places = storeTree(stores).map(({ store, id }) => ({
+  const pages = storeTree(stores).map(({ store, id }) => ({
     label: storeTitle(store),
     note: `${store.type} ${id.slice(0, 8)}`,
     run: () => navigate(storePath(id)),
@@ -92,15 +92,15 @@ function useGoals(shortcuts: readonly Shortcut[]): readonly Goal[] {
   const commands = shortcuts
     .filter(({ keys }) => keys !== "Ctrl K" && keys !== "/")
     .map(({ keys, what, run }) => ({ label: what, note: keys, run }));
-  return [...places, ...commands];
+  return [...pages, ...commands];
 }
 
-function matching(goals: readonly Goal[], text: string): readonly Goal[] {
+function matching(destinations: readonly Destination[], text: string): readonly Destination[] {
   const words = text
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== "");
-  return goals.filter(({ label, note }) => {
+  return destinations.filter(({ label, note }) => {
     const name = `${label} ${note}`.toLowerCase();
     return words.every((word) => name.includes(word));
   });

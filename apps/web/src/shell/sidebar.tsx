@@ -10,7 +10,7 @@ import { storeTitle, storeTree } from "../stores/store-tree.ts";
 import { shortHex } from "../text/hex.ts";
 import { useOpenDialog } from "./shell-dialogs.tsx";
 
-const PLACES: readonly {
+const SECTIONS: readonly {
   readonly path: string;
   readonly page: Route["page"];
   readonly label: string;
@@ -32,7 +32,7 @@ export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode 
       <NodeMark status={status} isAway={error !== null} />
       <nav aria-label="Places">
         <ul className="places">
-          {PLACES.map(({ path, page, label, icon }) => (
+          {SECTIONS.map(({ path, page, label, icon }) => (
             <li key={path}>
               <Link to={path} onClick={onMove} aria-current={route.page === page ? "page" : undefined}>
                 <Icon name={icon} />

@@ -1,4 +1,4 @@
-/** Shows the actions that put a store away or take it off this node, and the choice of child stores. */
+/** Shows the actions that archive or destroy a store or remove it from this node, and the choice of child stores. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "../text/hex.ts";

@@ -3,7 +3,6 @@ import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { Notice } from "../parts/notice.tsx";
 import { shownText } from "../text/shown-text.ts";
-import { withoutCommands } from "../text/without-commands.ts";
 import { ACTION_TEXTS } from "./store-action-dialog.tsx";
 import { useStoreActions, type StoreAction } from "./store-actions.ts";
 
@@ -30,7 +29,7 @@ export function StatusNotice({ store, onAction }: StatusNoticeProps): ReactNode 
   );
   return (
     <Notice kind="warning" actions={button}>
-      <strong>{TITLES[store.status] ?? store.status}:</strong> {shownText(withoutCommands(store.statusText))}.
+      <strong>{TITLES[store.status] ?? store.status}:</strong> {shownText(store.statusText)}.
     </Notice>
   );
 }

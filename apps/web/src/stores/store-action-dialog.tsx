@@ -54,7 +54,7 @@ function StatusDialog({
   const [id, title] = [toHex(store.id), storeTitle(store)];
   const { verb, effect } = ACTION_TEXTS[action];
   const [typed, setTyped] = useState("");
-  const outdated = (usePeers(id).data ?? []).filter(({ software }) => software === "first release");
+  const outdated = (usePeers(id).data ?? []).filter((peer) => peer.outdated === true);
   const isFinal = action === "destroy";
   return (
     <ConfirmDialog

@@ -84,17 +84,17 @@ function StoreHealth({
   readonly status: daemon.StoreStatus | undefined;
 }): ReactNode {
   if (store.status !== "") return <span className="badge badge-plain">{store.status}</span>;
-  const worries = [
+  const warnings = [
     store.problem,
     status?.projectionPaused ?? "",
     status !== undefined && status.forkCount > 0 ? `${status.forkCount} forked` : "",
     status !== undefined && status.floatingCount > 0 ? `${status.floatingCount} floating` : "",
     status !== undefined && status.poisonCount > 0 ? `${status.poisonCount} rejected or cut` : "",
-  ].filter((worry) => worry !== "");
-  if (worries.length === 0) return <span className="muted">{status === undefined ? "" : "OK"}</span>;
+  ].filter((warning) => warning !== "");
+  if (warnings.length === 0) return <span className="muted">{status === undefined ? "" : "OK"}</span>;
   return (
     <span className="worry">
-      <Icon name="warning" /> {worries.join(", ")}
+      <Icon name="warning" /> {warnings.join(", ")}
     </span>
   );
 }

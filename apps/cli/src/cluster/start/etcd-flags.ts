@@ -2,37 +2,37 @@
 
 /** Why a flag is refused, and the values that ask for nothing. An empty value never asks for anything. */
 interface Refusal {
-  readonly fate: "refused";
+  readonly support: "refused";
   readonly text: string;
   readonly harmless?: readonly string[];
 }
 
-type Fate = { readonly fate: "honoured" | "ignored"; readonly text: string } | Refusal;
+type Support = { readonly support: "honoured" | "ignored"; readonly text: string } | Refusal;
 
-export type EtcdFlag = Fate & {
+export type EtcdFlag = Support & {
   readonly name: string;
   /** Name of the value in help; undefined for a switch. */
   readonly value: string | undefined;
 };
 
 /** Each flag is written as `name` for a switch, or `name VALUE`. */
-function flags(fate: Fate, ...usages: readonly string[]): EtcdFlag[] {
+function flags(support: Support, ...usages: readonly string[]): EtcdFlag[] {
   return usages.map((usage) => {
     const [name, value] = usage.split(" ");
-    return { ...fate, name: name!, value };
+    return { ...support, name: name!, value };
   });
 }
 
 function honoured(usage: string, text: string): EtcdFlag[] {
-  return flags({ fate: "honoured", text }, usage);
+  return flags({ support: "honoured", text }, usage);
 }
 
 function ignored(text: string, ...usages: readonly string[]): EtcdFlag[] {
-  return flags({ fate: "ignored", text }, ...usages);
+  return flags({ support: "ignored", text }, ...usages);
 }
 
-function refused(why: Omit<Refusal, "fate">, ...usages: readonly string[]): EtcdFlag[] {
-  return flags({ fate: "refused", ...why }, ...usages);
+function refused(why: Omit<Refusal, "support">, ...usages: readonly string[]): EtcdFlag[] {
+  return flags({ support: "refused", ...why }, ...usages);
 }
 
 export const ETCD_FLAGS: readonly EtcdFlag[] = [

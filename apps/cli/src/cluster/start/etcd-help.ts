@@ -12,7 +12,7 @@ export const ETCD_FLAGS_INTRODUCTION =
   "Each flag is also a variable: --data-dir is ETCD_DATA_DIR. Parts in brackets are optional, defaults are in parentheses.";
 
 export function flagSections(): readonly FlagSection[] {
-  const of = (fate: EtcdFlag["fate"]) => ETCD_FLAGS.filter((flag) => flag.fate === fate);
+  const of = (support: EtcdFlag["support"]) => ETCD_FLAGS.filter((flag) => flag.support === support);
   const grouped = (flags: readonly EtcdFlag[]) =>
     [...Map.groupBy(flags, ({ text }) => text)].map(([text, same]) => [same.map(nameOf), text] as const);
   return [

@@ -1,9 +1,9 @@
 /** Parses the words of `cluster start` with Go's syntax: one dash or two, and `=false` after a switch. */
-import { START_FLAGS } from "../../commands/cluster.ts";
 import { UsageError } from "../../errors.ts";
-import { unknownFlag } from "../../flags.ts";
+import { unknownFlag } from "../../line/flags.ts";
 import { ETCD_FLAGS, findEtcdFlag } from "./etcd-flags.ts";
 import type { Setting } from "./settings.ts";
+import { START_FLAGS } from "./start-flags.ts";
 
 export function parseFlagWords(words: readonly string[]): Setting[] {
   const settings: Setting[] = [];

@@ -1,8 +1,8 @@
 /** Where a member logs, and how much. */
 import { closeSync, openSync } from "node:fs";
 import type { Log, LogLevel } from "@lattice/cluster";
-import type { Context } from "../../context.ts";
-import { APPEND, fileOutput, streamOutput, type WriteLine } from "../../log-output.ts";
+import type { Context } from "../../line/context.ts";
+import { APPEND, fileOutput, streamOutput, type WriteLine } from "../../process/log-output.ts";
 import { oneLine } from "../../print/text.ts";
 import type { Settings } from "./settings.ts";
 
@@ -13,8 +13,8 @@ const STREAMS: ReadonlyMap<string, string> = new Map([
   ["/dev/stdout", "stdout"],
 ]);
 
-/** Errors that are printed on stderr are added to `told`. They end the member, so every level includes them. */
-export function memberLog(context: Context, settings: Settings, told: Set<string>): Log {
+/** Errors that are printed on stderr are added to `reported`. They end the member, so every level includes them. */
+export function memberLog(context: Context, settings: Settings, reported: Set<string>): Log {
   const { output, errors } = context.session.options.streams!;
   const least = LEVELS.indexOf(settings.choice("log-level", LEVELS) ?? "info");
   const isJson = settings.choice("log-format", ["json", "console"]) === "json" || context.output.json;
@@ -35,7 +35,7 @@ export function memberLog(context: Context, settings: Settings, told: Set<string
   return (level, given) => {
     if (level !== "error" && LEVELS.indexOf(level) < least) return;
     const text = oneLine(given);
-    if (level === "error" && targets.has("stderr")) told.add(text);
+    if (level === "error" && targets.has("stderr")) reported.add(text);
     const line = lineOf(level, text);
     for (const write of writers) write(line);
   };

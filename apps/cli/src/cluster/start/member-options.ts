@@ -1,6 +1,7 @@
 /** Turns settings into the options of a member. */
 import type { ClusterMemberOptions } from "@lattice/cluster";
 import { UsageError } from "../../errors.ts";
+import { COMMAND_WORDING } from "../../print/wording.ts";
 import { packageVersion } from "../../version.ts";
 import { leaseReadsOf } from "../lease-reads.ts";
 import { authOptions } from "./auth-options.ts";
@@ -23,6 +24,7 @@ export async function memberOptions(settings: Settings): Promise<ClusterMemberOp
     leaseReads: leaseReadsOf(settings),
     frontKind: settings.choice("front", ["own", "native"]),
     release: packageVersion(),
+    wording: COMMAND_WORDING,
   };
 }
 
@@ -42,8 +44,8 @@ function identityOf(settings: Settings): Pick<ClusterMemberOptions, "name" | "da
 async function storesOf(settings: Settings): Promise<Pick<ClusterMemberOptions, "storeTypes" | "stores">> {
   const [wanted, modules] = [settings.values("store"), settings.values("types")];
   if (wanted.length + modules.length === 0) return {};
-  const { loadStoreTypes, shippedStoreTypes } = await import("@lattice/runtime/offered-types");
-  const storeTypes = [...shippedStoreTypes, ...(await loadStoreTypes(modules))];
+  const { loadStoreTypes, clusterStoreTypes } = await import("@lattice/runtime/offered-types");
+  const storeTypes = [...clusterStoreTypes, ...(await loadStoreTypes(modules))];
   return { storeTypes, stores: Object.fromEntries(wanted.map(storeOf)) };
 }
 

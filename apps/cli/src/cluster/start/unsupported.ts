@@ -9,14 +9,14 @@ export function checkUnsupported(settings: Settings): string[] {
   const given = ETCD_FLAGS.filter(({ name }) => settings.value(name) !== undefined);
   for (const flag of given) check(settings, flag);
   for (const gate of settings.list("feature-gates")) checkGate(settings, gate);
-  return given.filter(({ fate }) => fate === "ignored").map(({ name }) => settings.origin(name));
+  return given.filter(({ support }) => support === "ignored").map(({ name }) => settings.origin(name));
 }
 
 function check(settings: Settings, flag: EtcdFlag): void {
   const { name, value } = flag;
   const isOn = value !== undefined || settings.has(name);
   if (value === "DURATION") settings.durationMs(name);
-  if (flag.fate !== "refused" || !isOn) return;
+  if (flag.support !== "refused" || !isOn) return;
   if (settings.list(name).some((each) => flag.harmless?.includes(each) === true)) return;
   throw new UsageError(`${settings.origin(name)} is not supported: ${flag.text}`);
 }

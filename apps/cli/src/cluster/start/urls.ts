@@ -1,7 +1,7 @@
 /** Parses addresses in our form, `HOST:PORT`, and in etcd's, which are URLs. */
 import { networkInterfaces } from "node:os";
 import { UsageError } from "../../errors.ts";
-import { parseListenAddress } from "../../network-flags.ts";
+import { parseListenAddress } from "../../line/network-flags.ts";
 import type { Settings } from "./settings.ts";
 
 export interface Address {
@@ -66,6 +66,7 @@ function parseUrl(text: string): Url | undefined {
   try {
     return { ...hostAndPort(text), isTls };
   } catch {
+    // The caller reports an invalid URL together with its flag.
     return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A setting is vital if it decides which cluster a member belongs to, or who may use it. Other settings that do not count
- * cause a warning. These stop the start.
+ * A setting is vital if it decides which cluster a member belongs to, or who may use it. A setting that would be ignored
+ * normally causes a warning, but a vital one stops the start.
  */
 import { nearest } from "@lattice/model";
 import { UsageError } from "../../errors.ts";

@@ -40,6 +40,6 @@ export function unguardFormulas(cells: Cells): Cells {
   return fields;
 }
 
-function isFormula(text: string): boolean {
+export function isFormula(text: string): boolean {
   return FORMULA.test(text) && !NEGATIVE_NUMBER.test(text);
 }

@@ -15,6 +15,8 @@ export interface LayoutChoice {
   readonly delimiter: string | undefined;
   readonly headerLine: number | undefined;
   readonly key: string | undefined;
+  /** A table needs names for its fields, so a first line of words is its header. It may have only one column. */
+  readonly isTable: boolean;
 }
 
 export interface Layout extends Dialect {
@@ -44,6 +46,8 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
     const reading = readingOf(records.slice(declared === undefined ? 0 : 1), delimiter, choice);
     if (reading !== undefined) readings.push(reading);
   }
+  const single = choice.isTable ? await singleColumn(sample, readings, known ?? ",") : undefined;
+  if (single !== undefined) return single;
   const best = bestReading(readings, choice);
   const { delimiter, records, header } = best;
   const trim = isPadded(header);
@@ -51,7 +55,7 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
     const names = Array.from({ length: Math.max(2, ...records.map(extentOf)) }, (_, at) => String(at + 1));
     return { delimiter, trim, names, firstLine: records[0]!.line, header: undefined, hasTitle: false };
   }
-  if (choice.headerLine === undefined) assertEvidentHeader(best, choice);
+  if (choice.headerLine === undefined) assertClearHeader(best, choice);
   return {
     delimiter,
     trim,
@@ -59,6 +63,27 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
     firstLine: header.line + 1,
     header,
     hasTitle: header !== records[0],
+  };
+}
+
+/** Returns a layout if no delimiter splits most of the lines. */
+async function singleColumn(
+  sample: string,
+  readings: readonly Reading[],
+  delimiter: string,
+): Promise<Layout | undefined> {
+  const isSplit = ({ records, header, fitCount }: Reading): boolean =>
+    header === records[0] ||
+    (fitCount > 1 && 2 * fitCount >= records.filter(({ line }) => line >= header.line).length);
+  const [header] = readings.some(isSplit) ? [] : await sampleRecords(sample, delimiter);
+  if (header?.cells.length !== 1) return undefined;
+  return {
+    delimiter,
+    trim: false,
+    names: labelsOf(header),
+    firstLine: header.line + 1,
+    header,
+    hasTitle: false,
   };
 }
 
@@ -111,7 +136,7 @@ function rankOf({ records, header, fitCount }: Reading, choice: LayoutChoice): n
 }
 
 /** Throws if the header, or a row above it, may be data. */
-function assertEvidentHeader({ records, header }: Reading, choice: LayoutChoice): void {
+function assertClearHeader({ records, header }: Reading, choice: LayoutChoice): void {
   const { line } = header;
   const above = records.filter((record) => record.line < line);
   const below = records.filter((record) => record.line > line && record.cells.length > 1);
@@ -122,7 +147,10 @@ function assertEvidentHeader({ records, header }: Reading, choice: LayoutChoice)
       "invalid-argument",
       `the column names may be in line ${rival.line} or ${line}: add --header with the line, or --header 0 if all lines are data`,
     );
-  if (!namesKey(header, choice) && !looksLikeHeader(header, below))
+  const isNamed = choice.isTable
+    ? !labelsOf(header).some((label) => FIGURE.test(label))
+    : looksLikeHeader(header, below);
+  if (!namesKey(header, choice) && !isNamed)
     throw new LatticeError(
       "invalid-argument",
       `line ${line} may be column names or data: add --header ${line} for names, or --header 0 for data`,

@@ -80,6 +80,7 @@ function parses(text: string, options: Options): boolean {
     parse(text, options);
     return true;
   } catch {
+    // This is only a trial. The real pass reports the error with its line.
     return false;
   }
 }

@@ -1,12 +1,11 @@
-/** Writes entries as CSV (RFC 4180). */
-import { ENTRY_FIELDS } from "../entry-fields.ts";
-
-export function csvHeader(delimiter: string): string {
-  return `${ENTRY_FIELDS.join(delimiter)}\r\n`;
+/** Writes a line of CSV (RFC 4180). */
+export function csvLine(cells: readonly string[], delimiter: string): string {
+  return `${cells.map(quote).join(delimiter)}\r\n`;
 }
 
-export function csvLine(fields: Readonly<Record<string, string>>, delimiter: string): string {
-  return `${ENTRY_FIELDS.map((name) => quote(fields[name] ?? "")).join(delimiter)}\r\n`;
+/** Without a byte order mark, Excel does not read a file as UTF-8. */
+export function csvStart(path: string): string {
+  return path === "-" ? "" : "\ufeff";
 }
 
 /** Also quotes what other programs might trim, or take for the delimiter. */

@@ -1,0 +1,34 @@
+/** The context of a command: its session and the options of its line. */
+import type { LatticeClient } from "@lattice/rpc";
+import type { daemon } from "@lattice/proto";
+import type { Output } from "../terminal/output.ts";
+import type { Session } from "../session/session.ts";
+import type { StreamSource } from "../session/subscriptions.ts";
+
+export interface Context {
+  readonly session: Session;
+  readonly output: Output;
+  /** Aborts on Ctrl-C. */
+  readonly signal: AbortSignal;
+  readonly client: () => Promise<LatticeClient>;
+  /** Returns the store given with `--store`, or else the selected one. Throws if there is none. */
+  readonly store: () => Promise<daemon.Store>;
+  /** The value of `--store` on this line. */
+  readonly storeQuery: string | undefined;
+  /** Allows reading a store that needs newer software, as it was before. */
+  readonly stale: boolean;
+  /** Whether a command hides the method with this name. */
+  readonly isHidden: (method: string) => boolean;
+  /** Prints the items of a stream until it ends. */
+  readonly follow: (source: StreamSource) => Promise<void>;
+  /** Returns the whole standard input if one of the words is "-" and the input is available. */
+  readonly input: (words: readonly string[]) => Promise<Uint8Array | undefined>;
+  /** Shows progress on a terminal. `undefined` removes the text. */
+  readonly progress: (text: string | undefined) => void;
+  /** Prints help for these words, or for everything. */
+  readonly help: (words: readonly string[]) => Promise<void>;
+  /** Runs a line in another session. */
+  readonly runIn: (session: Session, words: readonly string[]) => Promise<void>;
+  /** Calls a method of the store. The first word is its name. */
+  readonly callMethod: (words: readonly string[]) => Promise<void>;
+}

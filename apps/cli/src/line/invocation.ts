@@ -1,0 +1,320 @@
+/**
+ * Parses the command line and environment of `lattice`. Flags override environment variables, which override
+ * defaults. Only the values of `--types` and LATTICE_TYPES are combined.
+ */
+import { delimiter, resolve } from "node:path";
+import { listOf, userOfWord, type ClusterSettings } from "../cluster/endpoint-words.ts";
+import { UsageError } from "../errors.ts";
+import { takeFlags, unknownFlag, type Flag, type FlagValues } from "./flags.ts";
+import { LOG_FORMATS, LOG_LEVELS, type LogOptions } from "../process/log.ts";
+import { NETWORK_FLAGS, networkSettings } from "./network-flags.ts";
+import { defaultDataDirectory, type NetworkSettings } from "../node-access.ts";
+import { COLOR_CHOICES, type ColorChoice } from "../print/paint.ts";
+import type { BytesForm } from "../print/value.ts";
+import type { Environment } from "../world.ts";
+
+/** Also valid for commands without a node. */
+const COLOR_FLAG: Flag = {
+  name: "color",
+  value: "WHEN",
+  help: "auto (on a terminal, unless NO_COLOR is set), always or never",
+  completes: "color",
+};
+
+/** Valid on every line in every mode. */
+export const OUTPUT_FLAGS: readonly Flag[] = [
+  { name: "json", help: "print JSON, one document per line" },
+  { name: "verbose", help: "print everything, including long values and details" },
+  { name: "hex", help: "print bytes as hex" },
+  { name: "base64", help: "print bytes as base64" },
+  { name: "raw", help: "print only the value, unchanged and without a line break" },
+  { name: "help", help: "explain the command" },
+];
+
+/** Valid on every line that uses a node. */
+export const LINE_FLAGS: readonly Flag[] = [
+  {
+    name: "store",
+    value: "STORE",
+    help: "store to use: name, path such as team/photos, or start of an id",
+    completes: "store",
+  },
+  { name: "stale", help: "show the old data of a store that needs newer software" },
+  ...OUTPUT_FLAGS,
+];
+
+/** Default port of a daemon's web page. */
+const WEB_PORT = 8123;
+
+/** Valid only directly after `lattice`. */
+export const PROCESS_FLAGS: readonly Flag[] = [
+  { name: "daemon", help: "run a node until SIGINT or SIGTERM" },
+  { name: "embedded", help: "run a node in this process" },
+  COLOR_FLAG,
+  { name: "data", value: "DIR", help: "data directory" },
+  ...NETWORK_FLAGS,
+  {
+    name: "types",
+    value: "MODULE",
+    help: "load store types from a file or a package; the node remembers it",
+    repeated: true,
+  },
+  {
+    name: "web",
+    value: "PORT",
+    help: `port of the web page and the HTTP API (${WEB_PORT}; 0 picks a free one)`,
+  },
+  { name: "no-web", help: "turn off the web page and the HTTP API" },
+  {
+    name: "endpoints",
+    value: "HOST:PORT,…",
+    help: "clusters to show on the web page (LATTICE_ENDPOINTS, LATTICE_USER)",
+  },
+  { name: "log-level", value: "LEVEL", help: `log level: ${LOG_LEVELS.join(", ")}` },
+  {
+    name: "log-format",
+    value: "FORMAT",
+    help: "text or json (text in a terminal, otherwise json)",
+  },
+  { name: "version", help: "print the version" },
+];
+
+export type Mode = "help" | "version" | "complete" | "daemon" | "repl" | "script" | "one-shot";
+
+export interface Invocation {
+  readonly mode: Mode;
+  /** The words of a single command, including its flags. */
+  readonly words: readonly string[];
+  readonly embedded: boolean;
+  readonly dataDirectory: string;
+  readonly hasOwnDataDirectory: boolean;
+  readonly network: NetworkSettings;
+  /** Modules with store types, as given. */
+  readonly types: readonly string[];
+  /** Undefined if nothing is logged, which is the default without `--daemon`. */
+  readonly log: LogOptions | undefined;
+  /** Undefined if the node serves no web page. */
+  readonly web: WebSettings | undefined;
+  /** Undefined if no cluster is configured. */
+  readonly clusters: ClusterSettings | undefined;
+  readonly store: string | undefined;
+  readonly json: boolean;
+  readonly verbose: boolean;
+  readonly bytes: BytesForm;
+  readonly raw: boolean;
+  /** Allows reading a store that needs newer software, as it was before. */
+  readonly stale: boolean;
+  readonly color: ColorChoice;
+}
+
+export interface WebSettings {
+  readonly port: number;
+  /** Whether the port is only the default. If so, the node also starts if the port is in use. */
+  readonly isOptional: boolean;
+}
+
+export interface InvocationOptions {
+  readonly env: Environment;
+  readonly isTerminal: boolean;
+}
+
+/**
+ * The first word of requests from shell completion. It is not a command, because a store type may have a
+ * method `complete`.
+ */
+export const COMPLETE_WORD = "__complete";
+
+/** Commands without a node. They have their own flags for data directories and stores. */
+const WITHOUT_NODE: ReadonlySet<string> = new Set(["cluster"]);
+
+export function readInvocation(argv: readonly string[], options: InvocationOptions): Invocation {
+  const { env } = options;
+  const first = commandWord(argv);
+  if (first !== undefined && WITHOUT_NODE.has(first)) return withoutNode(argv, env);
+  if (argv[0] === COMPLETE_WORD) return forCompletion(argv.slice(1), env);
+  const given = takeProcessFlags(argv);
+  const mode = modeOf(given, options.isTerminal);
+  const embedded = given.switches.has("embedded");
+  const data = given.values.get("data")?.[0] ?? nonEmpty(env["LATTICE_DATA"]);
+  if (given.values.has("types") && mode !== "daemon" && !embedded) {
+    throw new UsageError("--types needs --daemon or --embedded");
+  }
+  if ((given.values.has("log-level") || given.values.has("log-format")) && mode !== "daemon" && !embedded) {
+    throw new UsageError("--log-level and --log-format need --daemon or --embedded");
+  }
+  if ((given.values.has("web") || given.switches.has("no-web")) && mode !== "daemon" && !embedded) {
+    throw new UsageError("--web and --no-web need --daemon or --embedded");
+  }
+  if (given.values.has("endpoints") && mode !== "daemon" && !embedded) {
+    throw new UsageError(
+      "--endpoints needs --daemon, --embedded, or a cluster command such as lattice cluster status",
+    );
+  }
+  return {
+    mode,
+    words: mode === "one-shot" ? commandWords(given) : [],
+    embedded,
+    dataDirectory: resolve(data ?? defaultDataDirectory(env)),
+    hasOwnDataDirectory: data !== undefined,
+    network: networkSettings(given, { env, hasNode: mode === "daemon" || embedded }),
+    types: [...(given.values.get("types") ?? []), ...envTypes(env)],
+    log: logOptions(given, mode, env),
+    web: webSettings(given, mode, env),
+    clusters: mode === "daemon" || embedded ? clusterSettings(given, env) : undefined,
+    store: given.values.get("store")?.[0] ?? nonEmpty(env["LATTICE_STORE"]),
+    json: given.switches.has("json"),
+    verbose: given.switches.has("verbose"),
+    bytes: bytesFormOf(given),
+    raw: given.switches.has("raw"),
+    stale: given.switches.has("stale"),
+    color: colorOf(given),
+  };
+}
+
+/** After a command, `--version` belongs to that command. */
+function takeProcessFlags(argv: readonly string[]): FlagValues {
+  const flags = [...PROCESS_FLAGS, ...LINE_FLAGS];
+  const given = takeFlags(
+    argv,
+    flags.filter(({ name }) => name !== "version"),
+  );
+  return given.words[0]?.startsWith("-") === true ? takeFlags(argv, flags) : given;
+}
+
+/** Returns how to print bytes. */
+export function bytesFormOf({ switches }: Pick<FlagValues, "switches">): BytesForm {
+  if (switches.has("hex") && switches.has("base64"))
+    throw new UsageError("use either --hex or --base64, not both");
+  if (switches.has("hex")) return "hex";
+  return switches.has("base64") ? "base64" : "text";
+}
+
+function colorOf({ values }: FlagValues): ColorChoice {
+  const [word = "auto"] = values.get("color") ?? [];
+  const choice = COLOR_CHOICES.find((each) => each === word);
+  if (choice === undefined)
+    throw new UsageError(`--color: "${word}" is not one of: ${COLOR_CHOICES.join(", ")}`);
+  return choice;
+}
+
+/** The line is still being typed, so it must not cause errors. */
+function forCompletion(words: readonly string[], env: Environment): Invocation {
+  return { ...withoutNode([], env), mode: "complete", words };
+}
+
+/** Leaves all flags except `--color` to the command, and moves flags before the command behind it. */
+function withoutNode(all: readonly string[], env: Environment): Invocation {
+  const given = takeFlags(all, [COLOR_FLAG]);
+  const argv = [...given.words, ...(given.literal === undefined ? [] : ["--", ...given.literal])];
+  const at = argv.indexOf(commandWord(argv) ?? "");
+  const end = argv.indexOf("--");
+  const words = at < 0 ? [] : argv.slice(at, end < 0 ? undefined : end);
+  const literal = end < 0 ? [] : argv.slice(end);
+  return {
+    mode: "one-shot",
+    words: [...words, ...argv.slice(0, Math.max(0, at)), ...literal],
+    embedded: false,
+    dataDirectory: resolve(defaultDataDirectory(env)),
+    hasOwnDataDirectory: false,
+    network: {},
+    types: [],
+    log: undefined,
+    web: undefined,
+    clusters: undefined,
+    store: undefined,
+    json: false,
+    verbose: false,
+    bytes: "text",
+    raw: false,
+    stale: false,
+    color: colorOf(given),
+  };
+}
+
+/** Returns the first word that is not an output flag or `--color`. */
+function commandWord(argv: readonly string[]): string | undefined {
+  const isPassed = (word: string, at: number) =>
+    OUTPUT_FLAGS.some(({ name }) => word === `--${name}`) ||
+    word.startsWith("--color") ||
+    argv[at - 1] === "--color";
+  return argv.find((word, at) => !isPassed(word, at));
+}
+
+function modeOf(given: FlagValues, isTerminal: boolean): Mode {
+  const { switches, words, literal } = given;
+  const isScript = words.length === 1 && words[0] === "-";
+  const hasCommand = !isScript && words.length + (literal?.length ?? 0) > 0;
+  if (switches.has("version")) return "version";
+  if (switches.has("help") && !hasCommand) return "help";
+  const first = words[0];
+  if (hasCommand && first?.startsWith("-") === true) {
+    if (/^--wait\b/.test(first))
+      throw new UsageError('--wait goes after a command that writes; a script can end with "store wait"');
+    const known = [...PROCESS_FLAGS, ...LINE_FLAGS].map(({ name }) => name);
+    throw unknownFlag(first, { known, otherwise: "; see lattice --help" });
+  }
+  if (switches.has("daemon")) {
+    if (switches.has("embedded")) throw new UsageError("use either --daemon or --embedded, not both");
+    if (hasCommand || isScript) {
+      throw new UsageError("--daemon takes no command; run the command separately, without --daemon");
+    }
+    return "daemon";
+  }
+  if (hasCommand) return "one-shot";
+  return isScript || !isTerminal ? "script" : "repl";
+}
+
+function commandWords(given: FlagValues): readonly string[] {
+  const help = given.switches.has("help") ? ["--help"] : [];
+  const literal = given.literal === undefined ? [] : ["--", ...given.literal];
+  return [...given.words, ...help, ...literal];
+}
+
+function nonEmpty(text: string | undefined): string | undefined {
+  return text === "" ? undefined : text;
+}
+
+/** A daemon serves its web page by default. With `--embedded`, it must be requested. */
+function webSettings(given: FlagValues, mode: Mode, env: Environment): WebSettings | undefined {
+  const flag = given.values.get("web")?.[0];
+  const isRefused = given.switches.has("no-web");
+  if (flag !== undefined && isRefused) throw new UsageError("use either --web or --no-web, not both");
+  if (flag !== undefined) return { port: parsePort(flag, "--web"), isOptional: false };
+  if (isRefused || mode !== "daemon") return undefined;
+  const variable = nonEmpty(env["LATTICE_WEB"]);
+  if (variable === "off") return undefined;
+  if (variable !== undefined) return { port: parsePort(variable, "LATTICE_WEB"), isOptional: false };
+  return { port: WEB_PORT, isOptional: true };
+}
+
+function clusterSettings(given: FlagValues, env: Environment): ClusterSettings | undefined {
+  const endpoints = listOf(given.values.get("endpoints")?.[0] ?? env["LATTICE_ENDPOINTS"] ?? "");
+  return endpoints.length === 0 ? undefined : { endpoints, user: userOfWord(env["LATTICE_USER"]) };
+}
+
+function logOptions(given: FlagValues, mode: Mode, env: Environment): LogOptions | undefined {
+  const level = given.values.get("log-level")?.[0] ?? nonEmpty(env["LATTICE_LOG_LEVEL"]);
+  const format = given.values.get("log-format")?.[0] ?? nonEmpty(env["LATTICE_LOG_FORMAT"]);
+  if (mode !== "daemon" && given.values.get("log-level") === undefined) return undefined;
+  return {
+    level: oneOf(LOG_LEVELS, level, "log level") ?? "info",
+    format: oneOf(LOG_FORMATS, format, "log format"),
+  };
+}
+
+function oneOf<T extends string>(known: readonly T[], text: string | undefined, what: string): T | undefined {
+  if (text === undefined) return undefined;
+  const found = known.find((each) => each === text);
+  if (found !== undefined) return found;
+  throw new UsageError(`"${text}" is not a ${what}; use one of ${known.join(", ")}`);
+}
+
+function parsePort(text: string, where: string): number {
+  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
+  const off = where === "LATTICE_WEB" ? ', or "off"' : "";
+  throw new UsageError(`${where}: "${text}" is not a port; use a number from 0 to 65535${off}`);
+}
+
+function envTypes(env: Environment): readonly string[] {
+  return (env["LATTICE_TYPES"] ?? "").split(delimiter).filter((part) => part !== "");
+}

@@ -1,0 +1,363 @@
+/**
+ * Runs a command from the shell, a script or the prompt. Commands of the table take precedence over methods
+ * of the store's type.
+ */
+import type { LatticeClient } from "@lattice/rpc";
+import { didYouMean, LatticeError, nearest, type FileRef } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import {
+  findCommand,
+  firstWords,
+  halfCommand,
+  parseCommand,
+  rejectHalfCommand,
+  suggestCommand,
+} from "../commands/registry.ts";
+import { AuthorNames } from "../session/author-names.ts";
+import type { Context } from "./context.ts";
+import { UsageError } from "../errors.ts";
+import { fileOf } from "../fields/file-field.ts";
+import { toJson } from "../fields/json.ts";
+import { buildRequest } from "../files/build-request.ts";
+import { outputFlagsOf } from "../files/flags.ts";
+import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
+import { commandHelp, prefixHelp, methodHelp, methodListHelp, overview } from "./help.ts";
+import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
+import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
+import { callForPages, moreText, type Answer } from "../session/method-pages.ts";
+import { Output } from "../terminal/output.ts";
+import { Progress } from "../terminal/progress.ts";
+import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
+import { jsonText } from "../print/text.ts";
+import type { Session } from "../session/session.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { StoreMethod } from "../session/store-methods.ts";
+import { describeEnd, untilAborted, type StreamSource } from "../session/subscriptions.ts";
+import { writeAndWait } from "../session/wait.ts";
+
+export async function runWords(
+  session: Session,
+  words: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const endsItself = findCommand(words)?.endsItself === true;
+  using progress = new Progress(session.options.console, commandText(words));
+  if (endsItself) progress.stop();
+  const running = runAny(session, words, { signal, progress });
+  if (endsItself) return await running;
+  // Returns on an abort even if the command ignores the signal. The delay by one turn of the event loop lets
+  // a stream end normally.
+  const aborted = Promise.withResolvers<never>();
+  const onAbort = () =>
+    void setImmediate(() => aborted.reject(new LatticeError("cancelled", "the call was cancelled")));
+  if (signal.aborted) onAbort();
+  signal.addEventListener("abort", onAbort, { once: true });
+  try {
+    await Promise.race([running, aborted.promise]);
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+  }
+}
+
+/** Whether to print errors of this line as JSON. */
+export function asksForJson(session: Session, words: readonly string[]): boolean {
+  const end = words.indexOf("--");
+  return session.options.json || words.slice(0, end < 0 ? undefined : end).includes("--json");
+}
+
+/** Returns the command for the progress line, without its arguments. */
+function commandText(words: readonly string[]): string {
+  return (findCommand(words)?.path ?? words.slice(0, 1)).join(" ");
+}
+
+interface Running {
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+}
+
+async function runAny(session: Session, words: readonly string[], running: Running): Promise<void> {
+  if (words.length === 0) return;
+  const command = findCommand(words);
+  if (command === undefined) {
+    await runMethod(session, words, running);
+    return;
+  }
+  const { args, given } = parseCommand(command, words);
+  const context = contextOf(session, given, running);
+  if (given.switches.has("help")) return await context.help(command.path);
+  // With `--json`, a program may need the output, even if the command has no other effect here.
+  const isOfUse = context.output.json && command.json !== undefined;
+  if (session.options.mode === "one-shot" && command.insteadInShell !== undefined && !isOfUse) {
+    const name = command.path.join(" ");
+    throw new UsageError(`"${name}" works only at the prompt and in scripts; ${command.insteadInShell}`);
+  }
+  await command.run(context, args);
+}
+
+async function runMethod(session: Session, words: readonly string[], running: Running): Promise<void> {
+  const half = halfCommand(words);
+  if (half !== undefined && words[half.length] === "--help") {
+    for (const line of prefixHelp(half)!) session.options.console.out(line);
+    return;
+  }
+  rejectHalfCommand(words);
+  const name = words[0]!;
+  rejectJoinedWords(name);
+  const given = takeFlags(words.slice(1), LINE_FLAGS);
+  const context = contextOf(session, given, running);
+  const method = await findMethod(session, context, name);
+  if (given.switches.has("help")) {
+    for (const line of methodHelp(chooseVariant(method, given.words).method)) context.output.line(line);
+    return;
+  }
+  await call(context, { method, given, label: words.join(" ") });
+}
+
+function contextOf(session: Session, given: FlagValues, { signal, progress }: Running): Context {
+  const { options } = session;
+  const query = given.values.get("store")?.[0];
+  const output = new Output(options.console, {
+    json: options.json || given.switches.has("json"),
+    verbose: options.verbose || given.switches.has("verbose"),
+    raw: options.raw || given.switches.has("raw"),
+    bytes: given.switches.has("hex") || given.switches.has("base64") ? bytesFormOf(given) : options.bytes,
+  });
+  if (output.isRaw && options.mode !== "one-shot")
+    throw new UsageError("--raw works only for a single command, not at the prompt or in scripts");
+  const context: Context = {
+    session,
+    output,
+    signal,
+    client: () => session.client(),
+    store: async () => {
+      if (query === undefined) return session.requireStore(signal);
+      return (await session.client()).store.resolve({ store: query }, { signal });
+    },
+    help: (words) => help(session, context, words),
+    input: (given) => readInput(session, given),
+    follow: (source) => {
+      progress.stop();
+      return follow(context, source);
+    },
+    progress: (text) => (text === undefined ? progress.stop() : progress.tell(text)),
+    storeQuery: query,
+    stale: options.stale || given.switches.has("stale"),
+    isHidden: (method) => findCommand([method]) !== undefined || halfCommand([method]) !== undefined,
+    runIn: (other, words) => runWords(other, words, signal),
+    callMethod: async (words) => {
+      const method = await methodToCall(session, context, words[0]!);
+      const at = words.indexOf("--");
+      const before = at < 0 ? words : words.slice(0, at);
+      const literal = at < 0 ? undefined : words.slice(at + 1);
+      await call(context, { method, given: { words: before.slice(1), literal }, label: words.join(" ") });
+    },
+  };
+  return context;
+}
+
+/** Reads the whole standard input if one of the words is "-". */
+async function readInput(session: Session, words: readonly string[]): Promise<Uint8Array | undefined> {
+  if (!words.some((word) => /^(.*=)?-$/s.test(word))) return undefined;
+  return session.options.readInput?.();
+}
+
+/** Throws if the store has no such method, or if there is no store. */
+async function findMethod(session: Session, context: Context, name: string): Promise<StoreMethod> {
+  let store: daemon.Store;
+  try {
+    store = await context.store();
+  } catch (error) {
+    throw unknownWithoutStore(name, error);
+  }
+  const methods = await session.methodsOf(store, context.signal);
+  const method = methods.get(name);
+  if (method !== undefined) return method;
+  const hint = suggestCommand(name, methods.keys());
+  throw new UsageError(`unknown command "${name}"${hint === "" ? "; help lists the commands" : hint}`);
+}
+
+/** Finds the method for `store call`, which ignores commands of the same name. */
+async function methodToCall(session: Session, context: Context, name: string): Promise<StoreMethod> {
+  const store = await context.store();
+  const methods = await session.methodsOf(store, context.signal);
+  const method = methods.get(name);
+  if (method !== undefined) return method;
+  const known = [...methods.keys()];
+  const hint = didYouMean(name, known) || `, only: ${known.join(", ")}`;
+  throw new UsageError(`a store of type ${store.type} has no method "${name}"${hint}`);
+}
+
+/** If the name resembles a command, a typing error is more likely than a missing store. */
+function unknownWithoutStore(name: string, error: unknown): unknown {
+  const meant = nearest(name, firstWords());
+  if (meant !== undefined) return new UsageError(`unknown command "${name}"; did you mean "${meant}"?`);
+  if (!(error instanceof LatticeError) || error.code !== "failed-precondition") return error;
+  return new LatticeError(error.code, `"${name}" may be a method of a store, but ${error.message}`, {
+    cause: error,
+  });
+}
+
+interface Call {
+  readonly method: StoreMethod;
+  readonly given: Pick<FlagValues, "words" | "literal">;
+  readonly label: string;
+}
+
+async function call(context: Context, { method: named, given, label }: Call): Promise<void> {
+  const { method, words: own } = chooseVariant(named, given.words);
+  const { values, switches, words } = takeFlags(own, methodFlagsOf(method));
+  const [path] = values.get("output") ?? [];
+  if (path === undefined && switches.has("force")) throw new UsageError("--force needs --output");
+  const target = path === undefined ? undefined : { path, mayReplace: switches.has("force") };
+  await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
+    send(context, { method, given: { ...given, words }, label }, { target, wantsAll: switches.has("all") }),
+  );
+}
+
+interface Target {
+  readonly path: string;
+  readonly mayReplace: boolean;
+}
+
+/** Returns the files that the request names. */
+async function send(
+  context: Context,
+  { method, given, label }: Call,
+  { target, wantsAll }: { target: Target | undefined; wantsAll: boolean },
+): Promise<readonly FileRef[]> {
+  const { message, files } = await buildRequest(context, method, given);
+  const { stale, signal } = context;
+  const request = { store: storeKey(await context.store()), method: method.rpc, message, stale };
+  const client = await context.client();
+  if (method.kind === "stream") {
+    await stream(context, { client, request, method, label });
+    return [];
+  }
+  const answer = await callForPages({
+    method,
+    message,
+    wantsAll,
+    send: (page) => client.dynamic.call({ ...request, message: page }, { signal }),
+  });
+  if (!(await saveAnswer(context, { method, answer, target })))
+    await showAnswer(context.output, {
+      method,
+      answer,
+      names: new AuthorNames(client, request.store, signal),
+    });
+  return files;
+}
+
+/** Writes the value to `target`, or a file to an output that is not a terminal. Returns false if it does neither. */
+async function saveAnswer(
+  context: Context,
+  { method, answer, target }: { method: StoreMethod; answer: Answer; target: Target | undefined },
+): Promise<boolean> {
+  if (outputFlagsOf(method).length === 0) return false;
+  const { output, session } = context;
+  const { mode, console } = session.options;
+  const { reply } = answer;
+  const file = fileOf(method.reply, reply);
+  const isPiped = output.isRaw || (mode === "one-shot" && !console.isTerminal && !output.json);
+  if (target === undefined && (file === undefined || !isPiped)) return false;
+  const content = file ?? (reply as { value?: Uint8Array }).value;
+  if (content === undefined) return false;
+  for (const text of answer.warnings) output.warn(text);
+  const { writeContent } = await import("../files/write-content.ts");
+  await writeContent(context, content, target ?? { path: "-", mayReplace: false });
+  if (output.json) showJson(output, method, reply);
+  else for (const note of markNotes(method.reply, reply)) output.note(note);
+  return true;
+}
+
+/** Throws `not-found` if a query has found nothing. */
+export async function showAnswer(
+  output: Output,
+  { method, answer, names }: { method: StoreMethod; answer: Answer; names: AuthorNames },
+): Promise<void> {
+  const { reply, warnings } = answer;
+  const render = method.kind === "command" ? renderCommandReply : renderReply;
+  for (const text of warnings) output.warn(text);
+  if (output.isRaw) output.raw(method.reply, reply);
+  else if (output.json) showJson(output, method, reply);
+  else output.rendering(await names.format((nameOf) => render(method.reply, reply, { ...output, nameOf })));
+  const more = moreText(method, reply);
+  if (more !== undefined) output.noteMore(more);
+}
+
+function showJson(output: Output, method: StoreMethod, reply: object): void {
+  if (method.kind === "query" && renderReply(method.reply, reply, output).missing)
+    throw new LatticeError("not-found", "not found");
+  output.document(toJson(method.reply, reply));
+}
+
+interface StreamCall {
+  readonly client: LatticeClient;
+  readonly request: {
+    readonly store: string;
+    readonly method: string;
+    readonly message: Uint8Array;
+    readonly stale: boolean;
+  };
+  readonly method: StoreMethod;
+  readonly label: string;
+}
+
+async function stream(context: Context, { client, request, method, label }: StreamCall): Promise<void> {
+  const { output } = context;
+  const open = async function* (signal: AbortSignal): AsyncGenerator<string> {
+    const names = new AuthorNames(client, request.store, signal);
+    for await (const reply of client.dynamic.subscribe(request, { signal })) {
+      const event = method.reply.fromBinary(reply.message);
+      yield output.json
+        ? jsonText(toJson(method.reply, event))
+        : await names.format((nameOf) => renderEvent(method.reply, event, { ...output, nameOf }));
+      output.noteShortened();
+    }
+  };
+  await context.follow({ label, open });
+}
+
+/** Prints the stream until a signal; at a prompt or in a script, in the background. */
+async function follow(context: Context, source: StreamSource): Promise<void> {
+  const { session, output } = context;
+  if (session.options.mode === "one-shot") {
+    const over = AbortSignal.any([context.signal, session.options.unread]);
+    for await (const line of untilAborted(source.open(over), over)) output.line(line);
+    return;
+  }
+  const { console } = session.options;
+  const mark = (id: number) => (output.json ? "" : `#${id} `);
+  const { id } = session.subscriptions.start(source, {
+    line: (number, text) => console.out(mark(number) + text),
+    ended: (number, error) => console.err(`#${number} ${describeEnd(error)}`),
+  });
+  if (session.options.mode === "repl") output.note(`#${id} is running; unsub ${id} stops it`);
+}
+
+async function help(session: Session, context: Context, words: readonly string[]): Promise<void> {
+  for (const line of await helpLines(session, context, words)) context.output.line(line);
+}
+
+async function helpLines(
+  session: Session,
+  context: Context,
+  words: readonly string[],
+): Promise<readonly string[]> {
+  if (words.length === 0) {
+    // Help must work without a node or a store. It then lists no methods.
+    const store = await context.store().catch(() => undefined);
+    const methods =
+      store === undefined ? undefined : await session.methodsByPermission(store, context.signal);
+    const { paint } = context.output;
+    const own = methods === undefined ? [] : methodListHelp(store!.type, methods, paint);
+    return [...overview(paint), ...own];
+  }
+  const command = findCommand(words);
+  if (command !== undefined && command.path.length === words.length) return commandHelp(command);
+  const family = prefixHelp(words);
+  if (family !== undefined) return family;
+  if (words.length === 1) return methodHelp(await findMethod(session, context, words[0]!));
+  rejectHalfCommand(words);
+  throw new UsageError(`unknown command "${words.join(" ")}"; help lists the commands`);
+}

@@ -1,0 +1,144 @@
+/**
+ * Reads the methods of a store type from the node's descriptors. The command line knows no store type by
+ * name.
+ */
+import { hasPresence, helpOf, isRepeated } from "@lattice/rpc/reflecting";
+import { daemon } from "@lattice/proto";
+import type { LatticeClient } from "@lattice/rpc";
+import { LatticeError } from "@lattice/model";
+import { UsageError } from "../errors.ts";
+import {
+  namedFields,
+  parseArguments,
+  positionalFields,
+  typedFields,
+  type ArgumentOptions,
+  type ArgumentWords,
+} from "../fields/arguments.ts";
+import { pairsFieldOf } from "../fields/json-words.ts";
+import { isBool, type MessageType } from "../fields/message.ts";
+import { kebabCase } from "../fields/names.ts";
+import type { Reflection } from "../node-access.ts";
+
+export interface StoreMethod {
+  /** Name on the command line. */
+  readonly name: string;
+  /** Name in the service. */
+  readonly rpc: string;
+  readonly kind: "command" | "query" | "stream";
+  readonly summary: string;
+  /** The role that it needs; empty if that is the default for its kind. */
+  readonly role: string;
+  readonly request: MessageType;
+  readonly reply: MessageType;
+  readonly usage: string;
+  readonly arguments: readonly { readonly name: string; readonly help: string }[];
+  /** The methods whose names continue this one's, by the rest of their names: `find-old` is `old` of `find`. */
+  readonly variants: ReadonlyMap<string, StoreMethod>;
+}
+
+export interface MethodsByPermission {
+  readonly allowed: readonly StoreMethod[];
+  readonly denied: readonly StoreMethod[];
+}
+
+const PAIRS_USAGE = "[NAME=VALUE]…";
+
+const KINDS = {
+  [daemon.Method_Kind.UNSPECIFIED]: "query",
+  [daemon.Method_Kind.COMMAND]: "command",
+  [daemon.Method_Kind.QUERY]: "query",
+  [daemon.Method_Kind.STREAM]: "stream",
+} as const;
+
+export async function describeMethods(
+  client: LatticeClient,
+  store: string,
+  options: { reflect: (descriptors: Uint8Array) => Promise<Reflection>; signal: AbortSignal },
+): Promise<ReadonlyMap<string, StoreMethod>> {
+  const description = await client.dynamic.describe({ store }, { signal: options.signal });
+  const service = (await options.reflect(description.descriptors)).service(description.service);
+  const methods = new Map<string, StoreMethod & { readonly variants: Map<string, StoreMethod> }>();
+  for (const { name: rpc, kind, summary, role } of description.methods) {
+    const info = service.methods.find((method) => method.name === rpc || method.localName === rpc);
+    if (info === undefined) {
+      throw new LatticeError(
+        "internal",
+        `the node describes ${description.service}.${rpc}, but not its messages`,
+      );
+    }
+    const shape: MethodShape = { name: kebabCase(info.name), kind: KINDS[kind] ?? "query", request: info.I };
+    const described = { usage: usageOf(shape), arguments: argumentsOf(shape.request) };
+    const isDefault = role === (shape.kind === "command" ? "writer" : "reader");
+    methods.set(shape.name, {
+      ...shape,
+      ...described,
+      rpc,
+      summary,
+      role: isDefault ? "" : role,
+      reply: info.O,
+      variants: new Map(),
+    });
+  }
+  for (const method of methods.values()) {
+    const [, start = "", rest = ""] = /^(.+)-([^-]+)$/.exec(method.name) ?? [];
+    if (methods.get(start)?.kind === method.kind) methods.get(start)!.variants.set(rest, method);
+  }
+  return methods;
+}
+
+/** Returns the `rpc` names of the methods that this node's role does not allow. Roles change, so do not cache them. */
+export async function deniedMethods(
+  client: LatticeClient,
+  store: string,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const { methods } = await client.dynamic.describe({ store }, { signal });
+  return new Set(methods.filter(({ denied }) => denied).map(({ name }) => name));
+}
+
+/** Returns the summary and, if it is unusual, the role that the method needs. */
+export function methodSummary({ summary, role }: StoreMethod): string {
+  return role === "" ? summary : `${summary} (needs the role ${role})`.trimStart();
+}
+
+/** Returns the encoded request for the given arguments. */
+export function encodeRequest(method: StoreMethod, given: ArgumentWords, input?: Uint8Array): Uint8Array {
+  return method.request.toBinary(parseRequest(method, given, { input }));
+}
+
+export function parseRequest(
+  method: StoreMethod,
+  given: ArgumentWords,
+  options: Omit<ArgumentOptions, "isComplete">,
+): Record<string, unknown> {
+  try {
+    const isComplete = method.kind === "command";
+    return parseArguments(method.request, given, { ...options, isComplete }) as Record<string, unknown>;
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(error.message, method.usage) : error;
+  }
+}
+
+type MethodShape = Pick<StoreMethod, "name" | "kind" | "request">;
+
+function usageOf({ name, kind, request }: MethodShape): string {
+  const pairs = pairsFieldOf(request);
+  const positional = positionalFields(request).map((field) => {
+    if (field === pairs) return PAIRS_USAGE;
+    const word = kebabCase(field.name).toUpperCase() + (isRepeated(field) ? "…" : "");
+    return kind === "command" && !hasPresence(field) ? word : `[${word}]`;
+  });
+  const named = namedFields(request).map((field) => {
+    if (field === pairs) return PAIRS_USAGE;
+    const word = kebabCase(field.name);
+    if (isBool(field) && !isRepeated(field)) return `[--${word}]`;
+    const value = field.kind === "map" ? "KEY=VALUE" : word.toUpperCase();
+    return `[${pairs === undefined ? `${word}=` : `--${word} `}${value}]${isRepeated(field) || field.kind === "map" ? "…" : ""}`;
+  });
+  return [name, ...positional, ...named].join(" ");
+}
+
+function argumentsOf(request: MessageType): StoreMethod["arguments"] {
+  return typedFields(request).map((field) => ({ name: kebabCase(field.name), help: helpOf(field) }));
+}

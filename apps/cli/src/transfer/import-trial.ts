@@ -1,0 +1,97 @@
+/** Finds out whether an import of signed exports would succeed. It changes nothing. */
+import type { LatticeClient } from "@lattice/rpc";
+import { verifyExport } from "@lattice/rpc/backup";
+import {
+  bytesKey,
+  durationText,
+  equalBytes,
+  FUTURE_MS_MAX,
+  hlcToMs,
+  LatticeError,
+  sha256,
+} from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Context } from "../line/context.ts";
+import { ExportedWrites } from "./exported-writes.ts";
+
+export class ImportTrial {
+  readonly #context: Context;
+  /** Undefined if no node is running. */
+  readonly #client: LatticeClient | undefined;
+  readonly #writes = new Map<daemon.ExportHeader, ExportedWrites[]>();
+  /** The stores of the files that would be imported by now. */
+  readonly #accepted: ExportedWrites[] = [];
+
+  private constructor(context: Context, client: LatticeClient | undefined) {
+    this.#context = context;
+    this.#client = client;
+  }
+
+  static async begin(context: Context): Promise<ImportTrial> {
+    const client = await context.client().catch((error: unknown) => {
+      // Backups are also checked on machines without a node. `unchecked` says what that leaves open.
+      if (LatticeError.from(error).code !== "unavailable") throw error;
+      return undefined;
+    });
+    return new ImportTrial(context, client);
+  }
+
+  /** Says what a trial without an error does not promise. */
+  get unchecked(): string {
+    return this.#client === undefined
+      ? "no node is running, so only the files were checked, not whether a node can import them"
+      : "only the import itself checks the rights of authors against the members in the files";
+  }
+
+  /** Like `verifyExport`, and checks the writes too. */
+  async verify(file: AsyncIterable<Uint8Array>): Promise<daemon.ExportHeader> {
+    let stores: ExportedWrites[] | undefined;
+    const storesOf = (header: daemon.ExportHeader): ExportedWrites[] =>
+      (stores ??= header.stores.map((target) => new ExportedWrites(target)));
+    const header = await verifyExport(file, (batch, of) => storesOf(of)[batch.storeIndex]!.add(batch));
+    this.#writes.set(header, storesOf(header));
+    return header;
+  }
+
+  /** Throws unless the node would import this verified file after those that were accepted before. */
+  async accept(header: daemon.ExportHeader): Promise<void> {
+    const { signal } = this.#context;
+    const own = this.#writes.get(header)!;
+    const stores = own.map((writes) => this.#remainderOf(writes));
+    if (this.#client !== undefined) {
+      await this.#client.store.checkImport(
+        { ...header, stores: [...this.#above(own[0]!), ...stores] },
+        { signal },
+      );
+      assertNotAhead(own, (await this.#client.node.getStatus({}, { signal })).publicKey);
+    }
+    this.#accepted.push(...own);
+  }
+
+  /** Returns the store with a base of all the writes that the node itself must have. */
+  #remainderOf(writes: ExportedWrites): daemon.ExportedStore {
+    const { target } = writes;
+    if (target.base.length === 0 && writes.lackedAfter([]).length > 0)
+      throw new LatticeError("invalid-argument", "some writes are missing: export the store again");
+    const earlier = this.#accepted.filter((each) => equalBytes(each.target.genesis, target.genesis));
+    return { ...target, base: writes.lackedAfter(earlier) };
+  }
+
+  /** The stores above this one that earlier files would add, so that the node does not miss them. */
+  #above({ parent }: ExportedWrites): daemon.ExportedStore[] {
+    const found = this.#accepted.find(({ target }) => equalBytes(sha256(target.genesis), parent));
+    return found === undefined ? [] : [...this.#above(found), { ...found.target, base: [] }];
+  }
+}
+
+/** A node accepts its own writes whatever their time. */
+function assertNotAhead(stores: readonly ExportedWrites[], self: Uint8Array): void {
+  const others = stores.flatMap(({ latest }) => [...latest].filter(([author]) => author !== bytesKey(self)));
+  const latestMs = others.reduce((ms, [, timestamp]) => Math.max(ms, hlcToMs(timestamp)), 0);
+  const waitMs = latestMs - FUTURE_MS_MAX - Date.now();
+  if (waitMs <= 0) return;
+  throw new LatticeError(
+    "failed-precondition",
+    `the import would stop at a write that is dated ahead: correct the clock, or wait ${durationText(waitMs)}`,
+  );
+}

@@ -1,0 +1,49 @@
+/** Calls the methods of the selected store for an import or an export. */
+import type { Context } from "../line/context.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { StoreMethod } from "../session/store-methods.ts";
+
+export class StoreCalls {
+  readonly id: string;
+  readonly type: string;
+  readonly #context: Context;
+  readonly #methods: readonly StoreMethod[];
+  #hasWarned = false;
+
+  private constructor(
+    context: Context,
+    store: { id: string; type: string; methods: readonly StoreMethod[] },
+  ) {
+    this.#context = context;
+    this.id = store.id;
+    this.type = store.type;
+    this.#methods = store.methods;
+  }
+
+  static async open(context: Context): Promise<StoreCalls> {
+    const store = await context.store();
+    const methods = [...(await context.session.methodsOf(store, context.signal)).values()];
+    return new StoreCalls(context, { id: storeKey(store), type: store.type, methods });
+  }
+
+  /** Returns undefined unless exactly one method fits. */
+  find(fits: (method: StoreMethod) => boolean): StoreMethod | undefined {
+    const found = this.#methods.filter(fits);
+    return found.length === 1 ? found[0] : undefined;
+  }
+
+  /** Shows the warnings of the first reply that has any. */
+  async call({ rpc, request, reply }: StoreMethod, fields: Record<string, unknown>): Promise<object> {
+    const { client, output, signal, stale } = this.#context;
+    const call = {
+      store: this.id,
+      method: rpc,
+      message: request.toBinary(request.create(fields as never)),
+      stale,
+    };
+    const { message, warnings } = await (await client()).dynamic.call(call, { signal });
+    if (!this.#hasWarned) for (const text of warnings) output.warn(text);
+    this.#hasWarned ||= warnings.length > 0;
+    return reply.fromBinary(message);
+  }
+}

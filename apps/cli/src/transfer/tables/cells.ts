@@ -1,0 +1,42 @@
+/**
+ * Converts between values and the cells of CSV, which has no types. An empty cell is a missing field.
+ *
+ * In an export, each cell speaks for itself: it is JSON if it looks like JSON, and so some texts need quotes. In other
+ * files, the column decides, so that the postal code 12345 is a text like the 01234 above it.
+ */
+import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
+import type { Json } from "../../fields/json.ts";
+import { decodePrintable, escapeCode, escapeText, jsonText } from "../../print/text.ts";
+import { isFormula } from "../csv/formulas.ts";
+
+export function cellOfValue(
+  value: Json | undefined,
+  { isId, guards }: { isId: boolean; guards: boolean },
+): string {
+  if (typeof value !== "string") return value === undefined ? "" : jsonText(value);
+  const json = jsonOfWord(value);
+  const isMisread = isId ? typeof json === "string" : json !== undefined || /^(true|false)$/i.test(value);
+  const isPlain = value.trim() !== "" && decodePrintable(Buffer.from(value)) === value;
+  return isPlain && !isMisread && !(guards && isFormula(value)) ? value : jsonText(value);
+}
+
+/** A header loses spaces and quotes when it is read, so a name that has any at its ends is written as `$` and JSON. */
+export function cellOfName(name: string): string {
+  const isPlain = !/^[\s"]|[\s"]$|\s\s|[^\S ]/.test(name) && !isFormula(name) && escapeText(name) === name;
+  return isPlain ? name : `$${jsonText(name).replace(/\s/g, escapeCode)}`;
+}
+
+export function nameOfCell(cell: string): string {
+  const name = cell.startsWith("$") ? jsonOfWord(cell.slice(1)) : undefined;
+  return typeof name === "string" ? name : cell;
+}
+
+/** A spreadsheet saves `true` as `TRUE`. */
+export function valueOfCell(cell: string): Json {
+  return /^(true|false)$/i.test(cell) ? cell.toLowerCase() === "true" : valueOfWord(cell);
+}
+
+/** Returns the value of a cell in a column that is not text. */
+export function valueOfTypedCell(cell: string): Json | undefined {
+  return cell.trim() === "" ? undefined : valueOfCell(cell.trim());
+}

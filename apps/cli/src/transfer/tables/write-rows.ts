@@ -1,0 +1,62 @@
+/** Writes the rows of a table as JSON Lines or CSV. */
+import { counted, LatticeError, utf8 } from "@lattice/model";
+import type { CommandArguments } from "../../commands/command.ts";
+import type { Context } from "../../line/context.ts";
+import { jsonText } from "../../print/text.ts";
+import { csvLine, csvStart } from "../csv/write-csv.ts";
+import type { PlainFormat } from "../format.ts";
+import { cellOfValue, cellOfName } from "./cells.ts";
+import type { Table, TablePage } from "./table.ts";
+
+const LAST_COLUMNS = ["$created", "$kinds"];
+
+type Row = TablePage["rows"][number];
+
+export async function* tableParts(
+  context: Context,
+  table: Table,
+  { args, format }: { args: CommandArguments; format: PlainFormat },
+): AsyncGenerator<{ data: Uint8Array; count: number }> {
+  const names = format === "jsonl" ? [] : await columnsOf(table);
+  const delimiter = format === "tsv" ? "\t" : ",";
+  const guards = !args.has("bare");
+  const lineOf = (row: Row): string =>
+    format === "jsonl" ? `${jsonText(row)}\n` : csvLine(cellsOf(row, names, guards), delimiter);
+  const total = { count: 0, fileCount: 0, conflictCount: 0, textCount: 0 };
+  if (format !== "jsonl")
+    yield { data: utf8(csvStart(args.text("file")) + csvLine(names.map(cellOfName), delimiter)), count: 0 };
+  for await (const { rows, fileCount, conflictCount, textCount } of table.pages()) {
+    total.count += rows.length;
+    total.fileCount += fileCount;
+    total.conflictCount += conflictCount;
+    total.textCount += textCount;
+    context.progress(`store export: ${counted(total.count, "row")}`);
+    yield { data: utf8(rows.map(lineOf).join("")), count: total.count };
+  }
+  if (total.fileCount > 0)
+    context.output.warn(
+      `${counted(total.fileCount, "file is", "files are")} left out; a signed export (.lattice) contains files`,
+    );
+  if (total.textCount > 0)
+    context.output.warn(
+      `${counted(total.textCount, "rich text is", "rich texts are")} saved without formatting`,
+    );
+  if (total.conflictCount > 0)
+    context.output.warn(
+      `${counted(total.conflictCount, "field has", "fields have")} several versions; the file contains only the one that the store shows`,
+    );
+}
+
+async function columnsOf(table: Table): Promise<string[]> {
+  const names = new Set<string>();
+  for await (const { rows } of table.pages()) for (const row of rows) for (const name in row) names.add(name);
+  for (const name of ["id", ...LAST_COLUMNS]) names.delete(name);
+  return ["id", ...[...names].toSorted(), ...LAST_COLUMNS];
+}
+
+function cellsOf(row: Row, names: readonly string[], guards: boolean): string[] {
+  const values = new Map(Object.entries(row));
+  if (names.filter((name) => values.has(name)).length < values.size)
+    throw new LatticeError("conflict", "the table got a new field during the export: try again");
+  return names.map((name) => cellOfValue(values.get(name), { isId: name === "id", guards }));
+}
