@@ -29,8 +29,8 @@ function patch(mutant: Mutant): Plugin {
   };
 }
 
-/** The entry points for stores, churn, a team's life, Raft members and cluster servers. */
-export type Entry = "entry" | "churn-entry" | "life-entry" | "raft-entry" | "cluster-entry";
+/** The entry points for stores, churn, rows, a team's life, Raft members and cluster servers. */
+export type Entry = "entry" | "churn-entry" | "rows-entry" | "life-entry" | "raft-entry" | "cluster-entry";
 
 /** Returns a module that runs seeds. Throws if the mutant is out of date. */
 export async function bundleSearch(entry: Entry, mutant?: Mutant): Promise<string> {

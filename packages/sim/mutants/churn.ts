@@ -5,23 +5,23 @@ const STANDING = "packages/systemstore/src/standing.ts";
 const SETTLE = "packages/systemstore/src/settle-members.ts";
 const SETTLE_CUTS = "packages/systemstore/src/settle-cuts.ts";
 const APPLY_OP = "packages/systemstore/src/apply-op.ts";
-const APPLIED = "packages/kernel/src/applied-standings.ts";
+const APPLIED = "packages/kernel/src/state/applied-standings.ts";
 const REGISTERS = "packages/kvstore/src/registers/registers.ts";
-const LIFECYCLE = "packages/node/src/lifecycle.ts";
+const LIFECYCLE = "packages/node/src/features/lifecycle/lifecycle.ts";
 
 export const churnMutants: readonly Mutant[] = [
   {
     name: "one-cut-is-enough",
     file: STANDING,
-    find: "cuts.every(({ tips }) => place.isWithin(tips))",
-    replace: "cuts.some(({ tips }) => place.isWithin(tips))",
+    find: "cuts.every(({ tips }) => position.isWithin(tips))",
+    replace: "cuts.some(({ tips }) => position.isWithin(tips))",
     about: "a write counts if it lies within the cut of any one revocation",
   },
   {
     name: "step-down-erases-past",
     file: STANDING,
-    find: "if (cuts.length > 0) return cuts.every(({ tips }) => place.isWithin(tips));",
-    replace: "if (!cuts.every(({ tips }) => place.isWithin(tips))) return false;",
+    find: "if (cuts.length > 0) return cuts.every(({ tips }) => position.isWithin(tips));",
+    replace: "if (!cuts.every(({ tips }) => position.isWithin(tips))) return false;",
     about: "a removed member erases its earlier writes with a back-dated step down",
   },
   {
@@ -57,7 +57,7 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "cut-admin-still-acts",
     file: SETTLE,
-    find: " || !holds(term, role, this.#ancestry.placeOf(id))",
+    find: " || !holds(term, role, this.#ancestry.positionOf(id))",
     replace: "",
     about: "a removed admin can still admit and revoke",
   },
@@ -85,7 +85,7 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "cut-writer-still-admits",
     file: SETTLE,
-    find: "if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.placeOf(id)))) return;",
+    find: "if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.positionOf(id)))) return;",
     replace: "",
     about: "a removed writer can still redeem an invite for a newcomer",
   },
@@ -105,7 +105,7 @@ export const churnMutants: readonly Mutant[] = [
   },
   {
     name: "fork-within-cut",
-    file: "packages/kernel/src/lineage.ts",
+    file: "packages/kernel/src/log/lineage.ts",
     find: "return wseq <= branch.wseqBySeq.get(branch.seq)! && wseq === this.#predecessor(branch, intention.seq);",
     replace: "return true;",
     about: "a fork below the cut counts, because only sequence numbers are compared",
@@ -126,9 +126,9 @@ export const churnMutants: readonly Mutant[] = [
   },
   {
     name: "child-not-rejudged",
-    file: "packages/kernel/src/projection.ts",
-    find: "#refold(fold: (tx: StateTx) => void): Projected {\n    this.#standings.isReviewed = false;",
-    replace: "#refold(fold: (tx: StateTx) => void): Projected {",
+    file: "packages/kernel/src/state/corrections.ts",
+    find: "this.#options.standings.isReviewed = false;\n    return this.#correct((tx, table) => {",
+    replace: "return this.#correct((tx, table) => {",
     about: "a child store keeps its writes as they are when roles change in the root",
   },
   {
@@ -140,8 +140,8 @@ export const churnMutants: readonly Mutant[] = [
   },
   {
     name: "undo-not-told",
-    file: "packages/kernel/src/projection.ts",
-    find: "restarted: restart || hasRejudged",
+    file: "packages/kernel/src/state/projection.ts",
+    find: "restarted: restart || hasReapplied",
     replace: "restarted: restart",
     about: "streams do not learn that writes were undone",
   },
@@ -168,7 +168,7 @@ export const churnMutants: readonly Mutant[] = [
   },
   {
     name: "former-member-served",
-    file: "packages/node/src/membership.ts",
+    file: "packages/node/src/stores/membership.ts",
     find: "return system.memberKeys().filter(",
     replace: "return [...system.memberKeys(), ...system.formerMembers().map(({ key }) => key)].filter(",
     about: "a node keeps its sessions with a removed member",
@@ -176,20 +176,20 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "last-batch-leaks",
     file: "packages/sync/src/session.ts",
-    find: "if (this.#mustWithhold(frame)) {",
-    replace: "if (false) {",
+    find: '(frame.oneofKind === "batch" && !this.mayRead())',
+    replace: "false",
     about: "a session sends what it has queued although the member is removed",
   },
   {
     name: "child-cut-not-written",
-    file: "packages/node/src/members/child-cuts.ts",
-    find: "if (isOnItsWay || this.#lacksWrites(child, member)) return;",
-    replace: "if (!isOnItsWay) return;",
+    file: "packages/node/src/features/members/child-cuts.ts",
+    find: "if (isInTransit || this.#lacksWrites(child, member)) return;",
+    replace: "if (!isInTransit) return;",
     about: "a child store that the revoker did not hold never gets the cut",
   },
   {
     name: "leaves-before-sync",
-    file: "packages/node/src/members/departures.ts",
+    file: "packages/node/src/features/members/departures.ts",
     find: "if (isHandedOver !== true) return",
     replace: "if (isHandedOver === false) return",
     about: "a member leaves before another one has its writes",

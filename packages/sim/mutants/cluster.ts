@@ -1,16 +1,16 @@
 /**
- * Mutants of the server around the Raft core (docs/cluster-design.md). The simulation of whole servers must
+ * Mutants of the server around the Raft core (docs/cluster/design.md). The simulation of whole servers must
  * find them.
  */
 import type { Mutant } from "./mutant.ts";
 
-const VERSION = "packages/raft-node/src/cluster-version.ts";
-const COMPACTION = "packages/raft-node/src/compaction.ts";
-const DRIVER = "packages/raft-node/src/driver.ts";
-const PROPOSALS = "packages/raft-node/src/proposals.ts";
-const READS = "packages/raft-node/src/read-barriers.ts";
-const START = "packages/raft-node/src/repair/join-state-and-log.ts";
-const WRITES = "packages/raft-node/src/write-queue.ts";
+const VERSION = "packages/consensus/raft-node/src/members/cluster-version.ts";
+const COMPACTION = "packages/consensus/raft-node/src/disk/compaction.ts";
+const DRIVER = "packages/consensus/raft-node/src/driver.ts";
+const PROPOSALS = "packages/consensus/raft-node/src/proposals.ts";
+const READS = "packages/consensus/raft-node/src/read-barriers.ts";
+const START = "packages/consensus/raft-node/src/repair/join-state-and-log.ts";
+const WRITES = "packages/consensus/raft-node/src/disk/write-queue.ts";
 
 export const clusterMutants: readonly Mutant[] = [
   {

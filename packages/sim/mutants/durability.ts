@@ -4,13 +4,13 @@
  */
 import type { Mutant } from "./mutant.ts";
 
-const GROUP_COMMIT = "packages/kernel/src/group-commit.ts";
-const REPLICA = "packages/kernel/src/replica.ts";
-const LOG = "packages/kernel/src/log.ts";
-const OPEN = "packages/kernel/src/open-store.ts";
-const REBUILD = "packages/kernel/src/sound-records.ts";
-const PROJECTION = "packages/kernel/src/projection.ts";
-const OUTBOX = "packages/sync/src/outbox.ts";
+const GROUP_COMMIT = "packages/kernel/src/driver/group-commit.ts";
+const REPLICA = "packages/kernel/src/core/replica.ts";
+const LOG = "packages/kernel/src/log/log.ts";
+const OPEN = "packages/kernel/src/driver/open-store.ts";
+const REBUILD = "packages/kernel/src/repair/sound-records.ts";
+const PROJECTION = "packages/kernel/src/state/projection.ts";
+const FEED = "packages/kernel/src/history/feed.ts";
 
 export const durabilityMutants: readonly Mutant[] = [
   {
@@ -32,7 +32,7 @@ export const durabilityMutants: readonly Mutant[] = [
     name: "durable-beyond-flush",
     file: GROUP_COMMIT,
     find: "await this.#options.log.flush();\n        this.#durableWseq = wseq;",
-    replace: "await this.#options.log.flush();\n        this.#durableWseq = this.#replica.log.head.wseq;",
+    replace: "await this.#options.log.flush();\n        this.#durableWseq = log.head.wseq;",
     about: "writes made during a flush count as flushed with it",
   },
   {
@@ -50,12 +50,13 @@ export const durabilityMutants: readonly Mutant[] = [
     replace: "this.#outcomes = [];",
     about:
       "writes made during a failed flush are rolled back, but their callers get the result of the next flush",
+    seedsMax: 400,
   },
   {
     name: "sends-undurable",
-    file: OUTBOX,
-    find: "const until = this.#store.durableWseq;\n    while",
-    replace: "const until = this.#store.log.head.wseq;\n    while",
+    file: FEED,
+    find: "const until = commits.durableWseq;\n    while",
+    replace: "const until = replica.log.head.wseq;\n    while",
     about: "new intentions are sent before they are on disk",
   },
   {
@@ -91,7 +92,7 @@ export const durabilityMutants: readonly Mutant[] = [
     file: PROJECTION,
     find: "return { step, cursor: this.#ledger.write(table, sums, cursor) };\n    });",
     replace:
-      "return { step, cursor };\n    });\n    this.#storage.transaction((table) => this.#ledger.write(table, sums, done.cursor));",
+      "return { step, cursor };\n    });\n    done.cursor = this.#storage.transaction((table) => this.#ledger.write(table, sums, done.cursor));",
     about: "the cursor is written in a transaction after that of the state",
   },
   {

@@ -1,12 +1,19 @@
 /** Mutants of custody, exports and checks, for the simulation of a team's life. */
 import type { Mutant } from "./mutant.ts";
 
-const HANDOVER = "packages/node/src/custody/handover.ts";
+const HANDOVER = "packages/node/src/features/custody/handover.ts";
 
 export const lifeMutants: readonly Mutant[] = [
   {
+    name: "writes-during-restore",
+    file: "packages/kernel/src/gate/gate.ts",
+    find: '"missing-own-writes", "restored"]',
+    replace: '"missing-own-writes"]',
+    about: "a restored node raises the level of a child before its own writes there are back",
+  },
+  {
     name: "receipt-not-withdrawn",
-    file: "packages/node/src/receipts/receipts.ts",
+    file: "packages/node/src/features/receipts/receipts.ts",
     find: "this.#withdrawals.add(withdrawal);",
     replace: "",
     about: "a node still counts as a holder while it deletes its copy",
@@ -21,7 +28,7 @@ export const lifeMutants: readonly Mutant[] = [
   {
     name: "deletes-last-file",
     file: HANDOVER,
-    find: "files.isUncounted ? [] : await files.unvouched(signal)",
+    find: "files.isUncounted ? [] : await files.unattested(signal)",
     replace: "[] as never[]",
     about: "a node deletes a store without asking about its files",
   },
@@ -30,39 +37,39 @@ export const lifeMutants: readonly Mutant[] = [
     file: "packages/files/src/dropper.ts",
     find: "this.#running.add(keys);",
     replace: "",
-    about: "two nodes that drop a file at the same moment vouch for each other",
+    about: "two nodes that drop a file at the same moment rely on each other",
   },
   {
-    name: "vouches-unread",
-    file: "packages/files/src/responder.ts",
-    find: "if (vouch && isKept() && (await blobs.isComplete(file)))",
+    name: "attests-unread",
+    file: "packages/files/src/wire/responder.ts",
+    find: "if (attest && isKept() && (await blobs.isComplete(file)))",
     replace: "if (false as boolean)",
-    about: "a member vouches for a file that is damaged on its disk",
+    about: "a member attests a file that is damaged on its disk",
   },
   {
     name: "orphans-ignored",
-    file: "packages/node/src/receipts/holdings.ts",
+    file: "packages/node/src/features/receipts/holdings.ts",
     find: ".filter(isOrphan)",
     replace: ".filter(() => false)",
     about: "a node calls a store safe although it has the last copy of another member's writes",
   },
   {
     name: "wait-skips-children",
-    file: "packages/node/src/custody/custody.ts",
+    file: "packages/node/src/features/custody/custody.ts",
     find: '(options.scope === "family" ? open : open.slice(0, 1))',
     replace: "open.slice(0, 1)",
     about: "a wait on a root ignores its children",
   },
   {
     name: "revokes-without-files",
-    file: "packages/node/src/custody/rescue.ts",
+    file: "packages/node/src/features/custody/rescue.ts",
     find: "if (wanted.length === 0) return;",
     replace: "if (wanted.length >= 0) return;",
     about: "a revocation loses the files that only the member holds",
   },
   {
     name: "export-hides-child",
-    file: "packages/node/src/exporter.ts",
+    file: "packages/node/src/features/backup/exporter.ts",
     find: "...absent.map(",
     replace: "...absent.slice(0, 0).map(",
     about: "an export lacks a child and does not say so",

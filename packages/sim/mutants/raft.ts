@@ -1,20 +1,20 @@
 /**
  * Mutants of the Raft core and its log: well-known consensus bugs, and some specific to this implementation
- * (docs/raft.md). The simulation of Raft members must find them.
+ * (docs/cluster/raft.md). The simulation of Raft members must find them.
  */
 import type { Mutant } from "./mutant.ts";
 
-const CANDIDATE = "packages/raft/src/candidate.ts";
-const FOLLOWER = "packages/raft/src/follower.ts";
-const LEADER = "packages/raft/src/leader.ts";
-const LOG = "packages/raft/src/log.ts";
-const PROGRESS = "packages/raft/src/progress.ts";
-const QUORUM = "packages/raft/src/quorum.ts";
-const RAFT = "packages/raft/src/raft.ts";
-const REPLICATOR = "packages/raft/src/replicator.ts";
-const ROUNDS = "packages/raft/src/rounds.ts";
-const STATE = "packages/raft/src/member-state.ts";
-const WRITES = "packages/raft/src/pending-writes.ts";
+const CANDIDATE = "packages/consensus/raft/src/candidate.ts";
+const FOLLOWER = "packages/consensus/raft/src/follower.ts";
+const LEADER = "packages/consensus/raft/src/leader/leader.ts";
+const LOG = "packages/consensus/raft/src/log.ts";
+const PROGRESS = "packages/consensus/raft/src/leader/progress.ts";
+const QUORUM = "packages/consensus/raft/src/quorum.ts";
+const RAFT = "packages/consensus/raft/src/raft.ts";
+const REPLICATOR = "packages/consensus/raft/src/leader/replicator.ts";
+const ROUNDS = "packages/consensus/raft/src/leader/rounds.ts";
+const STATE = "packages/consensus/raft/src/member-state.ts";
+const WRITES = "packages/consensus/raft/src/pending-writes.ts";
 
 const elections: readonly Mutant[] = [
   {
@@ -41,8 +41,8 @@ const elections: readonly Mutant[] = [
   {
     name: "vote-twice",
     file: RAFT,
-    find: "const isFree = state.vote === from || (state.vote === NOBODY",
-    replace: "const isFree = state.vote === from || (state.vote !== from",
+    find: "state.vote === from || (state.vote === NOBODY",
+    replace: "state.vote === from || (state.vote !== from",
     about: "a member votes for every candidate that asks",
   },
   {
@@ -106,7 +106,7 @@ const elections: readonly Mutant[] = [
   {
     name: "patience-ends-with-term",
     file: RAFT,
-    find: "(state.vote === NOBODY && state.leader === NOBODY && !isPatient)",
+    find: "(state.vote === NOBODY && state.leader === NOBODY && !isBoundToLeader)",
     replace: "(state.vote === NOBODY && state.leader === NOBODY)",
     about: "a member that learns of a new term forgets its lease promise to the old leader",
     escapes:
@@ -247,8 +247,8 @@ const replication: readonly Mutant[] = [
   {
     name: "loss-unnoticed",
     file: REPLICATOR,
-    find: "progress.isDoubted = true;",
-    replace: "progress.isDoubted = false;",
+    find: "progress.mayHaveLostMessage = true;",
+    replace: "progress.mayHaveLostMessage = false;",
     about: "lost entries are noticed only when more entries arrive",
   },
   {
@@ -260,7 +260,7 @@ const replication: readonly Mutant[] = [
   },
   {
     name: "window-ignored",
-    file: "packages/raft/src/inflights.ts",
+    file: "packages/consensus/raft/src/leader/inflights.ts",
     find: "return this.count >= this.#bounds.countMax || this.#bytes >= this.#bounds.bytesMax;",
     replace: "return this.count < 0;",
     about: "the number of messages in flight to a follower is unlimited",
@@ -347,7 +347,7 @@ const memberships: readonly Mutant[] = [
   },
   {
     name: "membership-changed-directly",
-    file: "packages/raft/src/membership.ts",
+    file: "packages/consensus/raft/src/membership.ts",
     find: "outgoing: isSameVoters ? [] : before.voters,",
     replace: "outgoing: isSameVoters ? before.voters.slice(0, 0) : [],",
     about: "voters change from one entry to the next, without joint consensus",
@@ -448,35 +448,35 @@ const reads: readonly Mutant[] = [
 const logs: readonly Mutant[] = [
   {
     name: "damage-taken-for-torn",
-    file: "packages/raft-log/src/tail.ts",
+    file: "packages/consensus/raft-log/src/tail.ts",
     find: 'return isMissing ? { kind: "torn" } : damaged(offset, frame.what);',
     replace: 'return isMissing ? { kind: "torn" } : { kind: "torn" };',
     about: "a final frame with a flipped bit is truncated as if it were incomplete",
   },
   {
     name: "damage-in-the-middle-cut-off",
-    file: "packages/raft-log/src/tail.ts",
+    file: "packages/consensus/raft-log/src/tail.ts",
     find: "if (fault !== undefined) return damaged(at, fault);",
     replace: 'if (fault !== undefined) return { kind: "torn" };',
     about: "a damaged frame and everything after it are truncated",
   },
   {
     name: "content-unchecked",
-    file: "packages/raft-log/src/frame.ts",
+    file: "packages/consensus/raft-log/src/frame.ts",
     find: 'if (crc32(content.subarray(CHECKED_FROM)) !== checksum) return broken("has damaged content", end);',
     replace: "",
     about: "the checksum of a frame's content is not verified",
   },
   {
     name: "segment-removed-early",
-    file: "packages/raft-log/src/spans.ts",
+    file: "packages/consensus/raft-log/src/spans.ts",
     find: "return next === undefined || next.first > base + 1;",
     replace: "return next === undefined || next.first > base + 4;",
     about: "a segment is removed while its last entries are still needed",
   },
   {
     name: "new-segment-forgets-vote",
-    file: "packages/raft-log/src/outline.ts",
+    file: "packages/consensus/raft-log/src/outline.ts",
     find: "hardState: hardState ?? before.hardState,",
     replace: "hardState: hardState ?? EMPTY_LOG.hardState,",
     about: "a write without a vote erases the stored vote",

@@ -7,7 +7,7 @@ export const reachMutants: readonly Mutant[] = [
   {
     name: "relay-not-offered",
     file: `${REACH}/directory.ts`,
-    find: "link.relays = reach.relays;",
+    find: "neighbour.relays = reach.relays;",
     replace: "",
     about: "a node ignores offers to relay",
     seedsMax: 400,

@@ -7,8 +7,8 @@ export const receiptMutants: readonly Mutant[] = [
   {
     name: "receipt-before-flush",
     file: BOOK,
-    find: "fitTips(store.durableTips())",
-    replace: "fitTips(store.replica.offered.tips())",
+    find: "fitTips(store.history.durableTips())",
+    replace: "fitTips(store.history.tips())",
     about: "a node confirms intentions that are not on disk yet",
   },
   {

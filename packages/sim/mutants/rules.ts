@@ -1,10 +1,10 @@
 /** Mutants of the rules for witnessing intentions, and of the log (weaver.md §1 to §3). */
 import type { Mutant } from "./mutant.ts";
 
-const INGEST = "packages/kernel/src/ingest.ts";
-const AUTHENTICATE = "packages/kernel/src/authenticate.ts";
-const REPLICA = "packages/kernel/src/replica.ts";
-const LOG_WRITER = "packages/kernel/src/log-writer.ts";
+const INGEST = "packages/kernel/src/ingest/ingest.ts";
+const AUTHENTICATE = "packages/kernel/src/ingest/authenticate.ts";
+const REPLICA = "packages/kernel/src/core/replica.ts";
+const LOG_WRITER = "packages/kernel/src/log/log-writer.ts";
 
 export const ruleMutants: readonly Mutant[] = [
   {
@@ -104,8 +104,8 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "reader-submits",
     file: REPLICA,
-    find: "if (!mayWrite(this.roles.roleNow(this.self)))",
-    replace: "if (this.roles.roleNow(this.self) === 0)",
+    find: 'this.roster.can(this.self, "write")',
+    replace: 'this.roster.can(this.self, "read")',
     about: "a reader's own node lets it write",
   },
   {
@@ -132,15 +132,15 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "clock-not-restored",
     file: REPLICA,
-    find: "    options.hlc.witness(this.log.head.maxTimestamp);\n    this.#ownFloatsMs",
-    replace: "    this.#ownFloatsMs",
+    find: "    options.hlc.witness(this.log.head.maxTimestamp);\n    this.roster =",
+    replace: "    this.roster =",
     about: "a node's clock forgets the timestamps that it has seen when the node restarts",
   },
   {
     name: "own-chain-behind",
-    file: REPLICA,
-    find: "return claim.seq > seq && isBelieved;",
-    replace: "return claim.seq > seq && isBelieved && claim.isCertain;",
+    file: "packages/kernel/src/core/own-chain.ts",
+    find: "return claim.seq > seq && isTrusted;",
+    replace: "return claim.seq > seq && isTrusted && claim.isCertain;",
     about: "a node restored from a backup writes although peers reported later writes of its own",
     escapes: "a restored node may fork, and no check asks whether peers had warned it before it wrote",
   },
@@ -174,7 +174,7 @@ export const ruleMutants: readonly Mutant[] = [
   },
   {
     name: "heads-cache-stale",
-    file: "packages/kernel/src/heads.ts",
+    file: "packages/kernel/src/base/heads.ts",
     find: "else this.#others.delete(bytesKey(id));",
     replace: "",
     about: "cited heads remain heads until the store is reopened",

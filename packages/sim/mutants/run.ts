@@ -20,6 +20,7 @@ import {
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
 import { raftMutants } from "./raft.ts";
+import { rowsMutants } from "./rows.ts";
 
 interface Kind {
   readonly entry: Entry;
@@ -35,6 +36,7 @@ const CHURN: Kind = {
   soundSeeds: 30,
   seedsMax: CHURN_SEEDS_MAX,
 };
+const ROWS: Kind = { entry: "rows-entry", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
 const LIFE: Kind = { entry: "life-entry", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
 const RAFT: Kind = { entry: "raft-entry", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
 const CLUSTER: Kind = {
@@ -43,20 +45,28 @@ const CLUSTER: Kind = {
   soundSeeds: 20,
   seedsMax: CLUSTER_SEEDS_MAX,
 };
-const KINDS: Readonly<Record<string, Kind>> = { churn: CHURN, life: LIFE, raft: RAFT, cluster: CLUSTER };
+const KINDS: Readonly<Record<string, Kind>> = {
+  churn: CHURN,
+  rows: ROWS,
+  life: LIFE,
+  raft: RAFT,
+  cluster: CLUSTER,
+};
 
-const HELP = `Usage: pnpm mutants [churn | life | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | rows | life | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
-Without names it tries all mutants of replicated stores, of membership (churn), of custody (life), of Raft (raft) or of cluster servers (cluster).
+Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life), of Raft (raft) or of cluster servers (cluster).
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 
 const HEAP_MB_MAX = 1500;
 /** The time limit for one seed. A simulation in an endless loop cannot stop itself. */
-const SEED_MS_MAX = 180_000;
+const SEED_MS_MAX = 15 * 60_000;
+/** Such an error shows a broken mutant, not its bug. */
+const MISSING_NAME = /is not (defined|a function)/;
 
 interface Search {
   readonly seedCount: number;
@@ -137,8 +147,11 @@ async function main(): Promise<boolean> {
     for (const mutant of queue) {
       const seedsMax = values.seeds === undefined ? (mutant.seedsMax ?? kind.seedsMax) : Number(values.seeds);
       const { found, trouble, seedCount, seconds } = await search(kind.entry, mutant, seedsMax);
-      if (found === undefined) survivors += 1;
-      const caughtBy = found?.check ?? `NOT FOUND${trouble && `: ${trouble.split("\n")[0]}`}`;
+      const isOutdated = MISSING_NAME.test(found?.message ?? "");
+      if (found === undefined || isOutdated) survivors += 1;
+      const caughtBy = isOutdated
+        ? "OUT OF DATE: it uses a name that is gone"
+        : (found?.check ?? `NOT FOUND${trouble && `: ${trouble.split("\n")[0]}`}`);
       print(`| ${mutant.name} | ${caughtBy} | ${seedCount} | ${seconds.toFixed(0)} | ${mutant.about} |`);
       if (values.verbose === true) print(`    ${found?.message ?? trouble}`);
     }

@@ -6,21 +6,21 @@ const REGISTERS = "packages/kvstore/src/registers/registers.ts";
 const OPEN_REGISTER = "packages/kvstore/src/registers/open-register.ts";
 const COMMANDS = "packages/kvstore/src/commands.ts";
 const KV_OP = "packages/kvstore/src/kv-op.ts";
-const WATCH = "packages/kvstore/src/watch.ts";
+const WATCH = "packages/kvstore/src/watch/watch.ts";
 const ENTRIES = "packages/logstore/src/entries.ts";
 const FOLLOW = "packages/logstore/src/follow.ts";
-const DIGEST = "packages/kernel/src/digest-table.ts";
-const STORE = "packages/kernel/src/store.ts";
-const GROUP_COMMIT = "packages/kernel/src/group-commit.ts";
+const DIGEST = "packages/kernel/src/state/digest-table.ts";
+const STORE = "packages/kernel/src/driver/store.ts";
+const GROUP_COMMIT = "packages/kernel/src/driver/group-commit.ts";
 const FOLD = "packages/systemstore/src/fold.ts";
 const APPLY_OP = "packages/systemstore/src/apply-op.ts";
 
 export const stateMutants: readonly Mutant[] = [
   {
     name: "schema-not-named",
-    file: "packages/kernel/src/store.ts",
+    file: "packages/kernel/src/driver/writer.ts",
     find: "const schema = type.schemaOf?.(payload) ?? type.schema;",
-    replace: "const schema = Math.min(type.schema, this.system.schemaNow());",
+    replace: "const schema = Math.min(type.schema, replica.system.schemaNow());",
     about: "an operation names the agreed schema, so older software misreads it",
   },
   {
@@ -122,7 +122,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "watch-keeps-after-gap",
     file: WATCH,
-    find: "yield eventOf(WatchEvent_Kind.GAP);",
+    find: "yield { events: [eventOf(WatchEvent_Kind.GAP)] };",
     replace: "",
     about: "a watcher that missed changes is not told to discard its state",
   },
@@ -181,7 +181,7 @@ export const stateMutants: readonly Mutant[] = [
   },
   {
     name: "foreign-token-taken",
-    file: "packages/kernel/src/type-methods.ts",
+    file: "packages/kernel/src/driver/state.ts",
     find: "return isOurs ? this.#opsFrom(wseq + 1) : undefined;",
     replace: "return isOurs || wseq > 0 ? this.#opsFrom(wseq + 1) : undefined;",
     about: "a client's token from another copy of the log is accepted",

@@ -2,8 +2,9 @@
  * The end of a simulation: all faults stop, and the nodes must agree within a number of rounds. A round is
  * the time after which two nodes compare their sets (weaver.md §6).
  */
-import { bytesKey, equalBytes, parentsOf, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, parentsOf, say, toHex, type Intention, type PubKey } from "@lattice/model";
 import { verifyStore, type Floating, type Store } from "@lattice/kernel";
+import { stateOf, blockReason } from "@lattice/kernel/internal";
 import { mayAdminister, mayWrite, Role } from "@lattice/systemstore";
 import { wrongReceipt } from "./checks/receipts.ts";
 import { Standings } from "./checks/standings.ts";
@@ -52,6 +53,7 @@ export async function finale(world: World): Promise<number> {
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
     if (aheadMs > 0) patienceMs = Math.max(patienceMs, world.nowMs - from + aheadMs + ROUNDS_MAX * ROUND_MS);
     cause =
+      whoIsUnmended(world) ||
       whatDiffers(world) ||
       whichReceiptDiffers(world) ||
       whoIsApart(world) ||
@@ -115,6 +117,14 @@ async function restart(world: World, machine: Machine): Promise<void> {
   await mend(world, machine);
 }
 
+/** A node that was still starting has missed the last `mend`. */
+function whoIsUnmended(world: World): string {
+  const unmended = world.honest.find((machine) =>
+    machine.stores().some(({ genesisHash }) => world.watchOf(machine, genesisHash)?.isDamaged),
+  );
+  return unmended === undefined ? "" : `${unmended.name} has not rebuilt a damaged log`;
+}
+
 async function settle<T>(world: World, work: Promise<T>): Promise<T> {
   let isDone = false;
   const done = () => (isDone = true);
@@ -159,6 +169,7 @@ async function joinAgain(
   const joining = join(world, machine, { number, role: Role.WRITER, host });
   await settle(
     world,
+    // The checks that follow find a member that lacks the store.
     joining.catch(() => undefined),
   );
 }
@@ -186,7 +197,7 @@ function whatDiffers(world: World): string {
   for (const machine of world.honest) {
     const closed = machine.node?.entries().find(({ store }) => store === undefined);
     if (machine.node === undefined || closed !== undefined) {
-      return `${machine.name} does not run properly: ${closed?.problem ?? "the node is down"}`;
+      return `${machine.name} does not run properly: ${say(closed?.problem ?? "the node is down")}`;
     }
   }
   for (const circle of circlesOf(world)) {
@@ -204,7 +215,7 @@ function whatDiffers(world: World): string {
     if (absent.length > 0) return `${absent[0]!.name} does not have store ${number}`;
     const [first, ...others] = copies;
     if (first === undefined) continue;
-    const rebuilding = copies.find(({ store }) => store.isRebuilding);
+    const rebuilding = copies.find(({ store }) => store.gate.find("rebuilding") !== undefined);
     if (rebuilding !== undefined) return `${rebuilding.machine.name} is still rebuilding store ${number}`;
     // A child store follows a change of the members only when its root has that change on disk.
     const saving = copies.find(({ machine }) => {
@@ -219,7 +230,11 @@ function whatDiffers(world: World): string {
         return `${first.machine.name} holds ${a.wseq} intentions of store ${number}, and ${machine.name} holds ${b.wseq}${heldBack(first.store)}${heldBack(store)}`;
       }
       // Nodes that wait for newer software have no digest to compare.
-      if (shown !== undefined && !isWaiting(store) && !equalBytes(shown.store.digest(), store.digest())) {
+      if (
+        shown !== undefined &&
+        !isWaiting(store) &&
+        !equalBytes(stateOf(shown.store).digest(), stateOf(store).digest())
+      ) {
         throw new Violation(
           "convergence",
           `${shown.machine.name} and ${machine.name} hold the same intentions of store ${number} but have different states`,
@@ -259,7 +274,7 @@ function whoIsApart(world: World): string {
 function whoStillWaits(world: World): string {
   for (const { number, copies } of circlesOf(world)) {
     for (const { machine, store } of copies) {
-      const reason = machine.node!.returns.whyPaused(store);
+      const reason = say(blockReason(store.gate.find("returning")));
       const isRefused = world.hasChurn && machine.node!.departures.stateOf(store)?.kind === "removed";
       if (reason !== "" && !isRefused && machine.node!.membersOf(store).memberCount() === copies.length)
         return `${machine.name} says in store ${number}: ${reason}`;
@@ -348,7 +363,7 @@ function mostAheadMs(world: World): number {
   for (const machine of world.honest) {
     for (const store of machine.stores()) {
       const newest = Number(
-        store.replica.ownTip().id.reduce((sum, byte, at) => (at < 6 ? sum * 256 + byte : sum), 0),
+        store.ownChain.tip().id.reduce((sum, byte, at) => (at < 6 ? sum * 256 + byte : sum), 0),
       );
       most = Math.max(most, newest - nowMs);
     }

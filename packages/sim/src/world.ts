@@ -9,11 +9,10 @@ import { watchLeaks } from "./checks/leak-watch.ts";
 import { LogWatch, type Durable } from "./checks/log-watch.ts";
 import { MirrorWatch } from "./checks/mirror-watch.ts";
 import { checkOwnReceipt } from "./checks/receipts.ts";
-import { hasChurn } from "./churn/change.ts";
 import type { DiskImage } from "./disk/sim-disk.ts";
 import { Machine } from "./machine.ts";
 import { SimNetwork } from "./network/sim-network.ts";
-import type { Plan } from "./plan/action.ts";
+import { type Plan, hasChurn } from "./plan/action.ts";
 import { hasLosses } from "./plan/moves.ts";
 import { Prng } from "./prng.ts";
 import { EventQueue } from "./scheduler.ts";
@@ -23,7 +22,7 @@ import { Violation } from "./violation.ts";
 import type { Workload } from "./workloads/workload.ts";
 
 /**
- * Limits for the floating intentions of a store (kernel/limits.ts), and for the bytes buffered on both sides
+ * Limits for the floating intentions of a store (kernel/src/base/limits.ts), and for the bytes buffered on both sides
  * of a channel.
  */
 const FLOATING_COUNT_MAX = 16_384;
@@ -366,7 +365,7 @@ export class World {
       ...(copyOf && { signer: copyOf.signer }),
       onDeleted: (id) => this.#noteDeletion(machine, id),
       onChannel: (channel) => {
-        if (this.hasChurn) watchLeaks(this, machine, channel);
+        if (this.hasChurn) watchLeaks(machine, channel, (violation) => this.fail(violation));
       },
     });
     machine.clockError.skippedMs = this.#skippedMs;

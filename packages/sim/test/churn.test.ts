@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hasChurn } from "../src/churn/change.ts";
+import { hasChurn } from "../src/plan/action.ts";
 import { Regressions } from "../src/cli/regressions.ts";
 import { makeChurnPlan, makePlan, simulate, type Plan } from "../src/index.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
@@ -30,13 +30,16 @@ const CHANGES = [
   "unarchive",
 ];
 
+/** These show everything between them. If the plans change, the test goes on with other seeds. */
+const LIKELY_SEEDS = [5n, 6n, 12n, 26n, 27n, 38n, 114n, 135n].map(seedOf);
+
 describe("churn", { timeout: 300_000 }, () => {
   it("produces every scene and every change, and breaks no rule", async () => {
     const missing = new Set([
       ...SCENES.map((name) => `scene ${name}`),
       ...CHANGES.map((name) => `change ${name}`),
     ]);
-    for (const seed of seedsFrom(seedOf(1n), 200)) {
+    for (const seed of new Set([...LIKELY_SEEDS, ...seedsFrom(seedOf(1n), 200)])) {
       const { violation, counts } = await simulate({
         plan: makeChurnPlan({ seed, workloadCount }),
         workloads,

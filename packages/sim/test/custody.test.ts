@@ -106,7 +106,7 @@ describe("deleting a copy", () => {
       summary: "2 writes exist only on this node",
       unconfirmedCount: 2n,
     });
-    await expect(wait(ben, TEAM)).rejects.toThrow('written here in "team/photos", held by 1 of 2');
+    await expect(wait(ben, TEAM)).rejects.toThrow('the writes in "team/photos" are held by 1 of 2');
   });
 
   scene("does not trust the receipt of a member that is offline", async (team, ann, ben) => {
@@ -381,7 +381,7 @@ describe("files", () => {
     await team.pause(5_000);
     for (const store of ["photos", "scans"])
       expect(await of(ben).listFiles({ store })).toMatchObject({ fetch: "always", hereCount: 1 });
-    await expect(of(ben).dropFiles(PHOTOS)).rejects.toThrow("--fetch on-demand");
+    await expect(of(ben).dropFiles(PHOTOS)).rejects.toThrow("fetch on demand instead");
   });
 });
 

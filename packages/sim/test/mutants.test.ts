@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { transform } from "esbuild";
 import { describe, expect, it } from "vitest";
 import { bundleSearch, ROOT } from "../mutants/bundle.ts";
 import { mutate } from "../mutants/mutant.ts";
@@ -8,13 +9,23 @@ import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
 import { raftMutants } from "../mutants/raft.ts";
+import { rowsMutants } from "../mutants/rows.ts";
 
-const mutants = [...meshMutants, ...churnMutants, ...lifeMutants, ...raftMutants, ...clusterMutants];
+const mutants = [
+  ...meshMutants,
+  ...churnMutants,
+  ...rowsMutants,
+  ...lifeMutants,
+  ...raftMutants,
+  ...clusterMutants,
+];
 
 describe("the mutants", () => {
-  it.each(mutants)("$name is up to date and changes something", (mutant) => {
+  it.each(mutants)("$name is up to date, changes something and compiles", async (mutant) => {
     const source = readFileSync(join(ROOT, mutant.file), "utf8");
-    expect(mutate(source, mutant)).not.toBe(source);
+    const mutated = mutate(source, mutant);
+    expect(mutated).not.toBe(source);
+    await transform(mutated, { loader: "ts" });
   });
 
   it("have unique names", () => {

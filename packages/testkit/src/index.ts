@@ -18,8 +18,8 @@ export {
 export {
   checkpointedStorageChecks,
   describeCheckpointedStorage,
-  type CheckpointedStorageUnderTest,
 } from "./storage/describe-checkpointed-storage.ts";
+export type { CheckpointedStorageUnderTest } from "./storage/storage-under-test.ts";
 export { describeStorage, storageChecks } from "./storage/describe-storage.ts";
 export type { StorageUnderTest } from "./storage/storage-under-test.ts";
 export * from "./store/apply-checks.ts";
@@ -37,5 +37,5 @@ export type { StoreSuiteOptions, StoreUnderTest, Writing } from "./store/store-u
 export { checkStreams } from "./store/stream-checks.ts";
 export { describeTransport, transportChecks } from "./transport/describe-transport.ts";
 export type { TransportUnderTest } from "./transport/transport-nodes.ts";
-export { MemoryNetwork } from "@lattice/net";
+export { MemoryNetwork } from "@lattice/net/internal";
 export { MemoryStorage } from "@lattice/storage";

@@ -2,13 +2,8 @@
  * Checks that the suite for Raft storage finds broken implementations. Correct ones are tested in the other
  * files of this folder.
  */
-import {
-  MemoryRaftStorage,
-  NOTHING_PERSISTED,
-  type Persisted,
-  type RaftStorage,
-  type RaftWrite,
-} from "@lattice/raft";
+import { type Persisted, type RaftStorage, type RaftWrite } from "@lattice/raft";
+import { MemoryRaftStorage, NOTHING_PERSISTED } from "@lattice/raft/testing";
 import { raftStorageChecks, type RaftStorageUnderTest } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { altered } from "./altered.ts";

@@ -1,4 +1,5 @@
-import { MemoryRaftStorage, type RaftStorage } from "@lattice/raft";
+import { type RaftStorage } from "@lattice/raft";
+import { MemoryRaftStorage } from "@lattice/raft/testing";
 import { describeRaftStorage, fuzzRuns, seededRandom, type RaftStorageUnderTest } from "@lattice/testkit";
 
 /** A crash keeps a random prefix of the writes that were not durable. */

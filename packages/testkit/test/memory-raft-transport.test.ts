@@ -1,6 +1,7 @@
-import { MemoryRaftNetwork, type Message, type RaftTransport, type RaftTransportEvents } from "@lattice/raft";
+import { type Message, type RaftTransport, type RaftTransportEvents } from "@lattice/raft";
 import { describeRaftTransport, raftTransportChecks, type RaftTransportUnderTest } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { MemoryRaftNetwork } from "./memory-raft-network.ts";
 
 /** `alter` changes a transport before the suite gets it. */
 function memoryUnderTest(

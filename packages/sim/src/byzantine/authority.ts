@@ -114,7 +114,7 @@ export const AUTHORITY: Attacks = {
       timestamp: victim.intention.timestamp + 2n,
       ops: forger.write(undefined, [victim.intention.id], QUIET_KEY),
     });
-    const poison = isKv(liar) ? [ahead, short, many] : [];
+    const poison = liar.store.type.type !== "core:logstore" ? [ahead, short, many] : [];
     await liar.send([...poison, nobodys, before]);
     await liar.send([victim], liar.random.pick(liar.victims));
     const heads = liar.forger.heads(liar.forger.tipOf(liar.signer));

@@ -19,6 +19,7 @@ import {
 import { weaver } from "@lattice/proto";
 import type { Offered, Store } from "@lattice/kernel";
 import { kvstoreV1 } from "@lattice/kvstore";
+import { rowsV1 } from "@lattice/rows";
 import { logstoreV1 } from "@lattice/logstore";
 import type { Prng } from "../prng.ts";
 import { ALLOWED } from "./marks.ts";
@@ -111,6 +112,11 @@ export class Forger {
     const { store, random } = this.#options;
     const text = `${mark}${toHex(random.bytes(4))}`;
     const key = utf8(`key ${keyNumber ?? random.below(12)}`);
+    if (store.type.type === "core:rows") {
+      const cell = { field: "title", value: JSON.stringify(text), supersedes: [...supersedes] };
+      const row = { table: "issues", id: `row ${keyNumber ?? random.below(6)}`, cells: [cell] };
+      return this.app(rowsV1.RowsOp.toBinary(rowsV1.RowsOp.create({ rows: [row] })));
+    }
     const isLog = store.type.type === "core:logstore";
     const payload = isLog
       ? logstoreV1.LogOp.toBinary({ content: utf8(text) })

@@ -145,6 +145,7 @@ export class Liar {
     if (this.machine.isGone) throw new Silenced();
     if (signer === this.signer && protocol === SYNC_PROTOCOL) this.#hush(to);
     const transport = this.#transport(signer);
+    // The victim may be down or refuse the liar.
     const channel = await transport
       .openDirect(to.key, protocol, { addresses: [this.world.network.places.addressOf(to.name)] })
       .catch(() => undefined);

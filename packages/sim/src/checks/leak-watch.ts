@@ -4,10 +4,9 @@ import type { Channel } from "@lattice/net";
 import { decodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
 import type { Machine } from "../machine.ts";
 import { Violation } from "../violation.ts";
-import type { World } from "../world.ts";
 
 /** Must be called before the node gets the channel. */
-export function watchLeaks(world: World, machine: Machine, channel: Channel): void {
+export function watchLeaks(machine: Machine, channel: Channel, fail: (violation: Violation) => void): void {
   if (channel.protocol !== SYNC_PROTOCOL) return;
   const send = channel.send.bind(channel);
   let genesisHash: Hash | undefined;
@@ -21,9 +20,7 @@ export function watchLeaks(world: World, machine: Machine, channel: Channel): vo
     if (store === undefined || channel.closed || machine.isDamaged || machine.hadDiskFault) return;
     if (!machine.node!.membersOf(store).isFormerMember(channel.peer)) return;
     if (decodeFrame(bytes).oneofKind === "batch")
-      world.fail(
-        new Violation("secrecy", `${machine.name} sent intentions to a member that it knows is removed`),
-      );
+      fail(new Violation("secrecy", `${machine.name} sent intentions to a member that it knows is removed`));
   };
   channel.send = (bytes) => {
     check(bytes);

@@ -5,7 +5,12 @@ import type { Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Machine } from "../machine.ts";
 import type { Mirror } from "../workloads/workload.ts";
-import type { World } from "../world.ts";
+
+/** The part of the world that waits for a client and judges its errors. */
+interface World {
+  begin(work: Promise<unknown>): void;
+  judge(machine: Machine, error: unknown): unknown;
+}
 
 export interface MirrorOptions {
   readonly machine: Machine;
@@ -61,7 +66,7 @@ export class MirrorWatch {
   async difference(): Promise<string> {
     const store = this.machine.storeOf(this.genesisHash);
     // An archived store refuses its clients.
-    if (store === undefined || store.replica.whyArchived !== "") return "";
+    if (store === undefined || store.gate.find("archived")) return "";
     const [believed, is] = [this.#options.mirror.text(), await this.#options.mirror.expected(store)];
     return believed === is ? "" : `has the wrong state: ${difference(believed.split("\n"), is.split("\n"))}`;
   }

@@ -89,10 +89,11 @@ export class Standings {
     let isClosed = false;
     for (let each: Store | undefined = store; each !== undefined; each = this.#parentOf(each))
       isClosed ||= this.#isArchived(each) || this.#additionOf(each) === "cut";
-    if (isClosed === (store.replica.whyArchived !== "")) return "";
+    const block = store.gate.find("archived");
+    if (isClosed === (block !== undefined)) return "";
     return isClosed
       ? "it should be closed but is in use"
-      : `it should be in use, but ${store.replica.whyArchived}`;
+      : `it should be in use, but is blocked as ${block?.cause}`;
   }
 
   /** A node closes sessions when the removal is on its disk. Until then, it only sends nothing. */

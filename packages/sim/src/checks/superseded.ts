@@ -14,19 +14,19 @@ interface KeyWrite {
   readonly isTrusted: boolean;
 }
 
+/** Returns the superseded ids for each register that an intention writes. */
+type WritesOf = (intention: Intention) => ReadonlyMap<string, ReadonlySet<string>>;
+
 /** Checks a whole log, given in order. Returns a description of the first error, or an empty string. */
-export function headLeft(log: readonly Intention[], isTrusted: (author: PubKey) => boolean): string {
-  const placeById = new Map(log.map(({ id }, at) => [bytesKey(id), at]));
-  /** For each position, a bit set of the positions in its causal past. */
-  const pasts: bigint[] = [];
+export function headLeft(
+  log: readonly Intention[],
+  isTrusted: (author: PubKey) => boolean,
+  writesOf: WritesOf = keyWritesOf,
+): string {
+  const pasts = pastsOf(log);
   const writesByKey = new Map<string, KeyWrite[]>();
   for (const [at, intention] of log.entries()) {
-    let past = 0n;
-    for (const parent of parentsOf(intention)) {
-      const place = placeById.get(bytesKey(parent))!;
-      past |= pasts[place]! | (1n << BigInt(place));
-    }
-    pasts.push(past);
+    const past = pasts[at]!;
     for (const [key, supersedes] of writesOf(intention)) {
       const id = bytesKey(intention.id);
       const write = { at, id, supersedes, isTrusted: isTrusted(intention.author) };
@@ -45,8 +45,37 @@ export function headLeft(log: readonly Intention[], isTrusted: (author: PubKey) 
   return "";
 }
 
-/** Returns the superseded ids for each written key. If a key is written twice, the last write counts. */
-function writesOf(intention: Intention): Map<string, ReadonlySet<string>> {
+/** The converse: a value is replaced only by a write that had seen it. */
+export function unseenReplaced(
+  log: readonly Intention[],
+  isTrusted: (author: PubKey) => boolean,
+  writesOf: WritesOf,
+): string {
+  const pasts = pastsOf(log);
+  for (const [at, intention] of log.entries()) {
+    if (!isTrusted(intention.author)) continue;
+    const named = new Set([...writesOf(intention).values()].flatMap((ids) => [...ids]));
+    for (const [place, { id }] of log.entries())
+      if ((pasts[at]! >> BigInt(place)) & 1n) named.delete(bytesKey(id));
+    if (named.size > 0)
+      return `${toHex(intention.hash).slice(0, 8)} supersedes a write that its author had not seen`;
+  }
+  return "";
+}
+
+/** Returns for each position a bit set of the positions in its causal past. */
+function pastsOf(log: readonly Intention[]): bigint[] {
+  const placeById = new Map(log.map(({ id }, at) => [bytesKey(id), at]));
+  const pasts: bigint[] = [];
+  for (const intention of log) {
+    const places = parentsOf(intention).map((parent) => placeById.get(bytesKey(parent))!);
+    pasts.push(places.reduce((past, place) => past | pasts[place]! | (1n << BigInt(place)), 0n));
+  }
+  return pasts;
+}
+
+/** If a key is written twice, the last write counts. */
+function keyWritesOf(intention: Intention): Map<string, ReadonlySet<string>> {
   const ops = decodeOps(intention);
   if (ops?.op.oneofKind !== "app") return new Map();
   try {

@@ -1,5 +1,4 @@
 /** The actions that change members or the status of a store. */
-import type { Plan } from "../plan/action.ts";
 
 /** `machine` acts, through `store`, which may be a child. `member` is a machine too. */
 export type Change = { readonly machine: number; readonly store: number } & (
@@ -29,17 +28,4 @@ export type Change = { readonly machine: number; readonly store: number } & (
 export interface Holiday {
   readonly kind: "holiday";
   readonly forMs: number;
-}
-
-export const CHANGE_KINDS: ReadonlySet<string> = new Set([
-  "role",
-  "readmit",
-  "depart",
-  "archive",
-  "unarchive",
-  "invite",
-]);
-
-export function hasChurn({ actions }: Plan): boolean {
-  return actions.some((action) => CHANGE_KINDS.has(action.kind) || "accomplice" in action);
 }

@@ -55,7 +55,7 @@ export function whatIsLeftBehind(world: World): string {
     const roots = copiesOf(world.honest, root).map(({ store }) => store);
     for (const { machine, store } of copies.length === 1 ? copies : []) {
       if (machine.node!.departures.stateOf(store)?.kind !== "left") continue;
-      const tip = store.log.get(store.replica.ownTip().id)!.intention;
+      const tip = store.log.get(store.ownChain.tip().id)!.intention;
       // A reader that is promoted while its notice travels also writes a step down, which nobody needs.
       const isStepDown = store.system.op(tip.id)?.op?.op.oneofKind === "stepDown";
       const { id, seq } = isStepDown ? store.log.get(tip.storePrev)!.intention : tip;
@@ -75,7 +75,7 @@ export function whichCutIsMissing(world: World): string {
     for (const { machine, store } of known === root ? [] : copies) {
       const members = machine.node!.membersOf(store);
       if (members.roleNow(machine.key) < Role.ADMIN || copies.length < members.memberKeys().length) continue;
-      if (copies.length < 2 || store.replica.whyWritesPause !== undefined) continue;
+      if (copies.length < 2 || store.gate.find("returning")) continue;
       for (const { key } of [...members.members(), ...members.formerMembers()]) {
         if (equalBytes(key, machine.key)) continue;
         const revocations = members.standingOf(key)!.terms.flatMap((term) => term.revocations);
@@ -109,5 +109,5 @@ export async function reopenAll(world: World): Promise<void> {
 }
 
 export function isClosed({ copies }: Circle): boolean {
-  return copies.some(({ store }) => store.replica.whyArchived !== "");
+  return copies.some(({ store }) => store.gate.find("archived"));
 }

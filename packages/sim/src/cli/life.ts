@@ -1,10 +1,21 @@
 /** `pnpm sim life`: simulates the life of a team through the API. */
 import { makeLifePlan, type LifePlan } from "../life/life-plan.ts";
 import { simulateLife, type LifeFigures } from "../life/simulate-life.ts";
+import { readArguments } from "./arguments.ts";
 import { Regressions } from "./regressions.ts";
-import type { Simulation, Totals } from "./simulation.ts";
+import { runSimulation, type Simulation, type Totals } from "./simulation.ts";
 
-export const lifeSimulation: Simulation<LifePlan, LifeFigures> = {
+/** Returns whether no rule was broken. */
+export function simLife(args: readonly string[]): Promise<boolean> {
+  const given = readArguments(args, { rows: { type: "boolean", default: false } });
+  const withRows = {
+    command: "pnpm sim life --rows",
+    planOf: (seed: string) => ({ ...makeLifePlan(seed), hasRows: true }),
+  };
+  return runSimulation({ ...lifeSimulation, ...(given.own["rows"] === true && withRows) }, given);
+}
+
+const lifeSimulation: Simulation<LifePlan, LifeFigures> = {
   command: "pnpm sim life",
   worker: "life-worker",
   regressions: new Regressions("life-regressions.json"),

@@ -1,6 +1,6 @@
 /** `pnpm sim`: searches for seeds that break a rule, or repeats one seed. */
 import { readArguments } from "./arguments.ts";
-import { lifeSimulation } from "./life.ts";
+import { simLife } from "./life.ts";
 import { simMesh } from "./mesh.ts";
 import { clusterSimulation } from "./cluster.ts";
 import { raftSimulation } from "./raft.ts";
@@ -21,6 +21,9 @@ Raft members (raft), or whole cluster servers (cluster).
   --seed S        repeat one seed; if it fails, print the shortest plan that fails
   --timeline      with --seed or --large: print all events
 
+Replicated stores and life:
+  --rows          stores of rows instead of keys and logs
+
 Replicated stores only:
   --machines N    simulate N machines (2 to 50; default: random)
   --churn         short plans in which roles change, members leave and stores are archived
@@ -39,7 +42,7 @@ try {
 function simulated([kind, ...rest]: readonly string[]): Promise<boolean> {
   switch (kind) {
     case "life":
-      return runSimulation(lifeSimulation, readArguments(rest));
+      return simLife(rest);
     case "raft":
       return runSimulation(raftSimulation, readArguments(rest));
     case "cluster":

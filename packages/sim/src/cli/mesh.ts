@@ -5,7 +5,8 @@ import type { Plan } from "../plan/action.ts";
 import { makeLargePlan } from "../plan/large-plan.ts";
 import { makePlan } from "../plan/make-plan.ts";
 import { simulate } from "../simulate.ts";
-import { shippedWorkloads as workloads } from "../workloads/shipped.ts";
+import { makeRowsPlan } from "../workloads/rows/make-rows-plan.ts";
+import { shippedWorkloads as workloads, workloadsOf } from "../workloads/shipped.ts";
 import { readArguments, wholeNumber } from "./arguments.ts";
 import { Regressions } from "./regressions.ts";
 import { MeshTotals, type MeshFigures } from "./report.ts";
@@ -19,10 +20,14 @@ export async function simMesh(args: readonly string[]): Promise<boolean> {
   const own = {
     machines: { type: "string" },
     large: { type: "boolean", default: false },
+    rows: { type: "boolean", default: false },
     churn: { type: "boolean", default: false },
   } as const;
   const given = readArguments(args, own);
-  const mesh = meshOf(machineCountOf(given.own["machines"]), given.own["churn"] === true);
+  const [kind, other] = (["churn", "rows"] as const).filter((name) => given.own[name] === true);
+  if (other !== undefined)
+    throw new LatticeError("invalid-argument", "--rows includes churn: leave out --churn");
+  const mesh = meshOf(machineCountOf(given.own["machines"]), kind);
   // This plan is too large to shorten.
   if (given.own["large"] === true) {
     return runOne({ ...mesh, shrinkTriesMax: 0 }, makeLargePlan(LARGE), { ...given, record: false });
@@ -30,19 +35,22 @@ export async function simMesh(args: readonly string[]): Promise<boolean> {
   return runSimulation(mesh, given);
 }
 
-function meshOf(machineCount: number | undefined, isChurn: boolean): Simulation<Plan, MeshFigures> {
+function meshOf(
+  machineCount: number | undefined,
+  kind: "churn" | "rows" | undefined,
+): Simulation<Plan, MeshFigures> {
   const size = machineCount === undefined ? {} : { machineCount };
-  const command = isChurn ? "pnpm sim --churn" : "pnpm sim";
+  const command = kind === undefined ? "pnpm sim" : `pnpm sim --${kind}`;
+  const make = kind === undefined ? makePlan : { churn: makeChurnPlan, rows: makeRowsPlan }[kind];
   return {
     command: machineCount === undefined ? command : `${command} --machines ${machineCount}`,
     worker: "worker",
-    regressions: new Regressions(isChurn ? "churn-regressions.json" : "regressions.json"),
+    regressions: new Regressions(kind === undefined ? "regressions.json" : `${kind}-regressions.json`),
     progressEvery: 500,
     shrinkTriesMax: 300,
     vital: "writes acknowledged",
-    planOf: (seed) =>
-      (isChurn ? makeChurnPlan : makePlan)({ seed, workloadCount: workloads.length, ...size }),
-    simulate: (plan, options) => simulate({ plan, workloads, ...options }),
+    planOf: (seed) => make({ seed, workloadCount: workloads.length, ...size }),
+    simulate: (plan, options) => simulate({ plan, workloads: workloadsOf(plan), ...options }),
     newTotals: () => new MeshTotals(),
   };
 }

@@ -1,5 +1,5 @@
 /** The figures of a search of simulated meshes. */
-import { CHANGE_KINDS } from "../churn/change.ts";
+import { CHANGE_KINDS } from "../plan/action.ts";
 import type { Outcome } from "../simulate.ts";
 import type { Totals } from "./simulation.ts";
 

@@ -2,7 +2,7 @@
 import { parentPort } from "node:worker_threads";
 import type { Plan } from "../plan/action.ts";
 import { simulate } from "../simulate.ts";
-import { shippedWorkloads } from "../workloads/shipped.ts";
+import { workloadsOf } from "../workloads/shipped.ts";
 
 export interface SeedResult {
   readonly seed: string;
@@ -19,7 +19,7 @@ export interface SeedResult {
 if (parentPort !== null) Error.stackTraceLimit = 0;
 
 async function runPlan(plan: Plan): Promise<SeedResult> {
-  const outcome = await simulate({ plan, workloads: shippedWorkloads });
+  const outcome = await simulate({ plan, workloads: workloadsOf(plan) });
   const { traceHash, stepCount, simulatedMs, rounds, counts, violation } = outcome;
   return {
     seed: plan.seed,

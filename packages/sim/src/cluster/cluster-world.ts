@@ -15,7 +15,7 @@ import {
   type MemberId,
   type Term,
 } from "@lattice/raft";
-import { MemoryPeers } from "@lattice/raft-net";
+import { MemoryPeers } from "@lattice/raft-net/testing";
 import { askToReplace, reasonOf, type Committed, type RaftNode } from "@lattice/raft-node";
 import { Prng } from "../prng.ts";
 import { FINE_WEATHER, LEADER, LEADING, nameOf, type RaftAction, type RaftPlan } from "../raft/action.ts";
@@ -133,7 +133,9 @@ export class ClusterWorld {
     const { commit, last, membership } = leader.running!.node.status();
     if (commit !== last.index || isJoint(membership)) return false;
     return membersOf(membership).every((id) => {
-      const { machine, node } = this.servers[id - 1]!.running ?? {};
+      const { machine, node, process } = this.servers[id - 1]!.running ?? {};
+      // The tasks that a pause has delayed run at its planned end, even if the faults have ended earlier.
+      if (process !== undefined && process.awakeSinceMs > this.queue.nowMs) return false;
       const isCurrent = machine?.versions.inForce === SUPPORTED_VERSIONS.current;
       return isCurrent && machine.applied.index === commit && node!.leader === leader.id;
     });
@@ -200,6 +202,7 @@ export class ClusterWorld {
         break;
       case "compare":
         for (const { running } of this.#named(action.member))
+          // A comparison may fail under faults. The result of one that ends arrives as an event.
           running?.process.run("compare", () => void running.node.compareStates().catch(() => undefined));
         break;
       case "isolate":
@@ -337,6 +340,7 @@ export class ClusterWorld {
   }
 
   #carry(delivery: Parameters<Ways["carry"]>[0], arrive: () => void): void {
+    if (delivery.message !== undefined) this.servers[delivery.from - 1]!.sends(delivery.message);
     this.ways.carry(delivery, () => this.servers[delivery.to - 1]!.run("arrival", arrive));
   }
 

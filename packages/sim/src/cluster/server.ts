@@ -3,22 +3,24 @@
  */
 import { LatticeError } from "@lattice/model";
 import {
-  MemoryRaftStorage,
   type LogIndex,
   type Membership,
   type MemberId,
+  type Message,
   type RaftStorage,
   type Term,
 } from "@lattice/raft";
-import type { ClusterId, MemoryPeers } from "@lattice/raft-net";
+import { MemoryRaftStorage } from "@lattice/raft/testing";
+import type { ClusterId } from "@lattice/raft-net";
+import type { MemoryPeers } from "@lattice/raft-net/testing";
 import {
   fetchState,
-  MemorySnapshotFiles,
   RaftNode,
   type Committed,
   type Comparison,
   type MonotonicClock,
 } from "@lattice/raft-node";
+import { MemorySnapshotFiles } from "@lattice/raft-node/testing";
 import type { Prng } from "../prng.ts";
 import type { DiskFault, RaftSettings } from "../raft/action.ts";
 import { delayWrite } from "../raft/sickness.ts";
@@ -223,6 +225,18 @@ export class Server {
     this.#machineDisk.lose();
   }
 
+  /** Checks a message that it sends: the entries that it acknowledges are on its disk. */
+  sends(message: Message): void {
+    if (message.type !== "append-reply" || message.isRejected) return;
+    const { hardState, base, entries } = this.#log.durable;
+    // The leader of a later term may have replaced them.
+    if (hardState.term > message.term || message.index <= base.index + entries.length) return;
+    throw new Violation(
+      "durability",
+      `server ${this.id} acknowledged entry ${message.index} before it was durable`,
+    );
+  }
+
   pause(forMs: number): void {
     this.#process?.pause(forMs);
   }
@@ -238,6 +252,8 @@ export class Server {
   async #fetchState(parts: { log: RaftStorage; machine: KeyMachine; clock: MonotonicClock }): Promise<void> {
     const { peers, ids, tell, count } = this.#world;
     const { id } = this;
+    if (this.lostUpTo === undefined)
+      throw new Violation("durability", `server ${id} needs another's state, although its disk is sound`);
     const process = this.#process!;
     const members = ids()
       .filter((other) => other !== id)
@@ -250,7 +266,7 @@ export class Server {
         }
       });
     const { signal } = new AbortController();
-    const from = await fetchState({ ...parts, cluster: CLUSTER, id, members, patienceMs: Infinity, signal });
+    const from = await fetchState({ ...parts, cluster: CLUSTER, id, members, graceMs: Infinity, signal });
     count("states fetched");
     tell(id, `has the state of server ${from}`);
   }
@@ -277,6 +293,7 @@ export class Server {
   }
 
   #failed(process: Process, error: LatticeError): void {
+    if (error.cause instanceof Violation) throw error.cause;
     if (process !== this.#process) return;
     this.#world.tell(this.id, `failed: ${error.code}, ${error.message}`);
     if (this.#release === "earlier" && error.code === "failed-precondition") {

@@ -2,7 +2,7 @@
  * Carries messages and calls between simulated servers. They can be late, reordered, lost or blocked by a
  * partition.
  */
-import type { Delivery } from "@lattice/raft-net";
+import type { Delivery } from "@lattice/raft-net/testing";
 import type { Prng } from "../prng.ts";
 import type { Weather } from "../raft/action.ts";
 import { wayOf } from "../raft/raft-network.ts";

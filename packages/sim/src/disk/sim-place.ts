@@ -48,6 +48,7 @@ export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, i
         sync: () => disk().sync(),
         replaceState: () => disk().rename(draft, state),
         discard: async () => {
+          // The file is removed, so writes that fail do not matter.
           await storage.close().catch(() => undefined);
           disk().remove(draft);
         },

@@ -7,9 +7,13 @@
  *  4. What it tells others is on its disk (§5.1: "updated on stable storage before responding"): its vote for itself or
  *     another, and every entry that it acknowledges.
  */
-import type { HardState, Message, Persisted, RaftStatus } from "@lattice/raft";
+import type { HardState, Message, Persisted, RaftStatus, Raft } from "@lattice/raft";
 import { Violation } from "../violation.ts";
-import type { Member } from "./member.ts";
+
+interface Member {
+  readonly raft: Raft;
+  readonly disk: Persisted;
+}
 
 export function verifyStep(before: Member, after: Member, { isRestart }: { isRestart: boolean }): void {
   verifyHardStates(before.disk.hardState, after.disk.hardState);

@@ -12,7 +12,6 @@ import {
   membershipOf,
   membersOf,
   NO_INDEX,
-  NOTHING_PERSISTED,
   Raft,
   term,
   type EntryId,
@@ -27,6 +26,7 @@ import {
   type ReadResult,
   type Ready,
 } from "@lattice/raft";
+import { NOTHING_PERSISTED } from "@lattice/raft/testing";
 import type { Bounds } from "./bounds.ts";
 import type { Rules } from "./rules.ts";
 import { verifySent, verifyStep } from "./member-checks.ts";

@@ -2,7 +2,8 @@
  * The behaviour of the simulated disk and network. Tests replace these honest rules to check that the
  * explorer finds the resulting errors.
  */
-import { afterWrite, type Message, type Persisted, type RaftWrite } from "@lattice/raft";
+import { type Message, type Persisted, type RaftWrite } from "@lattice/raft";
+import { afterWrite } from "@lattice/raft/testing";
 
 export interface Rules {
   readonly write: (disk: Persisted, write: RaftWrite) => Persisted;

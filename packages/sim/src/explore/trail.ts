@@ -83,6 +83,7 @@ function messageText(message: Message): string {
 function valueText(value: unknown): string {
   if (value instanceof Uint8Array) return `${value.length} B`;
   if (Array.isArray(value)) return `[${value.map((entry: Entry) => entryText(entry)).join(" ")}]`;
+  // oxlint-disable-next-line typescript/no-base-to-string -- it is no object
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 

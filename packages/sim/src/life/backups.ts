@@ -1,6 +1,6 @@
-/** Rule 3: an export restores everything that it claims, on any node. A copy of a store has the same duty. */
+/** Rule 3: an export restores everything that it claims, on any node, and adds no write. A copy of a store has the same duty. */
 import { importExport, verifyExport } from "@lattice/api/backup";
-import { equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
+import { advises, equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../violation.ts";
 import { isReadable } from "./data-commands.ts";
@@ -31,12 +31,14 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   );
   const backup = { files: [...(earlier?.files ?? []), file], items: claimed };
   team.backups.push(backup);
-  const stranger = await team.stranger();
-  await restore(team, stranger, backup);
+  const guest = await (pick % 4 === 0 ? team.stranger() : team.double(person));
+  await restore(team, guest, backup);
+  if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
+    throw new Violation("fork", `${person.name} has written by itself during a restore`);
   for (const item of backup.items.filter((each) => team.ledger.items().includes(each)))
-    if (!(await isReadable(stranger, item).catch(isClosedStore)))
+    if (!(await isReadable(guest, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
-  await stranger.stop();
+  await guest.stop();
 }
 
 export async function importBackup({ team, person, pick }: Step): Promise<void> {
@@ -70,6 +72,7 @@ export async function copy({ team, person, store }: Step): Promise<void> {
     throw new Violation("copy", `${person.name} has a store that a copy has left behind`);
   for (const { id } of made) {
     for (const item of items)
+      // An item that cannot be read counts as missing.
       if (!(await isReadable(person, item, id as StoreId).catch(() => false)))
         throw new Violation("copy", `the copy lacks ${labelOf(item)}`);
     const made = about({ ...store, id: id as StoreId });
@@ -84,6 +87,7 @@ function visibleItems({ ledger }: Team, person: Person, top: KnownStore): Item[]
 
 /** The children that the node's stores list, and that are not destroyed. */
 async function childrenKnownTo({ ledger, destroyed }: Team, { client }: Person): Promise<KnownStore[]> {
+  // A store that the node lacks lists no children.
   const lists = await Promise.all(
     ledger.stores.map(async (store) => await client?.store.syncChildren(about(store)).catch(() => undefined)),
   );
@@ -100,7 +104,7 @@ function contains({ stores }: daemon.ExportHeader, { id }: KnownStore): boolean 
 
 /** An archived store refuses reads, and `restore` has looked at its disk. */
 export function isClosedStore(error: unknown): boolean {
-  return LatticeError.from(error).message.includes("store unarchive");
+  return advises(error, "unarchive");
 }
 
 async function* streamOf(parts: readonly Uint8Array[]): AsyncIterable<Uint8Array> {

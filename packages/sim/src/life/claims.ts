@@ -45,6 +45,7 @@ export async function status(step: Step): Promise<void> {
     person,
     [reply.summary, ...reply.members.map(({ name, summary }) => `${name} ${summary}`)].join(" | "),
   );
+  // Here the sentence itself is under test: a person who reads no warning in it may wipe the disk.
   if (!reply.summary.includes("only on this node")) assertSecondCopy(step, items, `"${reply.summary}"`);
   if (reply.summary.includes("all your writes") && reply.members.some(({ lackedCount }) => lackedCount))
     throw new Violation("contradiction", `"${reply.summary}", but a member lacks some`);
@@ -54,13 +55,14 @@ export async function status(step: Step): Promise<void> {
 
 async function checkMember(
   { team, person, store }: Step,
-  { peer, summary, hasOwnWrites, live }: daemon.MemberReceipt,
+  { peer, summary, lackedCount, lackedStores, absent, hasOwnWrites, live }: daemon.MemberReceipt,
   items: readonly Item[],
 ): Promise<void> {
   const member = personOf(team, peer);
   if (team.outsiders.has(person) || team.outsiders.has(member) || person.isLeaving) return;
+  const hasEverything = lackedCount === 0n && lackedStores.length === 0 && !absent;
   const isClaimed = ({ author, file }: Item): boolean =>
-    file === undefined && (/^has everything(,|$)/.test(summary) || (hasOwnWrites && author === person));
+    file === undefined && hasOwnWrites && (hasEverything || author === person);
   const lacked = items.find((item) => isClaimed(item) && !holds(member, item));
   if (lacked !== undefined)
     throw new Violation("claim", `${member.name} "${summary}", but lacks ${labelOf(lacked)}`);

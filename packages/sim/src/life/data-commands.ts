@@ -8,6 +8,7 @@ import {
   LatticeError,
   toHex,
   utf8,
+  type FileRef,
   type IntentionId,
   type StoreId,
 } from "@lattice/model";
@@ -40,7 +41,7 @@ export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<
       return { id: id as IntentionId, ...(file && { file }) };
     },
   );
-  if (reply instanceof LatticeError && team.isCalm && reply.message.includes("schema"))
+  if (reply instanceof LatticeError && team.isCalm && reply.details["schema"] !== undefined)
     throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
   if (!isDone(reply) || !isCounted(team, person, store)) return;
   team.ledger.add({ store, key, author: person, content, ...reply });
@@ -78,7 +79,7 @@ export async function restore({ team, person, pick }: Step): Promise<void> {
 }
 
 /** A node that has not heard of a removal or a destruction still takes writes. */
-function isCounted({ outsiders, destroyed }: Team, author: Person, store: KnownStore): boolean {
+export function isCounted({ outsiders, destroyed }: Team, author: Person, store: KnownStore): boolean {
   return !outsiders.has(author) && ![...destroyed].some((top) => isWithin(store, top));
 }
 
@@ -94,7 +95,10 @@ export async function isReadable(
   item: Item,
   store: StoreId = item.store.id,
 ): Promise<boolean> {
-  const { heads } = await person.keys(store).inspect({ key: utf8(item.key) });
+  const heads =
+    item.row === undefined
+      ? (await person.keys(store).inspect({ key: utf8(item.key) })).heads
+      : await versionsInRow(person, item, store);
   const head = heads.find(({ value, file }) =>
     item.file
       ? file && equalBytes(file.hash, item.file.hash)
@@ -107,11 +111,38 @@ export async function isReadable(
   throw new Violation("content", `${person.name} reads other bytes for ${labelOf(item)}`);
 }
 
+async function versionsInRow(
+  person: Person,
+  { row: id = "", key }: Item,
+  store: StoreId,
+): Promise<{ value?: Uint8Array; file?: FileRef | undefined }[]> {
+  const request = { queries: [{ table: "issues", where: JSON.stringify({ id }) }] };
+  for await (const { results } of person.rows(store).follow(request)) {
+    const row = results[0]?.rows[0];
+    if (row === undefined) break;
+    const { [key]: shown, labels = [] } = JSON.parse(row.fields) as Record<string, string> & {
+      labels?: string[];
+    };
+    const versions = row.conflicts.find(({ field }) => field === key)?.versions ?? [];
+    const texts = [
+      shown ?? [],
+      labels,
+      versions.map(({ value }) => JSON.parse(value || '""') as string),
+    ].flat();
+    const files = [row.files.find(({ field }) => field === key), ...versions.map(({ file }) => file)];
+    return [
+      ...texts.map((text) => ({ value: utf8(text) })),
+      ...files.map((file) => ({ file: file as FileRef | undefined })),
+    ];
+  }
+  return [];
+}
+
 export async function createChild({ team, person, store: parent, pick }: Step): Promise<void> {
   const name = `c${team.queue.stepCount}`;
   const creator = pick % 3 === 0 ? person : team.people[0]!;
   const child = await team.ask(creator, `createChild ${parent.path}/${name}`, (client) =>
-    client.store.create({ name, parent: about(parent).store }),
+    client.store.create({ name, type: team.storeType, parent: about(parent).store }),
   );
   if (isDone(child) && !team.outsiders.has(creator))
     team.ledger.stores.push({ id: child.id as StoreId, path: `${parent.path}/${name}`, parent });

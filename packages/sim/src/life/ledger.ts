@@ -22,6 +22,8 @@ export interface KnownStore {
 export interface Item {
   readonly store: KnownStore;
   readonly key: string;
+  /** In a store of rows, the id of the row. The key is then a field of it, or an element of its set. */
+  readonly row?: string;
   readonly id: IntentionId;
   readonly author: Person;
   readonly content: Uint8Array;

@@ -63,6 +63,8 @@ export interface LifePlan {
   readonly seed: string;
   /** The roles of the others. The first person owns the store. */
   readonly roles: readonly string[];
+  /** Whether the stores have rows instead of keys. */
+  readonly hasRows?: boolean;
   readonly actions: readonly Command[];
   readonly untilMs: number;
 }

@@ -1,6 +1,6 @@
 /** The commands that can take a copy away: from a node, or from the team. */
 import type { LatticeClient } from "@lattice/api";
-import { equalBytes, LatticeError, toHex } from "@lattice/model";
+import { advises, equalBytes, LatticeError, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { holds, isNamed, isWithin, labelOf, type Item } from "./ledger.ts";
@@ -110,6 +110,7 @@ export async function noteReadmissions(team: Team): Promise<void> {
   for (const member of team.outsiders) {
     const lists = await Promise.all(
       [member, team.people[0]!].map(({ client }) =>
+        // A node that lacks the store lists no members.
         client!.store.listPeers(about(rootOf(team))).catch(() => undefined),
       ),
     );
@@ -131,8 +132,7 @@ async function insisting(
   call: (client: LatticeClient, force: boolean) => Promise<unknown>,
 ): Promise<string | undefined> {
   const refusal = await team.ask(person, what, (client) => call(client, false));
-  if (!(refusal instanceof LatticeError) || !insists || !refusal.message.includes("--force"))
-    return undefined;
+  if (!(refusal instanceof LatticeError) || !insists || !advises(refusal, "force")) return undefined;
   const forced = await team.ask(person, `force ${what}`, (client) => call(client, true));
   return isDone(forced) || forced === undefined ? refusal.message : undefined;
 }

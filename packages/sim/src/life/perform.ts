@@ -5,6 +5,7 @@ import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
 import { calm, disconnect, forgetRepaired, loseDisk, loseFolder, passDays, rot } from "./mishaps.ts";
 import { deleteCopy, destroy, dropFiles, leave, readmit, revoke } from "./parting-commands.ts";
+import { deleteRow, putField, restoreRow } from "./row-commands.ts";
 import { about, picked, type Step } from "./step.ts";
 import type { Team } from "./team.ts";
 
@@ -67,6 +68,18 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   calm: ({ team }) => calm(team),
 };
 
+const ROW_COMMANDS: typeof COMMANDS = {
+  ...COMMANDS,
+  put: (step) => putField(step, { isFile: false }),
+  putFile: (step) => putField(step, { isFile: true }),
+  deleteKey: deleteRow,
+  // Few plans delete a row before they restore one.
+  restore: async (step) => {
+    if (step.team.deletedRows.size === 0) await deleteRow(step);
+    await restoreRow(step);
+  },
+};
+
 /** They leave everybody's knowledge as good as it was. */
 const QUIET: ReadonlySet<CommandKind> = new Set(["status", "wait", "calm", "start", "reconnect"]);
 
@@ -85,7 +98,8 @@ export async function perform(team: Team, command: Command): Promise<void> {
         );
   // With two people at once, a loss could not be laid at the door of one `--force`.
   const insists = command.insists && people.length === 1;
-  await Promise.all(people.map((person) => COMMANDS[kind]({ ...command, insists, team, store, person })));
+  const run = (team.storeType === "" ? COMMANDS : ROW_COMMANDS)[kind];
+  await Promise.all(people.map((person) => run({ ...command, insists, team, store, person })));
   spare?.();
   team.isCalm &&= QUIET.has(kind);
   await team.pause(command.pauseMs);

@@ -1,8 +1,9 @@
 /** One person's machine, with a client for its node. It also shows what is really on the disk. */
 import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
-import { Files } from "@lattice/files";
+import { NodeFiles } from "@lattice/files";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
 import { bytesKey, equalBytes, type IntentionId, type StoreId } from "@lattice/model";
+import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
 import { SimBlobs } from "../disk/sim-blobs.ts";
 import { Machine, type MachineOptions } from "../machine.ts";
@@ -24,15 +25,15 @@ export class Person {
     this.name = options.name;
     this.machine = new Machine({
       ...options,
-      types: [kvstore],
-      olderTypes: [kvstore],
+      types: [kvstore, rows],
+      olderTypes: [kvstore, rows],
       isUpdated: true,
       onDeleted: (id) => this.blobs.remove(id),
       onChannel: () => undefined,
       openFiles: (host) => {
         const { lives } = this.machine;
         const isAlive = (): boolean => this.machine.isOn && this.machine.lives === lives;
-        return new Files(host, (id) => this.blobs.storage(id, isAlive));
+        return new NodeFiles(host, (id) => this.blobs.storage(id, isAlive));
       },
     });
     this.blobs = new SimBlobs(this.machine.disk);
@@ -67,6 +68,10 @@ export class Person {
 
   keys(store: StoreId): Methods<KvStoreClient> {
     return methodsOfStore(this.client!, { store, service: KvStoreClient });
+  }
+
+  rows(store: StoreId): Methods<RowsClient> {
+    return methodsOfStore(this.client!, { store, service: RowsClient });
   }
 
   hasWrite(store: StoreId, id: IntentionId): boolean {

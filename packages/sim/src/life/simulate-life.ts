@@ -65,7 +65,7 @@ export async function found(team: Team, { roles }: LifePlan): Promise<void> {
     await person.start();
     await person.client!.node.setName({ name: person.name });
   }
-  const { id } = await owner.client!.store.create({ name: "team" });
+  const { id } = await owner.client!.store.create({ name: "team", type: team.storeType });
   const root = { id: id as StoreId, path: "team", parent: undefined };
   team.ledger.stores.push(root);
   for (const [at, { client }] of others.entries()) {

@@ -28,6 +28,10 @@ export class Team {
   readonly network: SimNetwork;
   readonly people: readonly Person[];
   readonly ledger: Ledger;
+  /** The type of its stores. Empty for the default. */
+  readonly storeType: string;
+  /** The rows that somebody has tried to delete, with the items that they had. Nobody edits them again. */
+  readonly deletedRows = new Map<string, readonly Item[]>();
   readonly backups: Backup[] = [];
   /** They were removed, or do not know of their readmission yet, so their writes may be cut. */
   readonly outsiders = new Set<Person>();
@@ -49,12 +53,22 @@ export class Team {
     const { queue: scheduler, trace } = this;
     this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
     this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
+    this.storeType = plan.hasRows === true ? "core:rows" : "";
     this.ledger = new Ledger(this.people);
   }
 
   /** Somebody with a new identity and an empty node. */
   async stranger(): Promise<Person> {
     const person = this.#newPerson(`guest${++this.#strangerCount}`);
+    await person.start();
+    return person;
+  }
+
+  /** An empty node with a person's identity. It reaches nobody, so it does not disturb the original. */
+  async double({ name }: Person): Promise<Person> {
+    const { queue: scheduler, trace } = this;
+    const network = new SimNetwork({ scheduler, random: this.random.fork("no network"), trace });
+    const person = this.#newPerson(name, network);
     await person.start();
     return person;
   }
@@ -67,6 +81,7 @@ export class Team {
   async finish<T>(work: Promise<T>): Promise<T> {
     const state = { isOver: false };
     const ending = work.finally(() => (state.isOver = true));
+    // It is awaited after the loop.
     ending.catch(() => undefined);
     const endMs = this.queue.nowMs + STUCK_MS;
     await settled();
@@ -114,8 +129,8 @@ export class Team {
     this.hasHiddenLoss = true;
   }
 
-  #newPerson(name: string): Person {
-    const { queue: scheduler, network } = this;
+  #newPerson(name: string, network = this.network): Person {
+    const { queue: scheduler } = this;
     const person = new Person({ name, scheduler, network, random: this.random.fork(name) });
     person.machine.clockError.skippedMs = this.#skippedMs;
     return person;

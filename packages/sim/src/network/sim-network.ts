@@ -11,7 +11,7 @@ import { type HostId, type Place, Places } from "./places.ts";
 import { SimChannel, type Way } from "./sim-channel.ts";
 import { SimTransport } from "./sim-transport.ts";
 
-/** Channels break after this time without contact, as in libp2p (net/limits.ts). */
+/** Channels break after this time without contact, as in libp2p (net/src/limits.ts). */
 const IDLE_TIMEOUT_MS = 10_000;
 /** The time that a dial loses on a host that does not answer. A host without a node rejects at once. */
 const HANDSHAKE_TIMEOUT_MS = 5_000;
@@ -153,10 +153,6 @@ export class SimNetwork {
     return most;
   }
 
-  get channelCount(): number {
-    return this.#ends.size;
-  }
-
   #multicast(from: HostId, beacon: Uint8Array): void {
     const address = this.places.addressOf(from);
     for (const to of this.#transports.keys()) {
@@ -190,7 +186,7 @@ export class SimNetwork {
     answer: (outcome: SimChannel | LatticeError) => void,
   ): void {
     const { scheduler, trace } = this.#options;
-    const ways = this.#waysTo(host, peer, addresses);
+    const ways = this.#routesTo(host, peer, addresses);
     trace.count("dials");
     const tryNext = (at: number): void => {
       const fail = (): void => answer(new LatticeError("unavailable", "the peer is unreachable"));
@@ -221,7 +217,7 @@ export class SimNetwork {
   }
 
   /** First an existing connection, and last the addresses whose packets are dropped. */
-  #waysTo(
+  #routesTo(
     host: HostId,
     peer: PubKey,
     addresses: readonly string[],

@@ -1,30 +1,15 @@
 /** A node's transport on a simulated network. */
 import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import { acceptChannel, type Channel, type OpenOptions, type Transport, type Tunnel } from "@lattice/net";
-import type { HostId, Places } from "./places.ts";
 import type { SimChannel } from "./sim-channel.ts";
 import { SimTraversal } from "./sim-traversal.ts";
 import { dialTunnel } from "./sim-tunnel.ts";
+import type { Wire } from "./wire.ts";
 
 const CLOSE_GRACE_MS = 1_000;
-/** As in net/limits.ts. */
+/** As in net/src/limits.ts. */
 const TUNNEL_STAGGER_MS = 1_500;
 const DIAL_TIMEOUT_MS = 10_000;
-
-export interface Wire {
-  readonly host: HostId;
-  readonly places: Places;
-  multicast(beacon: Uint8Array): void;
-  count(event: string): void;
-  after(ms: number, run: () => void): void;
-  dial(
-    peer: PubKey,
-    protocol: string,
-    addresses: readonly string[],
-    answer: (outcome: SimChannel | LatticeError) => void,
-  ): void;
-  closed(): void;
-}
 
 export class SimTransport implements Transport {
   readonly self: PubKey;
@@ -65,9 +50,11 @@ export class SimTransport implements Transport {
         this.#openThrough(tunnel, { peer, protocol, signal, inMs: headStartMs + at * TUNNEL_STAGGER_MS }),
       ),
     ];
+    // If all attempts fail, one error below says so.
     const winner = await Promise.any(attempts).catch(() => undefined);
     options.signal?.removeEventListener("abort", end);
     end();
+    // An attempt that fails leaves nothing to close.
     for (const attempt of attempts)
       attempt.then(
         (channel) => channel !== winner && channel.abort(),

@@ -1,7 +1,7 @@
 /** `Traversal` on a simulated network. */
 import { LatticeError } from "@lattice/model";
 import type { Beacons, Channel, Hole, Traversal } from "@lattice/net";
-import type { Wire } from "./sim-transport.ts";
+import type { Wire } from "./wire.ts";
 import { acceptTunnel } from "./sim-tunnel.ts";
 
 export class SimTraversal implements Traversal {

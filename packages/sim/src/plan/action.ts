@@ -109,6 +109,8 @@ export interface Plan {
   readonly liarCount: number;
   /** Machines that begin with the software before the update. */
   readonly outdated?: readonly number[];
+  /** Whether the stores are of the type `core:rows`, instead of key-value stores and logs. */
+  readonly hasRows?: boolean;
   /** When all faults stop and the nodes must recover. */
   readonly untilMs: number;
   readonly weather: Conditions;
@@ -118,4 +120,17 @@ export interface Plan {
 /** Sorts by time. Actions with the same time keep their order. */
 export function inOrder(actions: readonly Action[]): Action[] {
   return actions.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+export const CHANGE_KINDS: ReadonlySet<string> = new Set([
+  "role",
+  "readmit",
+  "depart",
+  "archive",
+  "unarchive",
+  "invite",
+]);
+
+export function hasChurn({ actions }: Plan): boolean {
+  return actions.some((action) => CHANGE_KINDS.has(action.kind) || "accomplice" in action);
 }

@@ -55,7 +55,7 @@ async function write(
   world.acknowledge(machine, store, hashes);
   if (hashes.length === 0) return;
   const isArchivedAt = (other: Machine): boolean =>
-    Boolean(other.storeOf(store.parent!)?.replica.whyArchived);
+    other.storeOf(store.parent!)?.gate.find("archived") !== undefined;
   if (store.parent !== undefined && world.honest.some(isArchivedAt))
     world.trace.count("scene write below an archive");
   world.tell(machine, `wrote ${hashes.map((hash) => toHex(hash).slice(0, 8)).join()} in store ${number}`);

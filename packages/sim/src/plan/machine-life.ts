@@ -1,4 +1,5 @@
 /** Starts, stops and kills nodes, and informs the checks. */
+import { say } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { Machine } from "../machine.ts";
 import type { World } from "../world.ts";
@@ -21,7 +22,7 @@ export async function startMachine(world: World, machine: Machine): Promise<void
 async function tellEvents(world: World, machine: Machine, node: Node): Promise<void> {
   for await (const { text } of node.events.subscribe(new AbortController().signal)) {
     if (machine.node !== node) return;
-    world.tell(machine, text);
+    world.tell(machine, say(text));
   }
 }
 

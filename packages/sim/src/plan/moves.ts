@@ -1,7 +1,6 @@
 /** Lets machines move between networks and behind routers. */
-import { hasChurn } from "../churn/change.ts";
 import type { Prng } from "../prng.ts";
-import type { Action, Plan } from "./action.ts";
+import { type Action, type Plan, hasChurn } from "./action.ts";
 
 /** After these, a machine may be gone, or may no longer know where the others are or that they are members. */
 const LOSSES: ReadonlySet<Action["kind"]> = new Set(["leave", "wipe", "restore", "copy", "rot"]);

@@ -12,6 +12,7 @@
  *  monotony               term and commit index never fall
  *  durability             what a member tells others or applies is on its disk first
  *  bounds                 the number of messages in flight to a follower is limited
+ *  lease                  when a leader is elected, no earlier one would still answer reads alone
  *  check quorum           a leader without contact to a majority steps down
  */
 import {
@@ -58,6 +59,13 @@ export interface Observed {
 export interface Limits {
   readonly electionTimeoutMs: number;
   readonly inflightMessagesMax: number;
+  readonly leaseDrift: number;
+}
+
+/** A member's process, if it runs, and the time on its own clock. */
+interface Process {
+  readonly raft: Raft | undefined;
+  readonly localMs: number;
 }
 
 /** In election timeouts. Includes the time to notice the silence after a pause of the process. */
@@ -78,24 +86,20 @@ export class Invariants {
 
   readonly #limits: Limits;
 
-  readonly #raftOf: (id: MemberId) => Raft | undefined;
+  readonly #processOf: (id: MemberId) => Process | undefined;
 
   constructor(options: {
     disks: ReadonlyMap<MemberId, RaftDisk>;
     limits: Limits;
-    raftOf: (id: MemberId) => Raft | undefined;
+    processOf: (id: MemberId) => Process | undefined;
   }) {
     this.#disks = options.disks;
     this.#limits = options.limits;
-    this.#raftOf = options.raftOf;
+    this.#processOf = options.processOf;
   }
 
   get committedCount(): number {
     return this.#committed.length;
-  }
-
-  stateAt(index: number): MachineState | undefined {
-    return this.#states[index];
   }
 
   check(member: Observed): void {
@@ -169,7 +173,7 @@ export class Invariants {
         "durability",
         `member ${id} acknowledged entry ${index}, but its disk holds only ${disk.lastIndex}`,
       );
-    const leader = this.#raftOf(to);
+    const leader = this.#processOf(to)?.raft;
     if (
       leader?.term !== term ||
       leader.role !== "leader" ||
@@ -231,6 +235,19 @@ export class Invariants {
       fail("election safety", `members ${other} and ${id} both lead in term ${term}`);
     this.#leaders.set(term, id);
     this.#checkComplete(id, raft);
+    if (this.#limits.leaseDrift > 0)
+      for (const earlier of this.#disks.keys()) this.#checkLease(earlier, term);
+  }
+
+  /** Asks a copy of the member for a read. A client would rarely ask at just this moment. */
+  #checkLease(id: MemberId, newTerm: Term): void {
+    const { raft, localMs } = this.#processOf(id)!;
+    if (raft?.role !== "leader" || raft.term >= newTerm) return;
+    const copy = raft.clone();
+    copy.tick(localMs);
+    const { number } = copy.readIndex();
+    if (copy.takeReady().reads.some(({ read, index }) => read.number === number && index !== undefined))
+      fail("lease", `member ${id} would still answer reads, although term ${newTerm} has a leader`);
   }
 
   #checkPeers({ id, raft, seen, localMs }: Observed): void {

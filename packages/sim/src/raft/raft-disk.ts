@@ -1,6 +1,6 @@
 /**
  * The disk of a simulated member, with its durable data and pending writes. Writes take effect in order, and
- * a crash keeps a prefix of them (packages/raft, storage.ts).
+ * a crash keeps a prefix of them (packages/consensus/raft, storage.ts).
  */
 import {
   EntryKind,
@@ -20,16 +20,7 @@ import {
 import type { Prng } from "../prng.ts";
 import type { DiskFault } from "./action.ts";
 import { INITIAL_STATE, type MachineState } from "./machine-state.ts";
-import type { DiskLog } from "./disk-log.ts";
-
-/** One write. The chunks of a received snapshot come first, in this write or earlier ones. */
-export interface DiskWrite {
-  readonly hardState?: HardState | undefined;
-  readonly entries?: readonly Entry[];
-  readonly chunks?: readonly ReceivedChunk[];
-  readonly install?: SnapshotMeta | undefined;
-  readonly taken?: { readonly snapshot: SnapshotMeta; readonly base: EntryId; readonly bytes: Uint8Array };
-}
+import type { DiskLog, DiskWrite } from "./disk-log.ts";
 
 interface Incoming {
   readonly snapshot: SnapshotMeta;

@@ -54,7 +54,7 @@ export class RaftWorld {
     this.#invariants = new Invariants({
       disks,
       limits: plan.settings,
-      raftOf: (id) => this.members[id - 1]?.raft,
+      processOf: (id) => this.members[id - 1],
     });
     const { queue, network, clients } = this;
     const onEvent = (member: SimMember) => this.#note(member);

@@ -6,8 +6,7 @@ import { LogWriter, recoverLog, SECTOR_BYTES, type SegmentWrite } from "@lattice
 import { sameMembership, type Entry, type Persisted, type RaftWrite } from "@lattice/raft";
 import type { Prng } from "../prng.ts";
 import { Violation } from "../violation.ts";
-import type { DiskLog } from "./disk-log.ts";
-import type { DiskWrite } from "./raft-disk.ts";
+import type { DiskLog, DiskWrite } from "./disk-log.ts";
 
 /** Small, so that a log has several segments. */
 const SEGMENT_BYTES = 16 * SECTOR_BYTES;

@@ -17,6 +17,7 @@ import {
   type ReceivedChunk,
   type SnapshotMeta,
 } from "@lattice/raft";
+import type { DiskWrite } from "./disk-log.ts";
 import type { Prng } from "../prng.ts";
 import { withFlippedBit } from "../with-flipped-bit.ts";
 import type { RaftSettings } from "./action.ts";
@@ -32,7 +33,7 @@ import {
   valueOf,
   type MachineState,
 } from "./machine-state.ts";
-import type { DiskWrite, RaftDisk } from "./raft-disk.ts";
+import type { RaftDisk } from "./raft-disk.ts";
 import type { RaftNetwork } from "./raft-network.ts";
 import { delayWrite } from "./sickness.ts";
 

@@ -5,39 +5,31 @@
 import {
   bytesFromKey,
   bytesKey,
-  compareBytes,
-  ID_BYTES,
-  idHash,
   toHex,
   utf8,
   type Intention,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import { kvstoreV1, type KvStoreClient } from "@lattice/kvstore";
+import { kvstoreV1, kvstore } from "@lattice/kvstore";
 import type { Store } from "@lattice/kernel";
 import type { Prng } from "../prng.ts";
+import { maySupersede, naiveHeads, shownHead, type NaiveWrite } from "../checks/naive-registers.ts";
 import { headLeft } from "../checks/superseded.ts";
 import { Violation } from "../violation.ts";
 import { appPayload } from "./app-payload.ts";
 import { MARK, newerKvstore, olderKvstore, withoutMark } from "./newer-kvstore.ts";
-import type { Mirror, Workload } from "./workload.ts";
+import { type Mirror, type Workload, methodsOf } from "./workload.ts";
 
 const KEY_COUNT = 12;
-const HLC_BYTES = 8;
-/** Limits that honest clients must respect (kvstore/limits.ts). */
+/** Limits that honest clients must respect (kvstore/src/limits.ts). */
 const KEY_BYTES_MAX = 4096;
 const VALUE_BYTES_MAX = 512 << 10;
-const SUPERSEDES_COUNT_MAX = 1024;
 
-interface NaiveHead {
-  readonly id: IntentionId;
-  readonly author: Uint8Array;
-  readonly value: Uint8Array | undefined;
-}
+type NaiveHead = NaiveWrite<Uint8Array>;
 
 async function write(store: Store, random: Prng): Promise<readonly Uint8Array[]> {
-  const { methods } = store as unknown as Store<KvStoreClient>;
+  const methods = methodsOf(store, kvstore);
   const key = anyKey(random);
   const isNewer = store.type.schema > 1 && random.chance(0.2);
   const value = utf8(
@@ -64,7 +56,7 @@ async function write(store: Store, random: Prng): Promise<readonly Uint8Array[]>
 
 /** Resolves the first conflict, if there is one. */
 async function resolveAny(store: Store, random: Prng): Promise<readonly Uint8Array[]> {
-  const { methods } = store as unknown as Store<KvStoreClient>;
+  const methods = methodsOf(store, kvstore);
   const { conflicts } = await methods.conflicts({ limit: 1 });
   const key = conflicts[0]?.key;
   const { heads } = key === undefined ? { heads: [] } : await methods.inspect({ key });
@@ -85,16 +77,14 @@ async function check(
   const log = [...store.log.records({ from: 1 })].map(({ intention }) => intention);
   const fault = headLeft(log, isHonest);
   if (fault !== "") throw new Violation("superseding", fault);
-  const { methods } = store as unknown as Store<KvStoreClient>;
+  const methods = methodsOf(store, kvstore);
   const expected = naiveRows(store, log, intentions);
   const { entries } = await methods.list({ limit: 1000 });
   const found = entries.map(({ key, value, conflicted }) => rowText(key, value, conflicted));
   const inOrder = [...expected].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const wanted = inOrder.flatMap(([key, heads]) => {
-    // A removal does not hide values that its author had not seen.
-    const values = heads.filter(({ value }) => value !== undefined);
-    if (values.length === 0) return [];
-    const shown = values.reduce((a, b) => (isAbove(b, a) ? b : a));
+    const shown = shownHead(heads);
+    if (shown === undefined) return [];
     return [rowText(bytesFromKey(key), shown.value!, differ(heads))];
   });
   assertSameLines("keys", found, wanted);
@@ -118,17 +108,14 @@ function assertSameLines(what: string, found: readonly string[], wanted: readonl
   throw new Violation("kvstore", `wrong ${what}:\n${found.join("\n")}\nExpected:\n${wanted.join("\n")}`);
 }
 
-/**
- * Returns the heads of each key: the writes that count and that no other write superseded. A cut write has no value. It
- * supersedes others only if it is superseded itself.
- */
+/** Returns the heads of each key. */
 function naiveRows(
   store: Store,
   log: readonly Intention[],
   counting: readonly Intention[],
 ): Map<string, NaiveHead[]> {
   const counted = new Set(counting.map(({ id }) => bytesKey(id)));
-  const written = new Map<string, (NaiveHead & { supersedes: readonly Uint8Array[] })[]>();
+  const written = new Map<string, NaiveHead[]>();
   for (const intention of log) {
     const { id, author } = intention;
     const writes = appPayload(store, intention, kvstoreV1.KvOp)?.writes ?? [];
@@ -140,32 +127,14 @@ function naiveRows(
         { id, author, value: withoutMark(value), supersedes },
       ]);
   }
-  const alive = [...written].map(([name, writes]) => {
-    const gone = new Set<string>();
-    // A write names only older ones, so one pass from the latest finds all.
-    for (const { id, supersedes } of writes.toSorted((a, b) => compareBytes(b.id, a.id)))
-      if (counted.has(bytesKey(id)) || gone.has(bytesKey(id)))
-        for (const old of supersedes) gone.add(bytesKey(old));
-    return [name, writes.filter(({ id }) => counted.has(bytesKey(id)) && !gone.has(bytesKey(id)))] as const;
-  });
+  const alive = [...written].map(([name, writes]) => [name, naiveHeads(writes, counted)] as const);
   return new Map(alive.filter(([, heads]) => heads.length > 0));
 }
 
 /** One invalid write makes the whole operation void. */
 function isSound({ key, value, supersedes }: kvstoreV1.KvWrite, id: IntentionId): boolean {
-  const isOlder = (named: Uint8Array) =>
-    named.length === ID_BYTES && compareBytes(named.subarray(0, HLC_BYTES), id.subarray(0, HLC_BYTES)) < 0;
   const isInBounds = key.length > 0 && key.length <= KEY_BYTES_MAX && (value?.length ?? 0) <= VALUE_BYTES_MAX;
-  return isInBounds && supersedes.length <= SUPERSEDES_COUNT_MAX && supersedes.every(isOlder);
-}
-
-/** The greatest (HLC, author, hash) wins. */
-function isAbove(a: NaiveHead, b: NaiveHead): boolean {
-  return (
-    (compareBytes(a.id.subarray(0, 8), b.id.subarray(0, 8)) ||
-      compareBytes(a.author, b.author) ||
-      compareBytes(idHash(a.id), idHash(b.id))) > 0
-  );
+  return isInBounds && maySupersede(id, supersedes);
 }
 
 function rowText(key: Uint8Array, value: Uint8Array, conflicted: boolean): string {
@@ -178,7 +147,7 @@ class KvMirror implements Mirror {
   #resume: Uint8Array = new Uint8Array(0);
 
   async follow(store: Store, signal: AbortSignal): Promise<void> {
-    const { methods } = store as unknown as Store<KvStoreClient>;
+    const methods = methodsOf(store, kvstore);
     if (this.#resume.length === 0) this.#rows.clear();
     for await (const event of methods.watch({ resume: this.#resume }, { signal })) this.#note(event);
   }
@@ -191,7 +160,7 @@ class KvMirror implements Mirror {
   }
 
   async expected(store: Store): Promise<string> {
-    const { methods } = store as unknown as Store<KvStoreClient>;
+    const methods = methodsOf(store, kvstore);
     const { entries } = await methods.list({ limit: 1000 });
     return entries.map(({ key, value, conflicted }) => rowText(key, value, conflicted)).join("\n");
   }

@@ -3,17 +3,17 @@
  * forks.
  */
 import { compareBytes, utf8, type Intention } from "@lattice/model";
-import { CONTENT_BYTES_MAX, logstore, logstoreV1, type LogStoreClient } from "@lattice/logstore";
+import { CONTENT_BYTES_MAX, logstore, logstoreV1 } from "@lattice/logstore";
 import type { Store } from "@lattice/kernel";
 import type { Prng } from "../prng.ts";
 import { Violation } from "../violation.ts";
 import { appPayload } from "./app-payload.ts";
-import type { Mirror, Workload } from "./workload.ts";
+import { type Mirror, type Workload, methodsOf } from "./workload.ts";
 
 const TAIL_COUNT = 100_000;
 
 async function write(store: Store, random: Prng): Promise<readonly Uint8Array[]> {
-  const { methods } = store as unknown as Store<LogStoreClient>;
+  const methods = methodsOf(store, logstore);
   const content = utf8(`${random.uint32().toString(36)}${"y".repeat(Math.floor(random.spread(1, 3000)))}`);
   return [(await methods.append({ content })).hash];
 }
@@ -34,7 +34,7 @@ async function check(store: Store, intentions: readonly Intention[]): Promise<vo
 }
 
 async function entriesOf(store: Store): Promise<string[]> {
-  const { methods } = store as unknown as Store<LogStoreClient>;
+  const methods = methodsOf(store, logstore);
   const { entries } = await methods.read({ tail: TAIL_COUNT, limit: TAIL_COUNT });
   return entries.map(({ content }) => short(content));
 }
@@ -54,7 +54,7 @@ class LogMirror implements Mirror {
   #resume: Uint8Array = new Uint8Array(0);
 
   async follow(store: Store, signal: AbortSignal): Promise<void> {
-    const { methods } = store as unknown as Store<LogStoreClient>;
+    const methods = methodsOf(store, logstore);
     const { FollowEvent_Kind: Kind } = logstoreV1;
     const from = this.#resume.length === 0 ? { tail: TAIL_COUNT } : { resume: this.#resume };
     for await (const { kind, entry, resume } of methods.follow(from, { signal })) {

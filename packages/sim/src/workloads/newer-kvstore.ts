@@ -9,7 +9,7 @@ import type { Op, StoreType } from "@lattice/store";
 export const MARK = "+";
 const [MARK_BYTE] = utf8(MARK);
 
-/** The first release, which has no files. */
+/** Release 0.1, which has no files. */
 export const olderKvstore: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
 
 export const newerKvstore: StoreType<KvStoreClient> = {

@@ -1,7 +1,7 @@
 /** How to use and check stores of one type. Write one for your own store type. */
 import type { Intention, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { StoreType } from "@lattice/store";
+import type { Methods, StoreType } from "@lattice/store";
 import type { Prng } from "../prng.ts";
 
 /** A client that follows a store and survives crashes of its node. */
@@ -35,4 +35,10 @@ export interface Workload {
     isHonest: (author: PubKey) => boolean,
   ): Promise<void>;
   mirror?(): Mirror;
+}
+
+/** Throws if the store has another type. */
+export function methodsOf<Client>(store: Store, type: StoreType<Client>): Methods<Client> {
+  if (store.type.type !== type.type) throw new Error(`a ${store.type.type} is not a ${type.type}`);
+  return store.methods as Methods<Client>;
 }

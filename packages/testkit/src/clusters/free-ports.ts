@@ -2,43 +2,50 @@
  * Finds free loopback ports for servers that need to know their port before they start.
  *
  * The ports are below the range that systems assign automatically, so no other connection or server takes
- * them meanwhile. Each process begins its search at a different port.
+ * them meanwhile. They come in blocks. A process listens on the first port of a block until it ends, so that
+ * other processes leave the whole block alone.
  */
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { createServer, type Server } from "node:net";
 
 const FIRST = 10_000;
+const BLOCK_SIZE = 50;
 /** Linux assigns ports from 32768 on automatically, other systems from 49152. */
-const COUNT = 22_000;
-/** The distance between the first ports of consecutive processes. */
-const STRIDE = 97;
+const BLOCK_COUNT = 440;
 
-let next = (process.pid * STRIDE) % COUNT;
+const search = searchBlocks();
 
-/**
- * Returns ports that were free a moment ago. No port is returned twice in this process before all others were
- * tried.
- */
+/** Returns ports that were free a moment ago. No port is returned twice, in this or another running process. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
-  for (let tried = 0; ports.length < count; tried++) {
-    if (tried > COUNT) throw new Error("no ports are free");
-    const port = FIRST + next;
-    next = (next + 1) % COUNT;
-    if (await isFree(port)) ports.push(port);
+  while (ports.length < count) {
+    const { done, value } = await search.next();
+    if (done === true) throw new Error("no ports are free");
+    ports.push(value);
   }
   return ports;
 }
 
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  try {
-    server.listen(port, "127.0.0.1");
-    await once(server, "listening");
-  } catch {
-    return false;
+async function* searchBlocks(): AsyncGenerator<number, void> {
+  for (let at = 0; at < BLOCK_COUNT; at++) {
+    const first = FIRST + ((process.pid + at) % BLOCK_COUNT) * BLOCK_SIZE;
+    if ((await listenOn(first)) === undefined) continue;
+    for (let port = first + 1; port < first + BLOCK_SIZE; port++) {
+      const probe = await listenOn(port);
+      if (probe === undefined) continue;
+      await once(probe.close(), "close");
+      yield port;
+    }
   }
-  server.close();
-  await once(server, "close");
-  return true;
+}
+
+/** Undefined if listening fails for any reason. The server does not keep the process alive. */
+async function listenOn(port: number): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy());
+  try {
+    await once(server.listen(port, "127.0.0.1"), "listening");
+    return server.unref();
+  } catch {
+    return undefined;
+  }
 }

@@ -123,6 +123,7 @@ interface MemberStatus {
   readonly raftTerm: bigint;
 }
 
+/** Undefined if the member does not answer. */
 async function statusOf(member: MemberProcess): Promise<MemberStatus | undefined> {
   if (!member.isRunning || member.isPaused) return undefined;
   using client = new EtcdClient(member.address);

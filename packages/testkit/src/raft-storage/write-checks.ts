@@ -1,5 +1,6 @@
 /** Checks the effect of writes to Raft storage. */
-import { NO_MEMBERS, NOTHING_PERSISTED, type RaftWrite } from "@lattice/raft";
+import { NO_MEMBERS, type RaftWrite } from "@lattice/raft";
+import { NOTHING_PERSISTED } from "@lattice/raft/testing";
 import { expect } from "vitest";
 import type { Check, Checks } from "../check.ts";
 import {

@@ -3,7 +3,7 @@ import { u64be, utf8 } from "@lattice/model";
 import type { CheckpointedStorage } from "@lattice/storage";
 import { expect } from "vitest";
 import type { Checks } from "../check.ts";
-import type { CheckpointedStorageUnderTest } from "./describe-checkpointed-storage.ts";
+import type { CheckpointedStorageUnderTest } from "./storage-under-test.ts";
 import { rowsText } from "./naive-storage.ts";
 import { put, remove } from "./single-writes.ts";
 

@@ -3,7 +3,7 @@ import type { CheckpointedStorage, StorageView, TableReader } from "@lattice/sto
 import fc from "fast-check";
 import { expect } from "vitest";
 import type { Checks } from "../check.ts";
-import type { CheckpointedStorageUnderTest } from "./describe-checkpointed-storage.ts";
+import type { CheckpointedStorageUnderTest } from "./storage-under-test.ts";
 import {
   applyWrites,
   emptyState,

@@ -69,6 +69,7 @@ class RandomUse {
         if (this.#under.isDurable !== false) this.#possible = [this.#state];
         return storage;
       case "flush unawaited":
+        // A later step may crash the storage during this flush.
         this.#unawaited = storage.flush().catch(() => undefined);
         return storage;
       case "rollback":

@@ -1,4 +1,4 @@
-import type { Storage } from "@lattice/storage";
+import type { Storage, CheckpointedStorage } from "@lattice/storage";
 
 export interface StorageUnderTest {
   /** Opens a new, empty storage. */
@@ -9,6 +9,17 @@ export interface StorageUnderTest {
   crash(storage: Storage): Promise<Storage>;
   /** Whether completed flushes survive a crash. Default: true. */
   readonly isDurable?: boolean;
+  /** The number of random sequences to try. Default: 100. */
+  readonly runs?: number;
+}
+
+export interface CheckpointedStorageUnderTest {
+  /** Opens a new, empty storage. */
+  open(tables: readonly string[]): Promise<CheckpointedStorage>;
+  /** Closes the storage and opens it again. */
+  reopen(storage: CheckpointedStorage): Promise<CheckpointedStorage>;
+  /** Opens what the storage would leave on disk if its process died now. No checkpoint is in progress. */
+  crash(storage: CheckpointedStorage): Promise<CheckpointedStorage>;
   /** The number of random sequences to try. Default: 100. */
   readonly runs?: number;
 }

@@ -4,7 +4,7 @@ import { VIEW_COUNT_MAX, type StorageView } from "@lattice/storage";
 import { expect } from "vitest";
 import type { Checks } from "../check.ts";
 import { expectRows } from "./checkpoint-checks.ts";
-import type { CheckpointedStorageUnderTest } from "./describe-checkpointed-storage.ts";
+import type { CheckpointedStorageUnderTest } from "./storage-under-test.ts";
 import { put, remove } from "./single-writes.ts";
 
 const A = utf8("a");

@@ -40,6 +40,7 @@ function nodesInWords<Client>(type: StoreType<Client>, nodes: readonly OpNode<Cl
   try {
     ops = writeOps(type, nodes);
   } catch {
+    // The caller reports that failure.
     return ["  (the failure occurs while the operations are created)"];
   }
   return nodes.map(({ index, author, timeMs, parents }) => {

@@ -39,6 +39,7 @@ export function readOp(type: StoreType, { op, bytes }: MemoryOp): Op<any> | unde
   return payload === undefined ? undefined : { ...op, payload };
 }
 
+/** Undefined if the bytes are malformed. */
 function decodePayload(type: StoreType, bytes: Uint8Array): object | undefined {
   try {
     return type.payload.fromBinary(bytes) as object;

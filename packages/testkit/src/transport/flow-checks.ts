@@ -82,6 +82,7 @@ export const flowChecks: Checks<TransportNodes> = {
         sent++;
       }
     })();
+    // The last line checks the error.
     sending.catch(() => undefined);
     await untilStill(() => sent, echo);
     far.abort();

@@ -55,6 +55,7 @@ export class ApiServer implements AsyncDisposable {
 
   async untilReady(): Promise<void> {
     while (this.#child.exitCode === null && this.#child.signalCode === null) {
+      // The server refuses connections until it listens.
       const reply = await this.send("GET", "/readyz").catch(() => undefined);
       if (reply?.status === 200) return;
       await delay(RETRY_MS);

@@ -1,0 +1,147 @@
+/** The tables of the workload, and the rules that hold whenever somebody reads them. */
+import { toHex } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { rows, rowsV1 } from "@lattice/rows";
+import { Violation } from "../../violation.ts";
+import { methodsOf } from "../workload.ts";
+
+/** Every write changes both in the same way. */
+export const TWINS = ["debits", "credits"] as const;
+export const TABLES: readonly string[] = ["issues", "marks", ...TWINS];
+export const STATUSES = ["todo", "doing", "done"] as const;
+export const LABELS = ["bug", "idea"] as const;
+
+export interface ShownRow {
+  readonly values: Readonly<Record<string, unknown>>;
+  /** The name of a field, then its versions, sorted. */
+  readonly conflicts: readonly (readonly string[])[];
+  readonly author: Uint8Array;
+  readonly createdMs: number;
+  readonly updatedMs: number;
+  /** Those of its rich text. */
+  readonly words: readonly string[];
+}
+
+/** By `table/id`. */
+export type Rows = Map<string, ShownRow>;
+
+interface Question {
+  readonly where: object;
+  readonly orderBy: string;
+  readonly fits: (values: ShownRow["values"]) => boolean;
+  readonly rank: (row: ShownRow) => number;
+}
+
+const byCreation = { orderBy: "$created", rank: ({ createdMs }: ShownRow) => createdMs };
+const byUpdate = { orderBy: "-$updated", rank: ({ updatedMs }: ShownRow) => -updatedMs };
+
+/** Queries that use the indexes, each with the same as a scan. */
+const QUESTIONS: readonly Question[] = [
+  { where: { status: "todo" }, fits: ({ status }) => status === "todo", ...byCreation },
+  { where: { rank: null }, fits: ({ rank }) => (rank ?? null) === null, ...byUpdate },
+  {
+    where: { labels: { has: "bug" } },
+    fits: ({ labels }) => (labels as string[] | undefined)?.[0] === "bug",
+    ...byUpdate,
+  },
+  {
+    where: { rank: { gte: 0 } },
+    orderBy: "-rank",
+    fits: ({ rank }) => typeof rank === "number" && rank >= 0,
+    rank: ({ values }) => -(values["rank"] as number),
+  },
+];
+
+export const WHOLE_TABLES = TABLES.map((table) => rowsV1.Query.create({ table }));
+
+/** Reads all rows of an idle store, and compares its indexes with a scan of them. */
+export async function checkedRows(store: Store): Promise<Rows> {
+  const methods = methodsOf(store, rows);
+  const queries = QUESTIONS.map(({ where, orderBy }) => ({
+    table: "issues",
+    where: JSON.stringify(where),
+    orderBy: [orderBy],
+  }));
+  const events: rowsV1.FollowEvent[] = [];
+  for await (const event of methods.follow({ queries: [...WHOLE_TABLES, ...queries] }))
+    if (events.push(event) > 0 && event.position.length > 0) break;
+  const all: Rows = new Map();
+  applyStep(all, events);
+  const results = events.flatMap((event) => event.results);
+  for (const [at, { where, orderBy, fits, rank }] of QUESTIONS.entries()) {
+    const found = results.flatMap((result) => (result.query === TABLES.length + at ? result.rows : []));
+    const sign = orderBy.startsWith("-") ? -1 : 1;
+    const wanted = [...all]
+      .filter(([name, { values }]) => name.startsWith("issues/") && fits(values))
+      .toSorted(([a, x], [b, y]) => rank(x) - rank(y) || (a < b ? -sign : sign))
+      .map(([name]) => name);
+    const { count } = await methods.count({ table: "issues", where: JSON.stringify(where), defaults: "{}" });
+    assertSame(
+      JSON.stringify(where),
+      [count, found.map(({ id }) => `issues/${id}`)],
+      [wanted.length, wanted],
+    );
+  }
+  const { tables } = await methods.tables({});
+  const sizes = Map.groupBy([...all.keys()].toSorted(), (name) => name.split("/")[0]);
+  assertSame(
+    "the list of tables",
+    tables.map(({ name, count }) => [name, count]),
+    [...sizes].map(([name, { length }]) => [name, length]),
+  );
+  return all;
+}
+
+/** Throws if the rows then show half a write. */
+export function applyStep(all: Rows, events: readonly rowsV1.FollowEvent[]): void {
+  for (const result of events.flatMap(({ results }) => results).filter(({ query }) => query < TABLES.length))
+    for (const row of result.rows) all.set(`${TABLES[result.query]}/${row.id}`, shownRow(row));
+  for (const change of events.flatMap(({ changes }) => changes)) {
+    for (const row of change.rows) all.set(`${change.table}/${row.id}`, shownRow(row));
+    for (const id of change.deleted) all.delete(`${change.table}/${id}`);
+  }
+  const [a, b] = TWINS.map((table) =>
+    [...all]
+      .flatMap(([name, row]) => (name.startsWith(table) ? rowText(name.slice(table.length), row) : []))
+      .toSorted()
+      .join("; "),
+  );
+  if (a !== b)
+    throw new Violation(
+      "transaction",
+      `a reader sees half a write: ${a} in ${TWINS[0]}, but ${b} in ${TWINS[1]}`,
+    );
+}
+
+export function rowText(
+  name: string,
+  { values, conflicts, author, createdMs, updatedMs, words }: ShownRow,
+): string {
+  const parts = [Object.entries(values).map((pair) => JSON.stringify(pair)), conflicts.map(String), words];
+  return [
+    name,
+    ...parts.flatMap((part) => part.toSorted()),
+    toHex(author).slice(0, 8),
+    createdMs,
+    updatedMs,
+  ].join(" ");
+}
+
+function shownRow({ fields, conflicts, author, createdMs, updatedMs }: rowsV1.Row): ShownRow {
+  return {
+    values: JSON.parse(fields) as ShownRow["values"],
+    conflicts: conflicts.map(({ field, versions }) => [
+      field,
+      ...versions.map(({ value }) => value).toSorted(),
+    ]),
+    author,
+    createdMs,
+    updatedMs,
+    words: [],
+  };
+}
+
+function assertSame(what: string, found: unknown, wanted: unknown): void {
+  const [a, b] = [JSON.stringify(found), JSON.stringify(wanted)];
+  if (a !== b) throw new Violation("index", `${what} gives ${a}, but a scan gives ${b}`);
+}
