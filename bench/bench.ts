@@ -1,25 +1,25 @@
 /** `pnpm bench`: measures performance on this machine. It prints figures and asserts nothing. */
 import { cpus } from "node:os";
-import { benchBrowser } from "./browser.ts";
+import { benchBrowser } from "./mesh/browser.ts";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
-import { benchDurablePut } from "./durable-put.ts";
-import { benchFiles } from "./files.ts";
-import { benchFirstSync } from "./first-sync.ts";
-import { benchGet } from "./get.ts";
-import { benchGrpcFront } from "./grpc-front.ts";
+import { benchDurablePut } from "./mesh/durable-put.ts";
+import { benchFiles } from "./mesh/files.ts";
+import { benchFirstSync } from "./mesh/first-sync.ts";
+import { benchGet } from "./mesh/get.ts";
+import { benchGrpcFront } from "./consensus/grpc-front.ts";
 import { benchHelp } from "./help.ts";
-import { benchIdle } from "./idle.ts";
-import { benchMembers } from "./members.ts";
-import { benchMvcc } from "./mvcc.ts";
-import { benchOpen } from "./open-large.ts";
+import { benchIdle } from "./mesh/idle.ts";
+import { benchMembers } from "./mesh/members.ts";
+import { benchMvcc } from "./consensus/mvcc.ts";
+import { benchOpen } from "./mesh/open-large.ts";
 import { benchPeers } from "./peers.ts";
-import { benchRaftCore } from "./raft-core.ts";
-import { benchRaftLog } from "./raft-log.ts";
-import { benchRaftNode } from "./raft-node.ts";
-import { benchScale } from "./scale.ts";
-import { benchStores } from "./stores.ts";
-import { benchText } from "./text.ts";
+import { benchRaftCore } from "./consensus/raft-core.ts";
+import { benchRaftLog } from "./consensus/raft-log.ts";
+import { benchRaftNode } from "./consensus/raft-node.ts";
+import { benchScale } from "./mesh/scale.ts";
+import { benchStores } from "./mesh/stores.ts";
+import { benchText } from "./mesh/text.ts";
 
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   put: benchDurablePut,
@@ -49,15 +49,16 @@ async function benchRaft(): Promise<void> {
 const HELP = `Usage: pnpm bench [NAME ...]
        pnpm bench cluster [options]
        pnpm bench peers [options]
+       pnpm bench app [options]
 
-Measures performance on this machine. Without a name it runs all benchmarks except cluster and peers:
+Measures performance on this machine. Without a name it runs all benchmarks except cluster, peers and app:
   ${Object.keys(benches).join(", ")}
 
-With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is built there.
+With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is built there, and cluster compares with it instead of etcd.
 
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
-  --only PART      load, failover, footprint, kubernetes, lists, counts or watches; or snapshots, which runs only when it is named
+  --only PART      load, failover, footprint, kubernetes, large, lists, counts or watches; or snapshots, which runs only when it is named
   --of NAME,NAME   compare two of etcd, lattice and lattice-native, or the path of another lattice.js
   --front native   compare lattice-native with lattice
 
@@ -65,7 +66,11 @@ peers compares bulk writes and the first sync with other libraries, which it ins
   --of NAME,...    some of lattice, hypercore, yjs, automerge-repo and pouchdb (default: all)
   --count N        entries to write (default: 50000)
   --seconds N      stop writing early after N seconds (default: 3)
-  --rounds N       take N turns each and print the medians (default: 1)`;
+  --rounds N       take N turns each and print the medians (default: 1)
+
+app compares a list of issues in Chromium with other libraries, which it installs with npm on first use:
+  --of NAME,...    some of lattice, tinybase and dexie (default: all)
+  --quick          fewer issues, writes and rounds`;
 
 const wanted = process.argv.slice(2);
 if (wanted.includes("--help")) console.log(HELP);
@@ -74,6 +79,8 @@ else await runWanted();
 async function runWanted(): Promise<void> {
   console.log(`${cpus().length} cores, ${cpus()[0]?.model.trim() ?? "unknown"}, Node ${process.version}`);
   if (wanted[0] === "cluster") return benchCluster(wanted.slice(1));
+  // It loads Vite, which no other benchmark needs.
+  if (wanted[0] === "app") return (await import("./app.ts")).benchApp(wanted.slice(1));
   if (wanted[0] === "peers") return benchPeers(wanted.slice(1));
   const unknown = wanted.find((name) => benches[name] === undefined);
   if (unknown !== undefined) {

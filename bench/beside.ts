@@ -8,6 +8,11 @@ export function beside(file: string): string | undefined {
   return checkout ? resolve(checkout, file) : undefined;
 }
 
+/** The built command of that checkout. */
+export function commandBeside(): string | undefined {
+  return beside("apps/cli/dist/lattice.js");
+}
+
 export function reportBeside(own: number, other: number): void {
-  report("  the other version; this one in comparison", `${rate(other)}; ${(own / other).toFixed(1)} ×`, "-");
+  report("  the other version; this one in comparison", `${rate(other)}; ${(own / other).toFixed(2)} ×`, "-");
 }

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { versionOf } from "@lattice/testkit/clusters";
+import { commandBeside } from "./beside.ts";
 import { contestantNames, isContestant, startContestant, type Contestant } from "./cluster/contestant.ts";
 import { fillForCounts, measureCounts, measureFirstCount } from "./cluster/counts.ts";
 import { measureFailover } from "./cluster/failover.ts";
@@ -62,7 +63,7 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
   });
   const names =
     values.of?.split(",") ??
-    (values.front === "native" ? ["lattice-native", "lattice"] : ["etcd", "lattice"]);
+    (values.front === "native" ? ["lattice-native", "lattice"] : [commandBeside() ?? "etcd", "lattice"]);
   if (!mayRun(names, values.only)) return;
   const extent = values.quick ? QUICK : FULL;
   console.log(

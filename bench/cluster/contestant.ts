@@ -36,7 +36,7 @@ export async function startContestant(name: string, directory: string, size: num
   const { program, flags } = kinds[name] ?? { program: lattice(resolve(name)), flags: [] };
   const cluster = await TestCluster.start({ program, size, directory, flags });
   const entry = program === etcd ? undefined : name in kinds ? LATTICE : resolve(name);
-  return { name, directory, cluster, entry };
+  return { name: name in kinds ? name : "other", directory, cluster, entry };
 }
 
 /** The command of a member with kubeadm's flags, which are meant for etcd 3.6. */

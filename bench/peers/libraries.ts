@@ -5,15 +5,15 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
-export function installLibraries(): void {
-  const lock = readFileSync(join(import.meta.dirname, "package-lock.json"), "utf8");
-  const installed = join(import.meta.dirname, "node_modules", ".installed-lock.json");
+export function installLibraries(folder = import.meta.dirname): void {
+  const lock = readFileSync(join(folder, "package-lock.json"), "utf8");
+  const installed = join(folder, "node_modules", ".installed-lock.json");
   if (existsSync(installed) && readFileSync(installed, "utf8") === lock) return;
-  console.error("Installing the other libraries in bench/peers/node_modules");
+  console.error(`Installing the other libraries in bench/${basename(folder)}/node_modules`);
   const { status } = spawnSync("npm ci --ignore-scripts --loglevel=error", {
-    cwd: import.meta.dirname,
+    cwd: folder,
     shell: true,
     stdio: ["ignore", "ignore", "inherit"],
   });

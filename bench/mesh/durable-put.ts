@@ -7,10 +7,10 @@ import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { signerFromSeed } from "@lattice/model";
-import { beside, reportBeside } from "./beside.ts";
+import { beside, reportBeside } from "../beside.ts";
 import type { PutLoad, Rates } from "./put-rates.ts";
-import { median, perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 /** They are not counted, because V8 is still compiling. */
 const WARM_UP_ROUNDS = 3;
@@ -23,7 +23,7 @@ const SIGNER = signerFromSeed(new Uint8Array(32));
 
 export function benchDurablePut(): Promise<void> {
   return withScratch(async (directory) => {
-    await using store = startWriter(join(import.meta.dirname, ".."), join(directory, "store"));
+    await using store = startWriter(join(import.meta.dirname, "../.."), join(directory, "store"));
     const checkout = beside(".");
     await using otherStore =
       checkout === undefined ? undefined : startWriter(checkout, join(directory, "other"));

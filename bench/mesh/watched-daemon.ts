@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { connect, type LatticeClient } from "@lattice/api";
 
-const LATTICE = join(import.meta.dirname, "../apps/cli/dist/lattice.js");
+const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 
 /** On a signal, prints the longest pause since the last one. A pause shows only at the tick after it. */
 const WATCHER = `

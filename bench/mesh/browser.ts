@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { openMap } from "@lattice/runtime";
 import { build } from "esbuild";
 import { chromium, type Page } from "playwright-core";
-import { pageSize } from "./page-size.ts";
-import { median, perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { CHROMIUM } from "../chromium.ts";
+import { pageSize } from "../page-size.ts";
+import { median, perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
-const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
 const COUNT = 10_000;
 const GROUP_COUNT = 20;
 const PUT_COUNT = 200;
@@ -19,10 +19,10 @@ const ROUNDS = 7;
 
 export async function benchBrowser(): Promise<void> {
   const { atOnce, onDemand } = await pageSize(
-    join(import.meta.dirname, "../packages/browser/test/page.program.ts"),
+    join(import.meta.dirname, "../../packages/browser/test/page.program.ts"),
   );
   report("a page that is a member, gzipped", `${(atOnce / 1000).toFixed(1)} kB`, "≤ 200 kB");
-  report("  WebTransport and WebRTC, on demand", `${(onDemand / 1000).toFixed(1)} kB`, "none");
+  report("  connections and files, on demand", `${(onDemand / 1000).toFixed(1)} kB`, "none");
   if (!existsSync(CHROMIUM)) return console.log(`there is no Chromium at ${CHROMIUM}: set LATTICE_CHROMIUM`);
   await withScratch(async (directory) => {
     await using server = await servePage();

@@ -7,7 +7,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import type * as Kernel from "@lattice/kernel";
 import type * as KvStore from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
-import { perSecond } from "./report.ts";
+import { perSecond } from "../report.ts";
 
 export interface PutLoad {
   readonly checkout: string;

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 
 const STORE_COUNT = 10;

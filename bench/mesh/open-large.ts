@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { openStore } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { writeHistory } from "./authors.ts";
-import { median, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const COUNT = Number(process.env["BENCH_OPEN_COUNT"] ?? 1_000_000);
 const ROUNDS = 5;

@@ -3,10 +3,10 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { openRuntime } from "@lattice/runtime";
 import { KEY_BYTES, VALUE_BYTES, writeHistory } from "./authors.ts";
-import { beside, reportBeside } from "./beside.ts";
+import { commandBeside, reportBeside } from "../beside.ts";
 import { readNetworkBytes } from "./network-bytes.ts";
-import { perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 
 const SYNC_COUNT = Number(process.env["BENCH_SYNC_COUNT"] ?? 100_000);
@@ -66,7 +66,7 @@ export async function measureFirstSync(
 
 /** How long two daemons of the other version take for a copy of the same store. */
 async function joinMsBeside(directory: string): Promise<number | undefined> {
-  const program = beside("apps/cli/dist/lattice.js");
+  const program = commandBeside();
   if (program === undefined) return undefined;
   cpSync(join(directory, "host"), join(directory, "other-host"), { recursive: true });
   await using host = await WatchedDaemon.start(join(directory, "other-host"), { program });

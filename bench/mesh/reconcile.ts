@@ -5,10 +5,10 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { loadIdentity, openStore, type Store } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { systemClock } from "@lattice/model";
-import { MemoryNetwork } from "@lattice/net";
+import { MemoryNetwork } from "@lattice/testkit/internal";
 import { decodeFrame, SYNC_PROTOCOL, SyncSession, type SyncChannel } from "@lattice/sync";
 import { writeFork } from "./authors.ts";
-import { median, report } from "./report.ts";
+import { median, report } from "../report.ts";
 
 const MISSING_COUNT = 100;
 /** Each takes one of the ten authors. */
@@ -74,8 +74,7 @@ async function reconcile(host: Store, guest: Store): Promise<Cost> {
   const cost: Cost = { cpuMs: 0, roundTrips: 0, bytes: 0 };
   const before = process.threadCpuUsage();
   const sessions = [host, guest].map(
-    (store, at) =>
-      new SyncSession({ store, channel: channels[at]!, clock: systemClock, addressBook: () => [] }),
+    (store, at) => new SyncSession({ store, channel: channels[at]!, clock: systemClock }),
   );
   const ends = sessions.map((session, at) => session.run(counted(channels[at]!.frames, cost)));
   const { same, received } = await sessions[1]!.syncNow();

@@ -2,8 +2,8 @@
 import { openStore } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
-import { median, perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const KEYS = 100_000;
 const ROUNDS = 5;

@@ -1,5 +1,5 @@
 /** Measures `store verify` and `store rebuild`. */
-import { report } from "./report.ts";
+import { report } from "../report.ts";
 import type { WatchedDaemon } from "./watched-daemon.ts";
 
 export async function measureUpkeep(daemon: WatchedDaemon, store: string): Promise<void> {

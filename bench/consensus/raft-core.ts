@@ -16,7 +16,7 @@ import {
   type Message,
   type Persisted,
 } from "@lattice/raft";
-import { median, perSecond, rate, report } from "./report.ts";
+import { median, perSecond, rate, report } from "../report.ts";
 
 const IDS = [1, 2, 3].map(memberId);
 const ROUNDS = 5;

@@ -6,8 +6,8 @@ import { openRuntime, type Runtime } from "@lattice/runtime";
 import { documents, LatticeProvider, type DocumentsClient } from "@lattice/yjs";
 import * as Y from "yjs";
 import { readNetworkBytes } from "./network-bytes.ts";
-import { report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const EDIT_COUNT = 1_500;
 const NAME = "notes";

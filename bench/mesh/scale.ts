@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { benchDurablePut } from "./durable-put.ts";
 import { measureFirstSync, STORE } from "./first-sync.ts";
 import { measureReconciliation } from "./reconcile.ts";
-import { withScratch } from "./scratch.ts";
+import { withScratch } from "../scratch.ts";
 import { measureUpkeep } from "./upkeep.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 

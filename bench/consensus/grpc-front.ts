@@ -6,8 +6,8 @@ import { fork, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { median, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const KINDS = ["own", "native", "grpc-js"] as const;
 type Kind = (typeof KINDS)[number];

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { EntryKind, logIndex, term, type Entry } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
-import { median, perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const ENTRY_BYTES = 256;
 const FILE_BYTES = 64 << 20;

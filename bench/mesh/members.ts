@@ -6,8 +6,8 @@ import { KvStoreClient } from "@lattice/kvstore";
 import { hlcToMs, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { authorKeyOf, writeHistory } from "./authors.ts";
-import { median, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { median, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 import { runLattice, WatchedDaemon } from "./watched-daemon.ts";
 
 const COUNT = Number(process.env["BENCH_SCALE_COUNT"] ?? 1_000_000);

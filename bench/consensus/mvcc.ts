@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { KeySpace, MVCC_TABLES } from "@lattice/mvcc";
 import { openLmdbStorage, type CheckpointedStorage } from "@lattice/storage";
-import { perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const { PutRequest, RangeRequest } = etcdserverpb;
 

@@ -7,9 +7,10 @@ import { LatticeError } from "@lattice/model";
 import { memberId, membershipOf, NO_INDEX, NO_TERM, type EntryId, type MemberId } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type TcpPeers } from "@lattice/raft-net";
-import { MemorySnapshotFiles, RaftNode, type Committed, type StateMachine } from "@lattice/raft-node";
-import { median, perSecond, rate, report } from "./report.ts";
-import { withScratch } from "./scratch.ts";
+import { RaftNode, type Committed, type StateMachine } from "@lattice/raft-node";
+import { MemorySnapshotFiles } from "@lattice/raft-node/testing";
+import { median, perSecond, rate, report } from "../report.ts";
+import { withScratch } from "../scratch.ts";
 
 const IDS = [1, 2, 3].map(memberId);
 const REQUEST = new Uint8Array(280).fill(7);

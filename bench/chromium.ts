@@ -1,0 +1,1 @@
+export const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
