@@ -3,8 +3,12 @@ import { join } from "node:path";
 import { NodeProcess } from "../../apps/cli/demo/node-process.ts";
 import { connect, type LatticeClient } from "../../packages/api/src/index.ts";
 import { CrashFault } from "./fault.ts";
-import { KillSwitch, type Moment } from "./kill-switch.ts";
-import type { World } from "./world.ts";
+import type { Figures } from "./figures.ts";
+import { KillSwitch, type Account, type Moment } from "./kill-switch.ts";
+
+interface World extends Account {
+  readonly figures: Figures;
+}
 
 /** Only a node that hangs takes this long. */
 const ANSWER_MS_MAX = 180_000;

@@ -3,26 +3,40 @@
  */
 import { mkdirSync, readdirSync, statSync, watch, type FSWatcher } from "node:fs";
 import { join } from "node:path";
-import type { CrashNode } from "./crash-node.ts";
-import type { World } from "./world.ts";
+
+interface Victim {
+  readonly name: string;
+  readonly directory: string;
+  kill(): Promise<void>;
+}
+
+export interface Account {
+  note(line: string): void;
+}
+
+interface Dice {
+  below(bound: number): number;
+  upTo(most: number): number;
+  oneOf<T>(list: readonly T[]): T;
+}
 
 export type Moment =
   | { readonly kind: "answers"; readonly count: number }
   /** Changes of the node `of`. Default: the victim. */
-  | { readonly kind: "changes"; readonly count: number; readonly of?: CrashNode }
+  | { readonly kind: "changes"; readonly count: number; readonly of?: Victim }
   /** The victim creates, replaces or removes a file. */
   | { readonly kind: "rename"; readonly file: string; readonly count: number }
   | { readonly kind: "time"; readonly ms: number };
 
 export interface KillSwitchOptions {
-  readonly victims: readonly CrashNode[];
+  readonly victims: readonly Victim[];
   readonly moment: Moment;
   /** For the log. */
   readonly what: string;
 }
 
 export class KillSwitch {
-  readonly #world: World;
+  readonly #world: Account;
   readonly #options: KillSwitchOptions;
   readonly #watchers: FSWatcher[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -31,7 +45,7 @@ export class KillSwitch {
   #killing: Promise<unknown> | undefined;
   readonly #fired = Promise.withResolvers<void>();
 
-  constructor(world: World, options: KillSwitchOptions) {
+  constructor(world: Account, options: KillSwitchOptions) {
     this.#world = world;
     this.#options = options;
   }
@@ -145,10 +159,10 @@ export interface Moments {
   readonly changes?: number;
   readonly ms?: number;
   /** The node whose changes count. */
-  readonly of?: CrashNode;
+  readonly of?: Victim;
 }
 
-export function drawMoment(world: World, { answers, changes, ms, of }: Moments): Moment {
+export function drawMoment(world: Dice, { answers, changes, ms, of }: Moments): Moment {
   const drawn: Moment[] = [];
   if (answers !== undefined) drawn.push({ kind: "answers", count: world.upTo(answers) });
   if (changes !== undefined) drawn.push({ kind: "changes", count: world.upTo(changes), ...(of && { of }) });
@@ -157,6 +171,6 @@ export function drawMoment(world: World, { answers, changes, ms, of }: Moments):
 }
 
 /** A start takes about 300 ms and a dozen changes. */
-export function drawStartMoment(world: World): Moment {
+export function drawStartMoment(world: Dice): Moment {
   return drawMoment(world, { changes: 16, ms: 400 });
 }

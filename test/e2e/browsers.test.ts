@@ -40,9 +40,9 @@ it.skipIf(process.platform !== "linux")("its gateways die with it, and its ports
 });
 
 it.skipIf(isReleasedMissing)(
-  "a node of the first release joins by an invite with addresses for pages",
+  "a node of release 0.1 joins by an invite with addresses for pages",
   async () => {
-    const [node, old] = [newNode(), newNode(undefined, {}, releasedCommand())];
+    const [node, old] = [newNode(), newNode(undefined, {}, releasedCommand("0.1"))];
     await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
     expect((await addressesForPages(node)).map((address) => parseBrowserEndpoint(address)!.isTls)).toContain(
       true,

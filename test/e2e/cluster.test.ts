@@ -93,7 +93,10 @@ it("a child store reaches the other members automatically", async () => {
   await bob.answer("append", "one line", "--store", "log");
   await carol.answer("store", "sync", "--store", log);
   expect(await carol.answer("read", "--store", "log")).toContain("one line");
-  expectRefusal(await bob.run(["store", "create", "mine"]), "only an admin may add a child store");
+  expectRefusal(
+    await bob.run(["store", "create", "mine"]),
+    "a writer cannot create a child store, which needs the role admin",
+  );
 });
 
 describe("after two concurrent writes", () => {

@@ -2,12 +2,11 @@
  * Daemons of the built command, each with its own directory, which is deleted after the test.
  */
 import { spawnSync } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
+import { freePorts } from "../../packages/testkit/src/clusters/free-ports.ts";
 import { LATTICE, NodeProcess, type Answer } from "../../apps/cli/demo/node-process.ts";
 import { connect, type LatticeClient } from "../../packages/api/src/index.ts";
 import { kvstoreV1 } from "../../packages/kvstore/src/index.ts";
@@ -29,12 +28,7 @@ export function temporaryDirectory(): string {
 }
 
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
+  return (await freePorts(1))[0]!;
 }
 
 /** The node is not started. Its daemon ends with the test. */

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { patternOf } from "../console-blocks.ts";
+import { patternOf } from "../docs/console-blocks.ts";
 import { temporaryDirectory } from "./daemon.ts";
 
 const root = join(import.meta.dirname, "../..");

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { describeService, messageTypesOf, nodeHandlers, callUnary } from "../../packages/api/src/index.ts";
-import { decodeMessage } from "../../packages/api/src/messages.ts";
-import { Reflection } from "../../packages/api/src/reflection.ts";
-import { decodeError, encodeError } from "../../packages/api/src/wire-error.ts";
+import { decodeMessage } from "../../packages/rpc/src/wire/messages.ts";
+import { Reflection } from "../../packages/rpc/src/server/reflection.ts";
+import { decodeError, encodeError } from "../../packages/rpc/src/wire/wire-error.ts";
 import { kvstoreV1 } from "../../packages/kvstore/src/index.ts";
 import { logstoreV1 } from "../../packages/logstore/src/index.ts";
 import { ERROR_CODES, LatticeError, utf8 } from "../../packages/model/src/index.ts";

@@ -1,7 +1,7 @@
 /** The scans that run before a decoder must see what the decoder would create. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { etcdserverpb } from "../../packages/etcd-proto/src/index.ts";
+import { etcdserverpb } from "../../packages/consensus/etcd-proto/src/index.ts";
 import { binaryExcess, daemon, descriptor, jsonExcess } from "../../packages/proto/src/index.ts";
 import type { StoreType } from "../../packages/store/src/index.ts";
 import { anyMessage, fuzzRuns, mutateBytes } from "../../packages/testkit/src/index.ts";

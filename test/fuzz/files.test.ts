@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { decodeRequest, encodeRequest } from "../../packages/files/src/protocol.ts";
+import { decodeRequest, encodeRequest } from "../../packages/files/src/wire/protocol.ts";
 import { FILE_BYTES_MAX, sha256, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 
@@ -8,7 +8,13 @@ it("a peer's request for a file is rejected, or is within the largest file and k
   const hash = sha256(utf8("content"));
   const samples = [
     encodeRequest({ kind: "get", name: toHex(hash), bytes: 1000 }),
-    encodeRequest({ kind: "status", file: { hash, size: 5n << 20n }, holds: true, keep: false, vouch: true }),
+    encodeRequest({
+      kind: "status",
+      file: { hash, size: 5n << 20n },
+      holds: true,
+      keep: false,
+      attest: true,
+    }),
   ];
   fc.assert(
     fc.property(mutateBytes(samples), (bytes) => {

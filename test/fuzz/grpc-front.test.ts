@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HpackDecoder } from "../../packages/grpc-front/src/hpack/hpack-decoder.ts";
-import { HpackError } from "../../packages/grpc-front/src/hpack/hpack-error.ts";
-import { ErrorCode } from "../../packages/grpc-front/src/http2/error-code.ts";
-import { call, CoreClient } from "../../packages/grpc-front/test/core-client.ts";
-import { NaiveEncoder, type Choice } from "../../packages/grpc-front/test/naive-hpack.ts";
+import { HpackDecoder } from "../../packages/consensus/grpc-front/src/hpack/hpack-decoder.ts";
+import { HpackError } from "../../packages/consensus/grpc-front/src/hpack/hpack-error.ts";
+import { ErrorCode } from "../../packages/consensus/grpc-front/src/http2/error-code.ts";
+import { call, CoreClient } from "../../packages/consensus/grpc-front/test/core-client.ts";
+import { NaiveEncoder, type Choice } from "../../packages/consensus/grpc-front/test/naive-hpack.ts";
 import {
   ACK,
   callHeaders,
@@ -19,8 +19,8 @@ import {
   setting,
   Type,
   windowUpdate,
-} from "../../packages/grpc-front/test/raw-frames.ts";
-import { ECHO, stream, STREAM, unary } from "../../packages/grpc-front/test/suite/opened.ts";
+} from "../../packages/consensus/grpc-front/test/raw-frames.ts";
+import { ECHO, stream, STREAM, unary } from "../../packages/consensus/grpc-front/test/suite/opened.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 
 const hello = Buffer.concat([
@@ -125,7 +125,7 @@ describe("the gRPC server", () => {
             client.send(all.subarray(at, at + length));
             at += length;
             client.write();
-            client.connection.look();
+            client.connection.poll();
           }
           const { goodbye } = client;
           if (goodbye !== undefined) {

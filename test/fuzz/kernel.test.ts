@@ -8,7 +8,7 @@ import {
   type Offered,
   type Store,
 } from "../../packages/kernel/src/index.ts";
-import { parseGenesis } from "../../packages/kernel/src/genesis.ts";
+import { parseGenesis } from "../../packages/kernel/src/base/genesis.ts";
 import {
   decodeFloating,
   decodeLogHead,
@@ -16,7 +16,7 @@ import {
   encodeFloating,
   encodeLogHead,
   encodeWitness,
-} from "../../packages/kernel/src/records.ts";
+} from "../../packages/kernel/src/log/records.ts";
 import { opsOf, signed, type World } from "../../packages/kernel/test/world.ts";
 import { logstore } from "../../packages/logstore/src/index.ts";
 import {

@@ -12,8 +12,8 @@ import {
   encodeFrame,
   isWhole,
   type JournalSection,
-} from "../../packages/storage/src/lmdb/journal-frame.ts";
-import { Journal } from "../../packages/storage/src/lmdb/journal.ts";
+} from "../../packages/storage/src/lmdb/journal/journal-frame.ts";
+import { Journal } from "../../packages/storage/src/lmdb/journal/journal.ts";
 import { prepareFile } from "../../packages/storage/src/lmdb/prepare-file.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 import { outcomeOf } from "./outcome.ts";

@@ -1,7 +1,7 @@
 /** Stores in memory that tests can inspect, damage and open again. */
 import { logstore } from "../../packages/logstore/src/index.ts";
 import { LOG_TABLES, stateTables, Store, type Offered } from "../../packages/kernel/src/index.ts";
-import { begin } from "../../packages/kernel/src/open-store.ts";
+import { begin } from "../../packages/kernel/src/driver/open-store.ts";
 import {
   kvPayload,
   noRandom,

@@ -3,16 +3,13 @@ import { describe, expect, it } from "vitest";
 import { verifyStore } from "../../packages/kernel/src/index.ts";
 import { BATCH_BYTES_MAX, FRAME_BYTES_MAX, sha256, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { sync } from "../../packages/proto/src/index.ts";
+import { digests } from "../../packages/sync/src/extensions/digests.ts";
 import { decodeFrame, encodeFrame, type Frame } from "../../packages/sync/src/frames.ts";
 import { requestJoin, serveJoin, type JoinGrant } from "../../packages/sync/src/join.ts";
 import { FRONTIER_PART_COUNT } from "../../packages/sync/src/limits.ts";
 import { PushTree, type SyncChannel, SyncSession } from "../../packages/sync/src/index.ts";
-import {
-  FRAME_BYTES_MIN,
-  Initiator,
-  respond,
-  SortedItems,
-} from "../../packages/sync/src/negentropy/index.ts";
+import { FRAME_BYTES_MIN, Initiator, respond } from "../../packages/sync/src/negentropy/index.ts";
+import { SortedItems } from "../../packages/sync/test/negentropy/sorted-items.ts";
 import { readRanges } from "../../packages/sync/src/negentropy/message-reader.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 import { kvstore } from "../../packages/kvstore/src/index.ts";
@@ -139,8 +136,7 @@ describe("a session", () => {
           store: own,
           channel,
           clock: still,
-          addressBook: () => [],
-          tree: new PushTree({ store: own, clock: still }),
+          extend: (port) => [digests(port), new PushTree({ store: own, clock: still }).extend(port)],
         });
         const end = await session.run(channel.frames[Symbol.asyncIterator]());
         expect(["closed", "fault", "refused"]).toContain(end.kind);

@@ -10,13 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test as base } from "vitest";
 import { Member } from "./member.ts";
-import { Namespace, OBSTACLE } from "./namespace.ts";
-
-/** A place where a machine can be plugged in. */
-export interface Network {
-  /** Gives the machine the interface `eth0`, and returns its address. */
-  plug(machine: Namespace): Promise<string>;
-}
+import { Namespace, OBSTACLE, type Network } from "./namespace.ts";
 
 export const test = base.extend<{ internet: Internet }>({
   internet: async ({ skip }, use) => {

@@ -5,8 +5,7 @@ import { join } from "node:path";
 import { expect, vi } from "vitest";
 import { json } from "../e2e/daemon.ts";
 import { QuickNode } from "../e2e/quick-node.ts";
-import type { Network } from "./internet.ts";
-import type { Namespace } from "./namespace.ts";
+import type { Namespace, Network } from "./namespace.ts";
 
 /** SIGUSR2 lets a day pass. */
 const CALENDAR = "const now=Date.now;let ms=0;Date.now=()=>now()+ms;process.on('SIGUSR2',()=>{ms+=864e5})";

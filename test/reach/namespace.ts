@@ -18,6 +18,12 @@ export function works(script: string): boolean {
   return spawnSync(UNSHARE[0], [...UNSHARE.slice(1), "sh", "-ec", script], { env: ENV }).status === 0;
 }
 
+/** A place where a machine can be plugged in. */
+export interface Network {
+  /** Gives the machine the interface `eth0`, and returns its address. */
+  plug(machine: Namespace): Promise<string>;
+}
+
 export class Namespace {
   readonly #holder: ChildProcessWithoutNullStreams;
   readonly #children: ChildProcessWithoutNullStreams[] = [];

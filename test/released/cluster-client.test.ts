@@ -1,4 +1,4 @@
-/** Uses the first release's `lattice cluster` with today's member. */
+/** Uses release 0.1's `lattice cluster` with today's member. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
-import { GrpcClient } from "../../packages/cluster/test/etcd/grpc-client.ts";
+import { GrpcClient } from "../../packages/consensus/cluster/test/etcd/grpc-client.ts";
 import { etcdserverpb, lattice, TestCluster } from "../../packages/testkit/src/clusters/index.ts";
 import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
@@ -25,7 +25,7 @@ it.skipIf(isReleasedMissing)(
     const anonymous = (): Promise<unknown> => client.ask(Maintenance, "Status", {}).catch(String);
     await expect.poll(anonymous, { timeout: 60_000 }).toContain("user name is empty");
     const env = { ...process.env, LATTICE_ENDPOINTS: cluster.addresses[0], LATTICE_USER: "ann:secret" };
-    for (const command of [releasedCommand(), LATTICE]) {
+    for (const command of [releasedCommand("0.1"), LATTICE]) {
       const { stdout } = await promisify(execFile)(process.execPath, [command, "cluster", "status"], { env });
       expect(stdout).toMatch(/ n1 .* leader /);
     }

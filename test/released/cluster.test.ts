@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { Etcd3 } from "etcd3";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
-import { openLatticeClient } from "../../packages/cluster/src/client/index.ts";
+import { openLatticeClient } from "../../packages/consensus/cluster/src/client/index.ts";
 import { kvstore } from "../../packages/kvstore/src/index.ts";
 import {
   calls,
@@ -23,7 +23,7 @@ import {
   type ServerProgram,
 } from "../../packages/testkit/src/clusters/index.ts";
 import { playAuth, sendRandomKeyRequests } from "./every-request.ts";
-import { isReleasedMissing, releasedCommand, secondReleasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 import { SteadyWrites } from "./steady-writes.ts";
 
 const FLAGS = [
@@ -45,7 +45,7 @@ class MixedCluster {
     this.#programs = programs;
   }
 
-  static async start(released = releasedCommand()): Promise<MixedCluster> {
+  static async start(released = releasedCommand("0.1")): Promise<MixedCluster> {
     const directory = mkdtempSync(join(tmpdir(), "lattice-released-"));
     const programs = new Map<string, string>();
     const program: ServerProgram = {
@@ -204,9 +204,9 @@ async function underLoad(cluster: MixedCluster) {
   return { run, expectSame };
 }
 
-describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
+describe.skipIf(isReleasedMissing)("a cluster of release 0.1", () => {
   it("can be updated under load, and downgraded only until all members are updated", async () => {
-    const released = releasedCommand();
+    const released = releasedCommand("0.1");
     const cluster = await MixedCluster.start();
     const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     const { run, expectSame } = await underLoad(cluster);
@@ -278,14 +278,15 @@ describe.skipIf(isReleasedMissing)("a cluster of the first release", () => {
   });
 });
 
-describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
+describe.skipIf(isReleasedMissing)("a cluster of release 0.2", () => {
   it("handles every request like current members, and can be updated and downgraded under load", async () => {
-    const released = secondReleasedCommand();
+    const released = releasedCommand("0.2");
     const cluster = await MixedCluster.start(released);
     const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     const { run, expectSame } = await underLoad(cluster);
     await run([first, LATTICE]);
     await expectSame();
+    expect(await cluster.answer("status")).toMatch(/ 0\.2 +version 2$/m);
     await run([second, LATTICE], [first, released]);
     await expectSame();
     const [theirs, ours] = await playAuth(cluster.addresses);
@@ -300,7 +301,7 @@ describe.skipIf(isReleasedMissing)("a cluster of the second release", () => {
   });
 
   it("replaces a current member that has lost its state, because it cannot repair it", async () => {
-    const cluster = await MixedCluster.start(secondReleasedCommand());
+    const cluster = await MixedCluster.start(releasedCommand("0.2"));
     const [first] = cluster.members as [MemberProcess];
     await writeMuch(first);
     await first.end("SIGTERM");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { expectRefusal, newNode, startNode, temporaryDirectory } from "../e2e/daemon.ts";
 import { eventually, SharedStore } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand, secondReleasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 async function pairWith(program: string): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
   const [ann, old] = [newNode(), newNode(undefined, {}, program)].map(
@@ -23,16 +23,16 @@ async function pairWith(program: string): Promise<{ ann: SharedStore; old: Share
 }
 
 describe.skipIf(isReleasedMissing)("beside a released node", () => {
-  it("the first release blocks the first file, and holds a child for a node that deletes it", async () => {
-    const { ann, old, photo } = await pairWith(releasedCommand());
+  it("release 0.1 blocks the first file, and holds a child for a node that deletes it", async () => {
+    const { ann, old, photo } = await pairWith(releasedCommand("0.1"));
     expectRefusal(await ann.run(`put cat ${photo}`), "files need a newer Lattice on eve");
     await ann.answer("store sync-children none");
     await eventually(() => ann.child.answer("store delete --yes"));
     expect(await old.child.answer("get a")).toBe("1");
   });
 
-  it("the second release exchanges files, and stops counting once it has deleted a child", async () => {
-    const { ann, old, photo } = await pairWith(secondReleasedCommand());
+  it("release 0.2 exchanges files, and stops counting once it has deleted a child", async () => {
+    const { ann, old, photo } = await pairWith(releasedCommand("0.2"));
     await old.child.answer(`put cat ${photo} --wait 2`);
     await ann.child.answer("store files --drop");
     expect(await ann.child.answer("store files")).toMatch(/cat .* no +eve/);
@@ -45,8 +45,8 @@ describe.skipIf(isReleasedMissing)("beside a released node", () => {
     expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "eve does not keep this store");
   });
 
-  it("a backup of the second release with a destroyed child restores the others", async () => {
-    const old = new SharedStore(newNode(undefined, {}, secondReleasedCommand()), "team");
+  it("a backup of release 0.2 with a destroyed child restores the others", async () => {
+    const old = new SharedStore(newNode(undefined, {}, releasedCommand("0.2")), "team");
     await old.node.start();
     await old.create();
     await old.answer("store create zzz");

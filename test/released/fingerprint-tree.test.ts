@@ -1,7 +1,7 @@
-/** The first release neither writes nor updates the fingerprint tree. */
+/** Release 0.1 neither writes nor updates the fingerprint tree. */
 import { expect, it } from "vitest";
 import type { Store } from "../../packages/kernel/src/index.ts";
-import { INDEX_STEP_COUNT } from "../../packages/kernel/src/limits.ts";
+import { INDEX_STEP_COUNT } from "../../packages/kernel/src/base/limits.ts";
 import { idHash, SetSum, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, type Runtime } from "../../packages/runtime/src/index.ts";
 import { KeyValues, newNode, temporaryDirectory } from "../e2e/daemon.ts";
@@ -24,10 +24,10 @@ async function expectRightTree(store: Store): Promise<void> {
 }
 
 it.skipIf(isReleasedMissing)(
-  "a store of the first release gets its tree while it answers, and keeps it right if that release writes again",
+  "a store of release 0.1 gets its tree while it answers, and keeps it right if that release writes again",
   async () => {
     const directory = temporaryDirectory();
-    const released = newNode(directory, {}, releasedCommand());
+    const released = newNode(directory, {}, releasedCommand("0.1"));
     await released.start();
     await released.answer("store", "create", "notes", "--root");
     {

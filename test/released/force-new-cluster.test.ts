@@ -1,4 +1,4 @@
-/** Recovers a killed cluster of the second release from one follower. */
+/** Recovers a killed cluster of release 0.2 from one follower. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ import {
   type MemberProcess,
   type ServerProgram,
 } from "../../packages/testkit/src/clusters/index.ts";
-import { isReleasedMissing, secondReleasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--bcrypt-cost", "4"];
 
@@ -26,7 +26,7 @@ async function answer({ address }: MemberProcess, ...words: string[]): Promise<s
 
 test.skipIf(isReleasedMissing)("--force-new-cluster keeps every write, user, lease and store", async () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-forced-"));
-  const released = lattice(secondReleasedCommand());
+  const released = lattice(releasedCommand("0.2"));
   let program = released;
   const changing: ServerProgram = { name: "lattice", command: (options) => program.command(options) };
   const cluster = await TestCluster.start({ program: changing, size: 3, directory, flags: FLAGS });

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { makeContribution } from "../e2e/contributed-type.ts";
+import { makeContribution } from "../e2e/types/contributed-type.ts";
 import { digestOf, expectRefusal, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
 import { eventually } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand, secondReleasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 let released = "";
 const workshop = mkdtempSync(join(tmpdir(), "lattice-released-"));
@@ -35,9 +35,9 @@ async function join2(host: NodeProcess, guest: NodeProcess, ...flags: string[]):
   await guest.answer("join", await host.answer("peer", "invite", ...flags));
 }
 
-describe.skipIf(isReleasedMissing)("a current node and a node of the first release", () => {
+describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", () => {
   beforeAll(() => {
-    released = releasedCommand();
+    released = releasedCommand("0.1");
     makeContribution({ directory: counter });
     makeContribution({ directory: counter2, edit: withReset });
   });
@@ -45,17 +45,25 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
 
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode(undefined, {}, released), newNode(undefined, {}, released)];
-    const ofSecond = newNode(undefined, {}, secondReleasedCommand());
-    const [ann, ...others] = [newNode(), newNode(), newNode(), newNode(), ofSecond] as const;
+    const of02 = newNode(undefined, {}, releasedCommand("0.2"));
+    const [ann, ...others] = [newNode(), newNode(), newNode(), newNode(), of02] as const;
     const all = [eve, fay, ann, ...others];
     await Promise.all(all.map((node) => node.start()));
     await eve.answer("store", "create", "--root");
     await join2(eve, ann, "--role", "admin");
-    // The last invite names further members, in fields that the first release does not know.
+    // The last invite names further members, in fields that release 0.1 does not know.
     for (const guest of [...others, fay]) await join2(ann, guest);
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
     for (const node of all) await expect.poll(() => node.answer("count"), { timeout: 120_000 }).toBe("7");
     expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
+    const versionsAt = async (node: typeof ann): Promise<string[]> => {
+      const { peers } = JSON.parse(await node.answer("peer", "list", "--json")) as {
+        peers: { software: string; outdated?: boolean }[];
+      };
+      return [...new Set(peers.map(({ software, outdated }) => software + (outdated ? " outdated" : "")))];
+    };
+    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0"]);
+    expect(await versionsAt(of02)).toContain("0.3.0");
   });
 
   it.each(["link", "invite"])("bring the creator back after a lost disk, by %s", async (way) => {
@@ -71,7 +79,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
     await back.answer("put", "a", `${await back.answer("get", "a")}2`);
     await back.answer("store", "sync");
     expect(await eve.answer("get", "a")).toBe("12");
-    expect(await back.answer("peer", "list")).toContain("first release");
+    expect(await back.answer("peer", "list")).toMatch(/ 0\.1(?: |$)/m);
   });
 
   it("show the same data until an upgrade, after which the older node waits for its update", async () => {
@@ -183,7 +191,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of the first relea
     await first.answer("store", "create", "notes", "--root");
     await first.run([], "put a 1\nput b 2\ndelete a\n");
     const digests: string[] = [];
-    for (const program of [undefined, released, secondReleasedCommand(), undefined]) {
+    for (const program of [undefined, released, releasedCommand("0.2"), undefined]) {
       await first.stop();
       const node = newNode(first.dataDirectory, {}, program);
       await node.start();

@@ -10,9 +10,9 @@ import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { CONTAINER, hasContainers } from "../container.ts";
 import { expectRefusal, freePort, LATTICE, newNode, temporaryDirectory } from "../e2e/daemon.ts";
-import { isReleasedMissing, releasedCommand, secondReleasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
-const programs = { today: LATTICE, released: "", a12e7a6: "" };
+const programs = { today: LATTICE, "0.1": "", "0.2": "" };
 
 interface Owner {
   readonly lock: string;
@@ -85,8 +85,8 @@ async function ownerChanged(lock: string, before: string): Promise<void> {
 
 describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => {
   beforeAll(() => {
-    programs.released = releasedCommand();
-    programs.a12e7a6 = secondReleasedCommand();
+    programs["0.1"] = releasedCommand("0.1");
+    programs["0.2"] = releasedCommand("0.2");
   });
 
   /** The owner has written a key. */
@@ -108,14 +108,14 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
     };
   }
 
-  // A member of today raises the cluster version, so the first release cannot be the next owner.
+  // A member of today raises the cluster version, so release 0.1 cannot be the next owner.
   const cases = [
-    { kind: "node", first: "released", second: "today", third: "today" },
-    { kind: "node", first: "today", second: "released", third: "released" },
-    { kind: "node", first: "today", second: "a12e7a6", third: "a12e7a6" },
-    { kind: "member", first: "a12e7a6", second: "today", third: "today" },
-    { kind: "member", first: "released", second: "today", third: "today" },
-    { kind: "member", first: "today", second: "released", third: "today" },
+    { kind: "node", first: "0.1", second: "today", third: "today" },
+    { kind: "node", first: "today", second: "0.1", third: "0.1" },
+    { kind: "node", first: "today", second: "0.2", third: "0.2" },
+    { kind: "member", first: "0.2", second: "today", third: "today" },
+    { kind: "member", first: "0.1", second: "today", third: "today" },
+    { kind: "member", first: "today", second: "0.1", third: "today" },
   ] as const;
 
   it.each(cases)("the first $kind ($first, then $second)", async ({ kind, first, second, third }) => {
@@ -129,7 +129,7 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
 
   describe.skipIf(!hasContainers)("in a container", () => {
     it.each(["node", "member"] as const)("the older %s, and a newer one is rejected", async (kind) => {
-      const owner = await begin(kind, "released", CONTAINER);
+      const owner = await begin(kind, "0.1", CONTAINER);
       expectRefusal(await owner.refusal("today"), "in use by another process, perhaps in another container");
       await owner.put("key-2");
       await owner.running.kill();
@@ -140,13 +140,13 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
     it.each(["node", "member"] as const)("the newer %s, and an older one waits", async (kind) => {
       const owner = await begin(kind, "today", CONTAINER);
       const before = readFileSync(owner.lock, "utf8");
-      const waiting = owner.start("released");
+      const waiting = owner.start("0.1");
       let isEnded = false;
       const waited = waiting.ready.then(
         () => isEnded,
         () => isEnded,
       );
-      // The first release cannot see the process in the container, so it takes over the lock file and
+      // Release 0.1 cannot see the process in the container, so it takes over the lock file and
       // continues until LMDB.
       await ownerChanged(owner.lock, before);
       for (const key of ["key-2", "key-3", "key-4"]) await owner.put(key);

@@ -1,15 +1,10 @@
-/** Pages of the second release, the first with pages, beside today's. */
+/** Pages of release 0.2, the first with pages, beside today's. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { expectVerified, newNode, sharedNode } from "../e2e/daemon.ts";
 import { describeInBrowser, expectSoon } from "../web/browser.ts";
-import { Profile, run, Site } from "../web/site.ts";
-import {
-  isReleasedMissing,
-  releasedCommand,
-  releasedPages,
-  secondReleasedCommand,
-} from "./released-command.ts";
+import { failure, Profile, run, Site } from "../web/site.ts";
+import { isReleasedMissing, releasedCommand, releasedPages } from "./released-command.ts";
 
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
@@ -79,14 +74,46 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       );
       for (const tab of [old, page])
         expect(await run(tab, `return ${ENTRIES}`)).toMatchObject({ k3: "old follows", k4: "old leads" });
+      for (const call of [
+        "notes.members()",
+        "notes.watchHoldings().next()",
+        `notes.child("docs", { create: true })`,
+      ])
+        expect(await failure(page, call)).toMatch(/^unimplemented: .*reload all tabs/);
       expect(await node.answer("store", "status", "--store", "notes")).toMatch(/^fork-count +0$/m);
       expect(browser.errors).toEqual([]);
     });
 
-    it("joins a node of the second release, and reaches one of the first through it", async () => {
+    it("converts a large store of the released page, which then refuses to open it", async () => {
+      const invite = await node.answer("peer", "invite", "--store", "notes");
+      const [database, large] = [`{ database: "large" }`, `"large ".repeat(60_000)`];
+      const tab = await openTab(releasedPages());
+      await run(tab, `notes = await lattice.join("${invite}", ${database})`);
+      await node.stop();
+      const key = await run(tab, `await notes.put("large", ${large}); return lattice.publicKey(${database})`);
+      const reopen = `notes = await lattice.open(undefined, ${database})`;
+      const found = `return [await lattice.publicKey(${database}), await notes.get("large") === ${large}]`;
+
+      await site.deploy();
+      await tab.reload();
+      expect(await run(tab, `${reopen}; await notes.put("converted", "yes"); ${found}`)).toEqual([key, true]);
+      await site.deploy(releasedPages());
+      await tab.reload();
+      expect(await failure(tab, `lattice.open(undefined, ${database})`)).toMatch(
+        /^failed-precondition: cannot open the database "large".*version/,
+      );
+      await site.deploy();
+      await tab.reload();
+      await node.start("--browsers");
+      expect(await run(tab, `${reopen}; await notes.confirmed(); ${found}`)).toEqual([key, true]);
+      expect(await node.answer("get", "converted", "--store", "notes")).toBe("yes");
+      await tab.close();
+    });
+
+    it("joins a node of release 0.2, and reaches one of 0.1 through it", async () => {
       const [second, first] = [
-        newNode(undefined, {}, secondReleasedCommand()),
-        newNode(undefined, {}, releasedCommand()),
+        newNode(undefined, {}, releasedCommand("0.2")),
+        newNode(undefined, {}, releasedCommand("0.1")),
       ];
       await Promise.all([second.start("--browsers"), first.start()]);
       await second.answer("store", "create", "old", "--root");
@@ -100,6 +127,20 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       await expectSoon(() => run(page, `return ${ENTRIES}`)).toEqual({ k1: "first", k2: "page" });
       await expectSoon(() => first.answer("get", "k2")).toBe("page");
       await expectVerified(second);
+
+      await run(
+        page,
+        `notes = await lattice.join("${await second.answer("peer", "invite", "--role", "admin")}", { database: "admin" });
+        docs = await notes.child("docs", { create: true }); await docs.put("k3", "derived"); await notes.confirmed()`,
+      );
+      for (const each of [second, first])
+        await expectSoon(async () => (await each.run(["get", "k3", "--store", "docs"])).out.trim()).toBe(
+          "derived",
+        );
+      await run(
+        page,
+        `await lattice.join(await notes.invite({ page: location.href }), { database: "invited" })`,
+      );
     });
   });
 });

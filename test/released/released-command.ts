@@ -1,5 +1,5 @@
 /**
- * The packages of the releases. `LATTICE_RELEASED` names the command of the first; the others are beside it. Default:
+ * The packages of the releases. `LATTICE_RELEASED` names the command of release 0.1; the others are beside it. Default:
  * in `../shared/released`, beside the checkout. Without them, these tests are skipped.
  */
 import { spawnSync } from "node:child_process";
@@ -7,31 +7,21 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
-const VERSION = "0.1.0";
-const archive = resolve(
-  root,
-  process.env["LATTICE_RELEASED"] ?? `../shared/released/lattice-cli-${VERSION}.tgz`,
-);
+const first = resolve(root, process.env["LATTICE_RELEASED"] ?? "../shared/released/lattice-cli-0.1.0.tgz");
+/** Both releases call themselves 0.1.0, so release 0.2 is in a folder with the name of its commit. */
+const of02 = (name: string): string => join(dirname(first), `a12e7a6/lattice-${name}-0.1.0.tgz`);
+const commands = { "0.1": first, "0.2": of02("cli") };
 
-const secondArchive = join(dirname(archive), `a12e7a6/lattice-cli-${VERSION}.tgz`);
-
-const pagesArchive = join(dirname(archive), `a12e7a6/lattice-browser-${VERSION}.tgz`);
-
-export const isReleasedMissing = ![archive, secondArchive, pagesArchive].every(existsSync);
+export const isReleasedMissing = ![...Object.values(commands), of02("browser")].every(existsSync);
 
 /** Installs the package once per checkout. Returns the path of its program for `node`. */
-export function releasedCommand(): string {
-  return installed(archive, `lattice-${VERSION}`);
+export function releasedCommand(release: keyof typeof commands): string {
+  return installed(commands[release], `lattice-${release}`);
 }
 
-/** The same for the second release, the first one with files. */
-export function secondReleasedCommand(): string {
-  return installed(secondArchive, "lattice-a12e7a6");
-}
-
-/** The same for `@lattice/browser` of the second release. Returns the path of its bundle. */
+/** The same for `@lattice/browser` of release 0.2. Returns the path of its bundle. */
 export function releasedPages(): string {
-  return installed(pagesArchive, "lattice-browser-a12e7a6", "browser/dist/index.js");
+  return installed(of02("browser"), "lattice-browser-0.2", "browser/dist/index.js");
 }
 
 function installed(file: string, name: string, entry = "cli/dist/lattice.js"): string {

@@ -1,17 +1,22 @@
-/** Snapshots move between the first release and this one. */
+/** Snapshots move between release 0.1 and this one. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
-import { STATE_MAGIC } from "../../packages/cluster/src/machine/state-stream.ts";
-import { fillKeys, fillUsers, pictureOf, ROOT } from "../../packages/cluster/test/restore/sample-data.ts";
+import { STATE_MAGIC } from "../../packages/consensus/cluster/src/machine/state-stream.ts";
+import {
+  fillKeys,
+  fillUsers,
+  pictureOf,
+  ROOT,
+} from "../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { lattice } from "../../packages/testkit/src/clusters/index.ts";
 import { BackupWorld, CURRENT, run } from "../cluster/backup/backup-world.ts";
 import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
 it.skipIf(isReleasedMissing)(
-  "snapshots of the first release restore, and both commands save its format",
+  "snapshots of release 0.1 restore, and both commands save its format",
   async () => {
-    const released = releasedCommand();
+    const released = releasedCommand("0.1");
     const world = new BackupWorld();
     const snapshot = (command: string, ...args: string[]) =>
       run(process.execPath, command, "cluster", "snapshot", ...args);

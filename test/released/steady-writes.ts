@@ -1,4 +1,9 @@
-/** Writes one new key after another and remembers the acknowledged writes. */
+import { setTimeout as delay } from "node:timers/promises";
+
+/** Without a pace, the load takes the processors from the member that is starting. */
+const INTERVAL_MS = 50;
+
+/** Writes one new key after another, at a steady pace, and remembers the acknowledged writes. */
 export class SteadyWrites {
   readonly acknowledged: string[] = [];
   readonly #write: (key: string) => Promise<unknown>;
@@ -34,12 +39,14 @@ export class SteadyWrites {
   async #run(): Promise<void> {
     while (!this.#isStopped) {
       const key = `${this.#prefix}${++this.#count}`;
+      const turn = delay(INTERVAL_MS);
       const isAcknowledged = await this.#write(key).then(
         () => true,
         () => false,
       );
       if (isAcknowledged) this.acknowledged.push(key);
       this.#acknowledge();
+      await turn;
     }
   }
 }

@@ -31,7 +31,7 @@ export interface FrameVectors {
   }[];
 }
 
-/** The first release does not send these. */
+/** Release 0.1 does not send these. */
 const RELEASED = { level: 0, schema: 0 };
 
 const NONE = new Uint8Array(0);

@@ -1,10 +1,10 @@
 /**
  * Generates `vectors/sums.json`.
  */
-import { DigestTable, rowHash } from "../../packages/kernel/src/digest-table.ts";
+import { DigestTable, rowHash } from "../../packages/kernel/src/state/digest-table.ts";
 import { LOG_TABLES, stateTables, WitnessLog } from "../../packages/kernel/src/index.ts";
-import { Projection } from "../../packages/kernel/src/projection.ts";
-import { chainHashAfter, EMPTY_HEAD } from "../../packages/kernel/src/records.ts";
+import { Projection } from "../../packages/kernel/src/state/projection.ts";
+import { chainHashAfter, EMPTY_HEAD } from "../../packages/kernel/src/log/records.ts";
 import { logstore } from "../../packages/logstore/src/index.ts";
 import {
   concatBytes,

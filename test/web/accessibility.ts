@@ -9,7 +9,7 @@ interface Violation {
 }
 
 /** Checks what the page currently shows, with the rules of axe. */
-export async function expectAccessible({ page }: WatchedPage): Promise<void> {
+export async function expectAccessible({ page }: Pick<WatchedPage, "page">): Promise<void> {
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate<axe.AxeResults>("axe.run()");
   const found: Violation[] = violations.flatMap(({ id, help, nodes }) =>

@@ -171,7 +171,11 @@ describeInBrowser("members and the life of a store on the page", () => {
     await openTab(anns, "diary", "Settings");
     await button(anns.page, "Archive").click();
     await confirm(anns, "Archive");
-    await expectShown(bens.page.getByText("Archived: ann has archived the store.", { exact: true }));
+    await expectShown(
+      bens.page.getByText("Archived: ann has archived the store: an admin can unarchive it.", {
+        exact: true,
+      }),
+    );
     expect(await bens.page.getByRole("alert").count()).toBe(0);
     await expectNoButtons(bens, "Append", "Unarchive");
     await button(anns.page.getByRole("status"), "Unarchive").click();
@@ -225,7 +229,11 @@ describeInBrowser("members and the life of a store on the page", () => {
     expect(await button(page.getByRole("dialog"), "Destroy").isEnabled()).toBe(false);
     await page.getByLabel('Type "notes" to confirm').fill("notes");
     await confirm(anns, "Destroy");
-    await expectShown(page.getByText("Destroyed: ann has destroyed the store.", { exact: true }));
+    await expectShown(
+      page.getByText("Destroyed: ann has destroyed the store: deleting it removes this node's copy.", {
+        exact: true,
+      }),
+    );
     await expectAccessible(anns);
     await ann.node.answer("store", "sync");
     await button(page.getByRole("status"), "Delete this copy").click();

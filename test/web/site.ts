@@ -1,6 +1,6 @@
 /** A host for the files of a page, and browsers that visit it and can be killed. */
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -28,6 +28,10 @@ export class Site {
   readonly requests: string[] = [];
   /** While this is set, no request gets an answer. */
   isDown = false;
+  /** Requests for these paths get no answer. */
+  blocked: RegExp | undefined;
+  /** A content security policy for all files. */
+  policy: string | undefined;
   #port = 0;
   #files = new Map<string, Uint8Array | string>();
 
@@ -35,8 +39,10 @@ export class Site {
   constructor(folder?: string) {
     const server = createServer(({ url = "" }, response) => {
       this.requests.push(url);
-      if (this.isDown) return void response.destroy();
-      const name = this.#files.has(url.slice(1)) ? url.slice(1) : "index.html";
+      if (this.isDown || this.blocked?.test(url) === true) return void response.destroy();
+      const path = url.slice(1).split("?", 1)[0]!;
+      const name = this.#files.has(path) ? path : "index.html";
+      if (this.policy !== undefined) response.setHeader("content-security-policy", this.policy);
       if (url === `/${SANDBOXED_PATH}`)
         response.setHeader("content-security-policy", "sandbox allow-scripts");
       response
@@ -60,6 +66,10 @@ export class Site {
     this.#files = await programFiles(bundle);
   }
 
+  deployFolder(folder: string): void {
+    this.#files = filesIn(folder);
+  }
+
   url(host = "localhost"): string {
     return `http://${host}:${this.#port}/`;
   }
@@ -67,13 +77,17 @@ export class Site {
 
 async function programFiles(bundle: string): Promise<Map<string, Uint8Array | string>> {
   const { outputFiles } = await build({
-    entryPoints: [join(import.meta.dirname, "member.program.ts")],
+    entryPoints: ["member.program.ts", ...(bundle === BUNDLE ? ["worker.program.ts"] : [])].map((name) =>
+      join(import.meta.dirname, name),
+    ),
     conditions: ["@lattice/source"],
     plugins: [
       {
         name: "bundle",
         setup: (bundler) =>
-          bundler.onResolve({ filter: /browser\/src\/index\.ts$/ }, () => ({ path: bundle })),
+          bundler.onResolve({ filter: /browser\/src\/\w+\.ts$/ }, ({ path }) => ({
+            path: path.endsWith("/index.ts") ? bundle : join(bundle, "..", `${basename(path, ".ts")}.js`),
+          })),
       },
     ],
     target: "es2022",
@@ -88,7 +102,10 @@ async function programFiles(bundle: string): Promise<Map<string, Uint8Array | st
 }
 
 function filesIn(folder: string): Map<string, Uint8Array> {
-  return new Map(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]));
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+    statSync(join(folder, name)).isFile(),
+  );
+  return new Map(names.map((name) => [name, readFileSync(join(folder, name))]));
 }
 
 interface ProfileOptions {

@@ -47,7 +47,7 @@ async function run(world: World): Promise<void> {
       await joinKilled(world, { host, guest, token });
     await joinToTheEnd(world, guest, token);
     for (const shared of stores) await expectShared(world, { host, guest, shared });
-    if (world.hasKillsLeft) await beginAnew(world, guest);
+    if (world.hasKillsLeft) await restart(world, guest);
   }
 }
 
@@ -141,7 +141,7 @@ async function expectShared(
 }
 
 /** Keeps only the guest's key, so that the same member joins again. */
-async function beginAnew(world: World, guest: CrashNode): Promise<void> {
+async function restart(world: World, guest: CrashNode): Promise<void> {
   await guest.stop();
   for (const name of ["stores", "meta.db", "meta.db-lock", "meta.journal"]) {
     rmSync(pathOf(guest.directory, name), { recursive: true, force: true });

@@ -1,0 +1,33 @@
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, it } from "vitest";
+import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
+
+const root = join(import.meta.dirname, "../..");
+const documents = globSync(
+  ["*.md", "docs/**/*.md", "{test/*,examples,vectors}/README.md", `${PACKAGE_PARENTS}/*/README.md`],
+  { cwd: root },
+);
+
+it.each(documents)("%s has no broken links", (file) => {
+  const links = readFileSync(join(root, file), "utf8").matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g);
+  const broken = [...links]
+    .map(([, target]) => target!)
+    .filter((target) => !/^[a-z]+:/.test(target) && !existsSync(join(root, dirname(file), target)));
+  expect(broken).toEqual([]);
+});
+
+/** A path in backticks that begins with a top-level folder of the repository or of a package. */
+const PATH = /`((?:packages|apps|examples|scripts|proto|docs|bench|deploy|vectors|\.ci|src|test)\/[^`\s]*)`/g;
+/** Results of a build, placeholders, and data that users fetch themselves. */
+const ABSENT = /\/dist\b|[A-Z]{4}|^vectors\/porcupine$/;
+
+it.each(documents)("%s names only paths that exist", (file) => {
+  // The tutorial names the files of the reader's own package.
+  const bases = file === "docs/store-types.md" ? [".", "examples/counter-store"] : [".", dirname(file)];
+  const missing = [...readFileSync(join(root, file), "utf8").matchAll(PATH)]
+    .map(([, path]) => path!)
+    .filter((path) => !ABSENT.test(path))
+    .filter((path) => bases.every((base) => globSync(path, { cwd: join(root, base) }).length === 0));
+  expect(missing).toEqual([]);
+});

@@ -1,0 +1,21 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+
+const docs = join(import.meta.dirname, "../../docs");
+const tutorial = readFileSync(join(docs, "tutorial.md"), "utf8");
+const excerpts = [...tutorial.matchAll(/^\[[\w.-]+\]\((\S+)\):\n\n```tsx?\n([^]*?)^```$/gm)].map(
+  ([, path, code]) => ({ path: path!, code: code! }),
+);
+
+/** The formatter may break a line, and then adds a comma. */
+const squeezed = (code: string): string => code.replace(/\s+/g, "").replace(/,(?=[)}\]])/g, "");
+
+it("all code of the tutorial names its file", () => {
+  expect(excerpts).toHaveLength(tutorial.match(/^```tsx?$/gm)!.length);
+});
+
+it.each(excerpts)("the tutorial's code is in $path", ({ path, code }) => {
+  const source = squeezed(readFileSync(join(docs, path), "utf8"));
+  for (const part of code.split("// …")) expect(source).toContain(squeezed(part).replace(/,$/, ""));
+});

@@ -1,0 +1,47 @@
+/** Members that have only their identity left get their stores back. */
+import { expect, it } from "vitest";
+import { expectSame, json, startNode, startPair, withIdentityOf } from "../daemon.ts";
+
+it("the only owner returns with the link of a reader, and is the owner again", async () => {
+  const [ann, ben, stranger] = await Promise.all([startNode(), startNode(), startNode()]);
+  await ann.answer("node", "set-name", "ann");
+  await ann.answer("store", "create", "--root");
+  await ann.answer("put", "before", "1");
+  await ben.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
+  expect(await ben.answer("node", "doctor")).toContain("ann is the only owner");
+  const link = await ben.answer("peer", "link");
+  await ann.kill();
+  expect(await stranger.run(["join", link])).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/only for members.*node identity import/),
+  });
+
+  const back = await withIdentityOf(ann);
+  await back.answer("join", link);
+  expect(await back.answer("get", "before")).toBe("1");
+  await ben.answer("join", await back.answer("peer", "invite", "--role", "owner"));
+  await expectSame(back, ben);
+  expect(await ben.answer("node", "doctor")).not.toMatch(/only owner|fork/);
+  const { version } = await json<{ version: string }>(ben, "node", "status");
+  const { peers } = await json<{ peers: { name: string }[] }>(ben, "peer", "list");
+  expect(peers.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
+    { name: "", role: "owner", by: "ann", software: version },
+    { name: "ann", role: "owner", by: "", software: version },
+  ]);
+});
+
+it("a node says so if the old one with its identity still writes", async () => {
+  const [ann, ben] = await startPair();
+  await ann.stop();
+  const clone = await withIdentityOf(ann);
+  await clone.answer("join", await ben.answer("peer", "link"));
+  await clone.answer("put", "a", "1");
+  await expectSame(clone, ben);
+  expect(await clone.answer("node", "status")).not.toContain("identity");
+  await ann.start();
+  await expect.poll(() => ann.answer("get", "a"), { timeout: 120_000 }).toBe("1");
+  await ann.answer("put", "b", "2");
+  await expect
+    .poll(() => clone.answer("node", "status"), { timeout: 120_000 })
+    .toContain("another running node has written");
+});

@@ -1,0 +1,79 @@
+/** A failed start prints a one-line error and leaves the directory unchanged. */
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { expectRefusal, newNode, temporaryDirectory } from "../daemon.ts";
+
+async function takenPort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+async function expectNothingLeft(words: readonly string[], ...says: string[]): Promise<void> {
+  const above = temporaryDirectory();
+  const data = join(above, "new", "data");
+  expectRefusal(await newNode(data).run([...words, "--data", data]), ...says);
+  expect(readdirSync(above)).toEqual([]);
+  // An existing directory, such as the root of a disk, stays as it was.
+  mkdirSync(join(data, "lost+found"), { recursive: true });
+  expectRefusal(await newNode(data).run([...words, "--data", data]), ...says);
+  expect(readdirSync(data)).toEqual(["lost+found"]);
+}
+
+it("a node does not start if its path is too long for a socket, and creates no directory", async () => {
+  const data = join(temporaryDirectory(), "long".repeat(30));
+  const bytes = `${join(data, "lattice.sock").length}`;
+  expectRefusal(await newNode(data).run(["--daemon"]), "the maximum is 107", bytes, "shorter path");
+  expect(existsSync(data)).toBe(false);
+});
+
+it("a node that cannot listen or load a store type leaves no files behind", async () => {
+  await expectNothingLeft(["--daemon", "--listen", "0.0.0.1"], "cannot listen on 0.0.0.1");
+  await expectNothingLeft(["--daemon", "--listen", "127.0.0.1:99999"], "is not an address");
+  await expectNothingLeft(["--daemon", "--types", "./nothing"], "cannot find the store types");
+  const port = await takenPort();
+  await expectNothingLeft(["--daemon", "--web", `${port}`], `port ${port} is in use`);
+});
+
+it("a node that has lost its identity does not create a new one", async () => {
+  const node = newNode();
+  const inventory = join(node.dataDirectory, "meta.db");
+  writeFileSync(inventory, "junk");
+  expectRefusal(await node.run(["--daemon"]), inventory, "is not a database of Lattice");
+  // A new identity would prevent the import of the old one.
+  expect(readdirSync(node.dataDirectory)).toEqual(["meta.db"]);
+});
+
+it("a cluster member that cannot start leaves no files behind", async () => {
+  const [port, junk] = [await takenPort(), join(temporaryDirectory(), "junk.pem")];
+  writeFileSync(junk, "-----BEGIN CERTIFICATE-----\njunk");
+  const start = (peer: string) => [
+    "cluster",
+    "start",
+    "--name",
+    "n1",
+    "--peer",
+    peer,
+    "--initial",
+    `n1=${peer}`,
+  ];
+  const [taken, free] = [`127.0.0.1:${port}`, "127.0.0.1:2380"];
+  const above = temporaryDirectory();
+  const data = join(above, "new", "long".repeat(100));
+  expectRefusal(await newNode().run([...start(free), "--data", data]), "its name is too long");
+  expect(readdirSync(above)).toEqual([]);
+  await expectNothingLeft(start(taken), taken);
+  await expectNothingLeft([...start(free), "--client", taken], taken);
+  await expectNothingLeft(
+    [...start(free), "--client", free],
+    "clients and members cannot both use port 2380",
+  );
+  await expectNothingLeft([...start(free), "--client", "0.0.0.0:2380"], "cannot both use port 2380");
+  await expectNothingLeft([...start(free), "--store", "no:type"], "no store type no:type");
+  const certificate = ["--cert-file", junk, "--key-file", junk];
+  await expectNothingLeft([...start(free), ...certificate], "certificates for clients cannot be used");
+});

@@ -1,0 +1,62 @@
+/**
+ * Follows docs/store-types.md: each code block after a file name becomes that file.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { tutorialFiles } from "../../../scripts/package/tutorial.ts";
+import { packageFolder } from "../../../scripts/workspace.ts";
+
+const root = join(import.meta.dirname, "../../..");
+
+export interface Contribution {
+  readonly directory: string;
+  /** Changes the text of each file. */
+  readonly edit?: (text: string) => string;
+}
+
+/** Writes, generates and builds the package outside the repository. */
+export function makeContribution({ directory, edit = (text) => text }: Contribution): void {
+  for (const [file, text] of Object.entries(tutorialFiles())) {
+    mkdirSync(dirname(join(directory, file)), { recursive: true });
+    writeFileSync(join(directory, file), edit(text));
+  }
+  installInto(directory);
+  run(directory, process.execPath, join(root, "packages/testkit/dist/generate/main.js"));
+  runScript(directory, "build");
+}
+
+/** Runs a script of `package.json`. Throws with its output if it fails. */
+export function runScript(directory: string, name: string): void {
+  const { scripts } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
+    scripts: Readonly<Record<string, string>>;
+  };
+  run(directory, "sh", "-c", scripts[name]!);
+}
+
+function run(directory: string, command: string, ...args: readonly string[]): void {
+  const bin = join(root, "node_modules/.bin");
+  // The inner vitest must not notice that it runs inside another one.
+  const own = Object.entries(process.env).filter(([name]) => !name.startsWith("VITEST"));
+  const env = { ...Object.fromEntries(own), NODE_ENV: "", PATH: `${bin}${delimiter}${process.env["PATH"]}` };
+  execFileSync(command, args, { cwd: directory, env, stdio: "pipe" });
+}
+
+/** Links what `pnpm install` would install, without network access. */
+function installInto(directory: string): void {
+  const modules = join(directory, "node_modules");
+  for (const name of ["@protobuf-ts/runtime", "@protobuf-ts/runtime-rpc"])
+    link(join(root, "packages/store/node_modules", name), join(modules, name));
+  for (const name of ["store", "testkit"])
+    link(join(root, packageFolder(name)), join(modules, "@lattice", name));
+  for (const name of ["esbuild", "fast-check", "vitest"])
+    link(join(root, "node_modules", name), join(modules, name));
+  // Vitest leaves installed packages to Node, but would transform linked ones.
+  const config = String.raw`export default { test: { server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } } } };`;
+  writeFileSync(join(directory, "vitest.config.mjs"), config);
+}
+
+function link(target: string, path: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  symlinkSync(target, path);
+}

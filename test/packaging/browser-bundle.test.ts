@@ -1,0 +1,72 @@
+/** What a page loads, without a browser. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { expect, it } from "vitest";
+import { pageSize } from "../../bench/page-size.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const CORE = [
+  "model",
+  "storage",
+  "store",
+  "systemstore",
+  "kvstore",
+  "logstore",
+  "kernel",
+  "sync",
+  "net",
+  "node",
+];
+
+it("bundles all exports of the core for browsers, without any module of Node", async () => {
+  const { metafile } = await build({
+    stdin: {
+      contents: [...CORE, "browser"]
+        .map(
+          (name) =>
+            `export * as ${name} from "./packages/${name}/src/${name === "net" ? "browser" : "index"}.ts";`,
+        )
+        .join("\n"),
+      resolveDir: ROOT,
+    },
+    absWorkingDir: ROOT,
+    bundle: true,
+    platform: "browser",
+    format: "esm",
+    conditions: ["@lattice/source"],
+    external: ["node:*"],
+    write: false,
+    metafile: true,
+  });
+  const fromNode = Object.entries(metafile.inputs).flatMap(([file, { imports }]) =>
+    imports.filter(({ path }) => path.startsWith("node:")).map(({ path }) => `${file} imports ${path}`),
+  );
+  expect(fromNode).toEqual([]);
+});
+
+it("keeps what a page with a map loads at once within 200 kB, gzipped", async () => {
+  const { atOnce } = await pageSize(join(ROOT, "packages/browser/test/page.program.ts"));
+  expect(atOnce).toBeGreaterThan(100_000);
+  expect(atOnce).toBeLessThanOrEqual(200_000);
+});
+
+/** The text of an entry of the published package, with all that it loads at once. */
+function firstScript(entry: string): string {
+  const textOf = (file: string): string =>
+    readFileSync(join(ROOT, "packages/browser/dist/page", file), "utf8");
+  const files = new Set([`${entry}.js`]);
+  for (const file of files)
+    for (const [, path] of textOf(file).matchAll(/ from "\.\/(.+)";$/gm)) files.add(path!);
+  return [...files].map(textOf).join("");
+}
+
+it.each([
+  ["index", ["Tab", "Node"]],
+  ["device", ["Tab"]],
+  ["worker", ["Node"]],
+])("loads no more classes than it needs at once, in the entry %s", (entry, needed) => {
+  const text = firstScript(entry);
+  const classes = ["Tab", "Node", "SyncSession", "Libp2pTransport"];
+  expect(classes.filter((name) => new RegExp(`^var ${name} = class`, "m").test(text))).toEqual(needed);
+});

@@ -1,0 +1,22 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { VERSION } from "../../packages/runtime/src/version.ts";
+import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
+
+const root = join(import.meta.dirname, "../..");
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+
+test("the manifests, the deployments and the table of releases have the version of the code", () => {
+  const manifests = globSync(["package.json", `${PACKAGE_PARENTS}/*/package.json`], { cwd: root });
+  const versions = manifests.map((path) => (JSON.parse(read(path)) as { version: string }).version);
+  expect(new Set(versions)).toEqual(new Set([VERSION]));
+  for (const path of ["deploy/compose.yaml", "deploy/statefulset.yaml"])
+    expect(read(path)).toContain(`localhost/lattice:${VERSION}\n`);
+  expect(read("docs/releases.md")).toContain(`| this code | ${VERSION} |`);
+});
+
+test.each(globSync(`${PACKAGE_PARENTS}/*/src/compat/*.ts`, { cwd: root }))(
+  "%s has a header that names the release that needs it",
+  (path) => expect(read(path)).toMatch(/^\/\*\*(?:(?!\*\/)[^])*[Rr]eleases?[\s*]+\d+\.\d+/),
+);

@@ -1,0 +1,39 @@
+/** How nodes treat members that they cannot dial. */
+import { expect, it } from "vitest";
+import { json, newNode, type NodeProcess } from "../../e2e/daemon.ts";
+import { describeInBrowser, expectSoon } from "../browser.ts";
+import { Profile, run, Site } from "../site.ts";
+
+async function seenBy(node: NodeProcess): Promise<unknown> {
+  const { peers } = await json<{ peers: { name: string; route: string; problem?: unknown }[] }>(
+    node,
+    "peer",
+    "list",
+  );
+  const { route, problem } = peers.find(({ name }) => name === "ann") ?? {};
+  return problem ?? route;
+}
+
+describeInBrowser("a page among nodes", () => {
+  const [site, browser] = [new Site(), new Profile()];
+
+  it("syncs with a node that does not listen for pages, and is no problem when it is closed", async () => {
+    const [host, other] = [newNode(), newNode()];
+    await Promise.all([host.start("--browsers"), other.start()]);
+    await host.answer("store", "create", "--root");
+    await other.answer("join", await host.answer("peer", "invite"));
+    const page = await browser.open(site.url());
+    await run(page, `notes = await lattice.join("${await host.answer("peer", "invite")}", { name: "ann" })`);
+    await run(page, `await notes.put("a", "1")`);
+    await expectSoon(() => other.answer("get", "a")).toBe("1");
+    await expectSoon(() => seenBy(host)).toBe("page");
+    await expectSoon(() => seenBy(other)).toMatch(/^page/);
+    await page.close();
+    for (const node of [host, other]) {
+      await expectSoon(() => seenBy(node)).toBe("page, offline");
+      expect((await node.run(["node", "doctor"])).out).not.toContain("ann");
+      expect(await node.answer("store", "why")).toContain("it is a page");
+    }
+    expect(browser.errors).toEqual([]);
+  });
+});

@@ -1,0 +1,78 @@
+/** A page that cannot work says why. */
+import { beforeAll, expect, it } from "vitest";
+import { freePort, newNode, sharedNode } from "../../e2e/daemon.ts";
+import { describeInBrowser, expectSoon } from "../browser.ts";
+import { failure, INSECURE_HOST, Profile, run, Site } from "../site.ts";
+
+const WARNINGS = "return (await notes.status()).warnings";
+
+describeInBrowser("a page", () => {
+  const node = sharedNode("--browsers");
+  const site = new Site();
+  const browser = new Profile();
+  const blocking = new Profile({
+    preferences: { profile: { default_content_setting_values: { cookies: 2 } } },
+  });
+  /** Takes the site for an https site on the internet. */
+  const distant = new Profile({
+    flags: () => [
+      `--ip-address-space-overrides=127.0.0.1:${new URL(site.url()).port}=public`,
+      `--unsafely-treat-insecure-origin-as-secure=${new URL(site.url(INSECURE_HOST)).origin}`,
+    ],
+  });
+
+  beforeAll(() => node.answer("store", "create", "--root"));
+
+  it("in a browser that blocks site data says how to allow it", async () => {
+    const page = await blocking.open(site.url());
+    for (const call of [`join("${await node.answer("peer", "invite")}")`, "open()", "publicKey()"])
+      expect(await failure(page, `lattice.${call}`)).toMatch(
+        /^failed-precondition: .*allow the site to store data/,
+      );
+    expect(blocking.errors).toEqual([]);
+  });
+
+  it("in a browser that is too old names those that work", async () => {
+    const page = await browser.open(site.url());
+    await run(page, "delete globalThis.Iterator");
+    expect(await failure(page, "lattice.open()")).toMatch(/^failed-precondition: .*too old: .*Safari 18.4$/);
+  });
+
+  it("from the internet asks for the permission for the local network, and not for a port", async () => {
+    const page = await distant.open(site.url(INSECURE_HOST));
+    const join = `lattice.join("${await node.answer("peer", "invite")}")`;
+    // Chromium lets WebRTC pass without the permission.
+    await run(page, "delete globalThis.RTCPeerConnection");
+    await page.context().grantPermissions([]);
+    const refusal = await failure(page, join);
+    expect(refusal).toMatch(/^unavailable: .*may not reach the local network; allow that/);
+    expect(refusal).not.toContain("forward");
+    await page.context().grantPermissions(["local-network-access"]);
+    await run(page, `await (await ${join}).close()`);
+    await page.context().clearPermissions();
+    await page.context().grantPermissions([]);
+    await run(page, "notes = await lattice.open()");
+    await expectSoon(() => run(page, WARNINGS)).toEqual([
+      expect.stringContaining("may not reach the local network"),
+    ]);
+  });
+
+  it("warns if another node has the address of its own, and finds that by a new link", async () => {
+    const [own, other, port] = [newNode(), newNode(), String(await freePort())];
+    await own.start("--browser-port", port);
+    await own.answer("node", "set-name", "office");
+    await own.answer("store", "create", "--root");
+    const page = await browser.open(site.url());
+    await run(page, `notes = await lattice.join("${await own.answer("peer", "invite")}")`);
+    await own.stop();
+    await other.start("--browser-port", port);
+    await run(page, `await notes.put("a", "1")`);
+    await expectSoon(() => run(page, WARNINGS)).toEqual([
+      'cannot sync: another node answers at the address of "office"; ask a member for a new link',
+    ]);
+    await own.start("--browser-port", String(await freePort()));
+    await run(page, `await (await lattice.join("${await own.answer("peer", "link")}")).confirmed()`);
+    expect(await own.answer("get", "a")).toBe("1");
+    expect(await run(page, WARNINGS)).toEqual([]);
+  });
+});

@@ -1,0 +1,59 @@
+/** Uses a page by its labels and texts, in any engine. */
+import { expectSoon } from "../browser.ts";
+import { run, type Tab } from "../engines/engine.ts";
+
+export class Person {
+  readonly tab: Tab;
+
+  constructor(tab: Tab) {
+    this.tab = tab;
+  }
+
+  /** Runs the code as soon as the element is there, which it knows as `found`. */
+  async with(selector: string, code: string, text?: string): Promise<void> {
+    const find = `[...document.querySelectorAll(${JSON.stringify(selector)})]
+      .findLast((each) => !each.disabled && each.textContent.includes(${JSON.stringify(text ?? "")}))`;
+    await expectSoon(() =>
+      run(
+        this.tab,
+        `const found = ${find}; if (!found) return document.body.innerText; ${code}; return true`,
+      ),
+    ).toBe(true);
+  }
+
+  click(text: string): Promise<void> {
+    return this.with("button", "found.click()", text);
+  }
+
+  /** Replaces the text of an input, or chooses an option. */
+  fill(label: string, value: string): Promise<void> {
+    // React ignores an assignment to the element's own property.
+    const code = `Reflect.set(Object.getPrototypeOf(found), "value", ${JSON.stringify(value)}, found);
+      found.dispatchEvent(new Event(found.tagName === "SELECT" ? "change" : "input", { bubbles: true }))`;
+    return this.with(`[aria-label="${label}"]`, code);
+  }
+
+  async submit(label: string, value: string): Promise<void> {
+    await this.fill(label, value);
+    await this.with(`[aria-label="${label}"]`, "found.form.requestSubmit()");
+  }
+
+  /** Only one tab has the keyboard, so this calls the editor. */
+  write(where: "start" | "end", text: string): Promise<void> {
+    const position = where === "start" ? "1" : "found.editor.state.doc.content.size - 1";
+    return this.with(
+      ".tiptap",
+      `found.editor.commands.insertContentAt(${position}, { type: "text", text: ${JSON.stringify(text)} })`,
+    );
+  }
+
+  expectText(selector = "body") {
+    return this.expect(selector, "innerText.trim()");
+  }
+
+  expect(selector: string, property: string) {
+    return expectSoon(() =>
+      run(this.tab, `return document.querySelector(${JSON.stringify(selector)})?.${property} ?? ""`),
+    );
+  }
+}

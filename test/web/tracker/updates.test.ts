@@ -1,0 +1,59 @@
+/** The service worker of `@lattice/vite`, when the host gets a new build. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { build } from "../../../packages/vite/test/build.ts";
+import { describeInBrowser, expectSoon } from "../browser.ts";
+import { Profile, run, Site } from "../site.ts";
+
+describeInBrowser("a built app", () => {
+  const root = mkdtempSync(join(tmpdir(), "lattice-updates-"));
+  const [site, profile] = [new Site(root), new Profile()];
+  afterAll(() => rmSync(root, { recursive: true }));
+
+  async function deploy(version: string): Promise<void> {
+    writeFileSync(
+      join(root, "index.html"),
+      `<title>${version}</title><script type="module" src="/main.js"></script>`,
+    );
+    writeFileSync(
+      join(root, "main.js"),
+      `globalThis.later = async () => (await import("./later.js")).version;`,
+    );
+    writeFileSync(join(root, "later.js"), `export const version = "${version}";`);
+    site.deployFolder(await build(root));
+  }
+
+  it("gets a new build with a reload, keeps the old one for open tabs, and ignores half a build", async () => {
+    await deploy("one");
+    const old = await profile.open(site.url());
+    await expectSoon(() => run(old, "return navigator.serviceWorker.controller?.state")).toBe("activated");
+    const update = (): Promise<string> =>
+      run(
+        old,
+        `const registration = await navigator.serviceWorker.ready;
+        await registration.update();
+        const worker = registration.installing ?? registration.waiting ?? registration.active;
+        while (!/activated|redundant/.test(worker.state)) await new Promise((done) => (worker.onstatechange = done));`,
+      );
+    const offline = async (): Promise<string[]> => {
+      site.isDown = true;
+      const page = await profile.open(`${site.url()}any/path`);
+      const seen = [await page.title(), await run<string>(page, "return later()")];
+      site.isDown = false;
+      return seen;
+    };
+
+    await deploy("two");
+    site.blocked = /later/;
+    await update();
+    expect(await offline()).toEqual(["one", "one"]);
+
+    site.blocked = undefined;
+    expect(await (await profile.open(site.url())).title()).toBe("two");
+    await update();
+    expect(await offline()).toEqual(["two", "two"]);
+    expect(await run(old, "return later()")).toBe("one");
+  });
+});
