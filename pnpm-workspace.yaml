@@ -1,5 +1,7 @@
 packages:
   - packages/*
+  - packages/consensus/*
+  - packages/types/*
   - apps/*
   - examples/*
   - bench

@@ -12,6 +12,7 @@ import { globSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { generateCode, generatePackage } from "../packages/testkit/src/generate/generate-code.ts";
 import { root } from "./run.ts";
+import { PACKAGE_PARENTS, packageFolder } from "./workspace.ts";
 
 const protos = join(root, "proto");
 
@@ -25,12 +26,13 @@ const outputs = [
     paths: ["etcdserverpb", "mvccpb", "authpb", "v3lockpb", "v3electionpb"].map((name) => `proto/${name}`),
   },
   { package: "kvstore", paths: ["proto/lattice/kvstore"] },
+  { package: "rows", paths: ["proto/lattice/rows"] },
   { package: "logstore", paths: ["proto/lattice/logstore"] },
 ];
 
 function generateAll(base: string): void {
   for (const output of outputs) {
-    const folder = join(base, "packages", output.package, "src/gen");
+    const folder = join(base, packageFolder(output.package), "src/gen");
     const input = [".", ...output.paths.flatMap((path) => ["--path", path])];
     generateCode({
       workspace: root,
@@ -39,7 +41,7 @@ function generateAll(base: string): void {
       keepsDescriptor: output.package === "proto",
     });
   }
-  for (const proto of globSync("{packages,examples}/*/proto", { cwd: root })) {
+  for (const proto of globSync(`${PACKAGE_PARENTS}/*/proto`, { cwd: root })) {
     const example = join(proto, "..");
     generatePackage(join(root, example), { protos, into: join(base, example, "src/gen") });
   }

@@ -1,6 +1,6 @@
 /**
  * The layers: which package may use which. `pnpm layers` compares them with package.json, tsconfig.json and
- * every import, and test/layers.test.ts with ARCHITECTURE.md.
+ * every import, and test/repo/layers.test.ts with ARCHITECTURE.md. It also runs structure/check-structure.ts.
  *
  * Rules
  *  1. A package uses only the packages in its list, and only from lower layers. So there are no cycles.
@@ -8,24 +8,36 @@
  *  3. Packages are imported only through their `exports`.
  *  4. Only a store type's own package, `runtime` and `sim` know its name.
  *  5. Tests may use every package in their own layer or below, and the testkit unless it depends on the tested package.
+ *  6. Test doubles that the testkit cannot hold are in `src/testing`, behind the entry `/testing`. The product imports neither.
+ *  7. Only the edges name commands and flags of `lattice`.
+ *  8. Outside the kernel, the product sees the log of a store only through `store.history`.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
-import { parseSync, Visitor } from "oxc-parser";
+import { checkStructure } from "./structure/check-structure.ts";
+import { findCommandNames } from "./structure/command-names.ts";
+import { findLogUses } from "./structure/log-uses.ts";
+import { readSourceOnce } from "./structure/read-source.ts";
+import { PACKAGE_PARENTS, packageFolder } from "./workspace.ts";
 
 /** From top to bottom. Each package lists the workspace packages that its `src` may import. */
 export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
-    "apps/cli": ["model", "proto", "check", "api", "net", "runtime", "cluster", "etcd-proto"],
-    "apps/web": ["model", "proto", "api", "http-client"],
+    "apps/cli": ["model", "proto", "check", "rpc", "net", "runtime", "cluster", "etcd-proto"],
+    "apps/create": [],
+    "apps/web": ["model", "proto", "rpc", "http-client"],
     "examples/counter-store": ["store"],
     "examples/editor-page": ["browser", "runtime", "yjs"],
     "examples/embed-store": ["kernel", "kvstore"],
     "examples/served-page": ["http-client", "kvstore", "runtime"],
+    "examples/svelte-and-vue": ["app"],
     "examples/todo-page": ["browser"],
+    "examples/tracker": ["app", "react"],
     "examples/watch-key": ["api", "kvstore", "runtime"],
     bench: ["*"],
   },
+  { react: ["app"], vite: ["model", "rpc", "rows", "runtime"] },
+  { app: ["model", "store", "kvstore", "yjs", "rows", "handle", "browser", "runtime"] },
   {
     runtime: [
       "model",
@@ -33,11 +45,13 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "store",
       "kvstore",
       "logstore",
+      "rows",
       "kernel",
       "net",
       "files",
       "node",
       "api",
+      "handle",
       "http",
     ],
     sim: [
@@ -47,6 +61,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "store",
       "kvstore",
       "logstore",
+      "rows",
       "systemstore",
       "kernel",
       "sync",
@@ -70,7 +85,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "proto",
       "storage",
       "store",
-      "api",
+      "rpc",
       "raft",
       "raft-log",
       "raft-net",
@@ -83,12 +98,11 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     ],
   },
   {
-    browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "api"],
-    http: ["model", "proto", "store", "api"],
-    "http-client": ["model", "store", "api"],
+    browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "rpc", "handle"],
   },
+  { handle: ["model", "storage", "store", "kernel", "net", "files", "node", "rpc", "api"] },
   {
-    api: ["model", "proto", "store", "systemstore", "kernel", "files", "node"],
+    api: ["model", "proto", "store", "rpc", "systemstore", "kernel", "files", "node"],
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {
@@ -102,8 +116,12 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     kernel: ["model", "proto", "storage", "store", "systemstore"],
     mvcc: ["model", "storage", "etcd-proto"],
+    http: ["model", "proto", "store", "rpc"],
+    "http-client": ["model", "store", "rpc"],
+    rows: ["model", "store", "kvstore", "yjs"],
   },
   {
+    rpc: ["model", "proto", "store"],
     systemstore: ["model", "proto", "store"],
     kvstore: ["model", "store"],
     logstore: ["model", "store"],
@@ -128,8 +146,11 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
 const storeTypes: Readonly<Record<string, string>> = {
   "core:kvstore": "kvstore",
   "core:logstore": "logstore",
+  "core:rows": "rows",
 };
 const composers: ReadonlySet<string> = new Set(["runtime", "sim"]);
+/** Packages that exist to test the others (rule 6). */
+const testers: ReadonlySet<string> = new Set(["testkit", "sim"]);
 
 interface Place {
   readonly name: string;
@@ -145,6 +166,7 @@ interface Manifest {
   readonly name: string;
   readonly exports?: Readonly<Record<string, unknown>>;
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
@@ -171,7 +193,7 @@ export function readPlaces(): Map<string, Place> {
     const below = rows.slice(at + 1).flat();
     for (const [key, list] of Object.entries(row)) {
       const isFree = list.includes("*");
-      const folder = key.includes("/") || isFree ? key : `packages/${key}`;
+      const folder = key.includes("/") || isFree ? key : packageFolder(key);
       const name = key.slice(key.lastIndexOf("/") + 1);
       places.set(name, { name, folder, row: at, allowed: new Set(isFree ? below : list), isFree });
     }
@@ -209,7 +231,7 @@ function checkTable(places: ReadonlyMap<string, Place>): string[] {
 
 function checkFolders(root: string, places: ReadonlyMap<string, Place>): string[] {
   const known = new Set([...places.values()].map((place) => place.folder));
-  return globSync("{packages,apps,examples}/*/package.json", { cwd: root })
+  return globSync(`${PACKAGE_PARENTS}/*/package.json`, { cwd: root })
     .map((file) => toSlashes(dirname(file)))
     .filter((folder) => !known.has(folder))
     .map((folder) => `${folder}: missing from the table in scripts/layers.ts`);
@@ -222,8 +244,10 @@ interface Context {
   readonly manifests: ReadonlyMap<string, Manifest>;
 }
 
+/** A peer counts as a dependency. */
 function readManifest(root: string, place: Place): Manifest {
-  return JSON.parse(readFileSync(join(root, place.folder, "package.json"), "utf8")) as Manifest;
+  const manifest = JSON.parse(readFileSync(join(root, place.folder, "package.json"), "utf8")) as Manifest;
+  return { ...manifest, dependencies: { ...manifest.peerDependencies, ...manifest.dependencies } };
 }
 
 function checkManifest({ root, place, manifests, places }: Context): string[] {
@@ -291,6 +315,17 @@ function checkFile(context: Context, path: string): string[] {
       ? checkRelative(context, path, specifier)
       : checkPackage(context, specifier, isTest),
   );
+  if (!isTest && !testers.has(place.name) && !path.startsWith("src/testing/")) {
+    const doubles = imports.filter((specifier) => /^(\.|@lattice\/).*\/testing(\/|$)/.test(specifier));
+    errors.push(
+      ...doubles.map((specifier) => `"${specifier}" has test doubles, which only tests may import`),
+    );
+    if (["kernel", "runtime", "browser"].some((name) => place.allowed.has(name))) {
+      const uses = findLogUses(file, readFileSync(join(root, file), "utf8"));
+      errors.push(...uses.map((name) => `uses ${name}, which only the kernel may; use store.history`));
+    }
+  }
+  if (!isTest) errors.push(...findCommandNames(file, strings));
   for (const [type, owner] of Object.entries(storeTypes)) {
     const mayName = isTest || place.name === owner || composers.has(place.name);
     if (!mayName && strings.some((text) => text.includes(type))) {
@@ -319,7 +354,7 @@ function checkPackage(
 ): string | undefined {
   const match = /^@lattice\/([^/]+)(?:\/(.+))?$/.exec(specifier);
   if (match === null) return undefined;
-  const [, name, entry] = match as unknown as [string, string, string?];
+  const [, name = "", entry] = match;
   const used = places.get(name);
   if (used === undefined) return `"${specifier}" is not a package of this workspace`;
   const isSelf = name === place.name;
@@ -338,73 +373,19 @@ function checkPackage(
   return undefined;
 }
 
-interface Source {
-  /** Static, dynamic and type imports, and re-exports. */
-  readonly imports: readonly string[];
-  readonly strings: readonly string[];
-}
-
-const sourcesByText = new Map<string, Source>();
-
-/** Both checks read the same files, and parsing takes most of their time. */
-function readSourceOnce(root: string, file: string): Source {
-  const text = readFileSync(join(root, file), "utf8");
-  const source = sourcesByText.get(text) ?? readSource(file, text);
-  sourcesByText.set(text, source);
-  return source;
-}
-
-export function readSource(file: string, text: string): Source {
-  const { program, errors } = parseSync(file, text);
-  if (errors[0] !== undefined) throw new Error(`${file}: ${errors[0].message}`);
-  const imports: string[] = [];
-  const strings: string[] = [];
-  const add = (source: { type: string; value?: unknown } | null): void => {
-    if (source?.type === "Literal" && typeof source.value === "string") imports.push(source.value);
-  };
-  new Visitor({
-    ImportDeclaration: ({ source }) => add(source),
-    ExportNamedDeclaration: ({ source }) => add(source),
-    ExportAllDeclaration: ({ source }) => add(source),
-    ImportExpression: ({ source }) => add(source),
-    TSImportType: ({ source }) => add(source),
-    TSExternalModuleReference: ({ expression }) => add(expression),
-    CallExpression: ({ callee, arguments: [first] }) => {
-      if (callee.type === "Identifier" && callee.name === "require" && first !== undefined) add(first);
-    },
-    Literal: ({ value }) => {
-      if (typeof value === "string") strings.push(value);
-    },
-    TemplateElement: ({ value }) => {
-      strings.push(value.cooked ?? value.raw);
-    },
-  }).visit(program);
-  return { imports, strings };
-}
-
-/** The diagram in ARCHITECTURE.md. */
+/** The layers as a table in Markdown, with a column for the packages of the cluster. */
 export function drawLayers(): string {
   const places = [...readPlaces().values()];
-  const names = layers.map((_, row) =>
-    places.filter((place) => place.row === row).map((place) => (place.isFree ? place.name : place.folder)),
-  );
-  const titles = names.map((row) => row.map((name) => name.replace(/^packages\//, "")).join("  "));
-  const width = Math.max(...titles.map((title) => title.length)) + 2;
-  const rule = (left: string, right: string): string => `${left}${"─".repeat(width)}${right}`;
-  const rows = titles.map((title) => {
-    const left = Math.floor((width - title.length) / 2);
-    return `│${" ".repeat(left)}${title.padEnd(width - left)}│`;
+  const rows = layers.map((_, row) => {
+    const cell = (isCluster: boolean): string => {
+      const names = places
+        .filter((place) => place.row === row && place.folder.includes("/consensus/") === isCluster)
+        .map(({ name, folder }) => (folder.startsWith("examples/") ? "examples" : name));
+      return [...new Set(names)].join(", ");
+    };
+    return `| ${layers.length - row} | ${cell(false)} | ${cell(true)} |`;
   });
-  return [rule("┌", "┐"), rows.join(`\n${rule("├", "┤")}\n`), rule("└", "┘")].join("\n");
-}
-
-/** The same as text, one line per package. */
-export function listLayers(): string {
-  const lines = [...readPlaces().values()].map(({ name, isFree, allowed }) => {
-    const list = isFree ? "everything below" : [...allowed].join(", ") || "nothing";
-    return `${name.padEnd(12)} uses ${list}`;
-  });
-  return lines.join("\n");
+  return ["| layer | mesh, and what both use | cluster |", "| --- | --- | --- |", ...rows].join("\n");
 }
 
 function toSlashes(path: string): string {
@@ -412,10 +393,10 @@ function toSlashes(path: string): string {
 }
 
 if (import.meta.main) {
-  if (process.argv[2] === "--print") console.log(`${drawLayers()}\n\n${listLayers()}`);
+  if (process.argv[2] === "--print") console.log(drawLayers());
   else {
     const root = join(import.meta.dirname, "..");
-    const errors = [...checkLayers(root), ...findUnusedPermissions(root)];
+    const errors = [...checkLayers(root), ...findUnusedPermissions(root), ...checkStructure(root)];
     for (const error of errors) console.error(error);
     if (errors.length > 0) process.exitCode = 1;
   }

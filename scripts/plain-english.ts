@@ -25,7 +25,8 @@ const PHRASES: readonly { readonly found: RegExp; readonly instead: string }[] =
 ];
 
 /** Texts that stores contain or other programs expect. */
-const FIXED = /\/gen\/|void-reasons|poison-reasons|etcd-errors|packages\/(?:testkit|sim|check|grpc-front)\//;
+const FIXED =
+  /\/gen\/|void-reasons|poison-reasons|etcd-errors|packages\/(?:testkit|sim|check|consensus\/grpc-front)\//;
 
 interface Text {
   readonly file: string;
@@ -57,7 +58,7 @@ function* documents(): Generator<Text> {
 
 /** String literals of several words. */
 function* messages(): Generator<Text> {
-  for (const file of globSync("{packages,apps}/*/src/**/*.{ts,tsx}", { cwd: root })) {
+  for (const file of globSync("{packages,packages/*,apps}/*/src/**/*.{ts,tsx}", { cwd: root })) {
     if (FIXED.test(file)) continue;
     const source = read(file);
     for (const { start, text } of literalsOf(parseSync(file, source).program)) {

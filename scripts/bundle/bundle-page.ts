@@ -1,7 +1,10 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle, sharedProtobuf, type Bundled, type BundleOptions } from "./bundle.ts";
+import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
+
+const ENTRIES = ["index", "device", "worker"];
 
 /**
  * Safari lacks the symbols of `using`. These stand-ins are the ones that esbuild and Babel fall back on, so
@@ -11,21 +14,22 @@ const SYMBOLS = ["dispose", "asyncDispose"]
   .map((name) => `Symbol.${name} ??= Symbol.for("Symbol.${name}");`)
   .join(" ");
 
-/** Bundles `@lattice/browser`. The runtime of protobuf stays a dependency, because the page's store types share it. */
-export async function bundlePage({
-  outdir,
-  withSources,
-}: Pick<BundleOptions, "outdir" | "withSources">): Promise<Bundled> {
+/** Bundles `@lattice/browser`, or entries on top of it. The runtime of protobuf stays a dependency, because the page's store types share it. */
+export async function bundlePage(
+  options: Pick<BundleOptions, "outdir"> & Partial<BundleOptions>,
+): Promise<Bundled> {
+  const { outdir } = options;
   const bundled = await bundle({
-    outdir,
-    withSources,
     name: "@lattice/browser",
-    entries: { index: join(import.meta.dirname, "../../packages/browser/src/index.ts") },
+    entries: Object.fromEntries(
+      ENTRIES.map((name) => [name, join(import.meta.dirname, `../../packages/browser/src/${name}.ts`)]),
+    ),
+    ...options,
     overrides: {
       platform: "browser",
       target: "es2022",
       banner: { js: SYMBOLS },
-      plugins: [slimPage, sharedProtobuf],
+      plugins: [narrowBarrels, slimPage, sharedProtobuf],
     },
   });
   for (const file of globSync("*.js", { cwd: outdir })) dropBareImports(join(outdir, file));

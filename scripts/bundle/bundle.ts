@@ -43,7 +43,7 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     ...(options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE)),
     ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
     define: { PACKAGE_NAME: JSON.stringify(options.name) },
-    conditions: ["@lattice/source"],
+    conditions: ["@lattice/source", ...(options.overrides?.conditions ?? [])],
     chunkNames: "[name]-[hash]",
     sourcemap: true,
     sourcesContent: withSources,
@@ -73,7 +73,11 @@ const FOR_NODE: BuildOptions = {
 const conditionalImports: Plugin = {
   name: "conditional-imports",
   setup(bundler) {
-    bundler.onResolve({ filter: /^#/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
+    bundler.onResolve({ filter: /^#(platform|ed25519)$/ }, ({ path }) => ({
+      path,
+      external: true,
+      sideEffects: false,
+    }));
   },
 };
 
@@ -89,7 +93,7 @@ export const sharedProtobuf: Plugin = {
   },
 };
 
-const FOR_BROWSERS: BuildOptions = {
+export const FOR_BROWSERS: BuildOptions = {
   platform: "neutral",
   target: "es2022",
   mainFields: ["module", "main"],

@@ -1,4 +1,9 @@
-/** Removes from the bundle of `@lattice/browser` what a page never runs, but no bundler can prove unused. */
+/**
+ * Removes from the bundle of `@lattice/browser` what a page never runs, but no bundler can prove unused.
+ *
+ * The tables name files, exports and methods. If one of them moves or goes, the build fails and names it. Before you add an
+ * entry, make sure that no call of a page leads to it: only the tests in real browsers run this bundle.
+ */
 import { readFileSync } from "node:fs";
 import type { Plugin } from "esbuild";
 
@@ -12,53 +17,83 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "@libp2p/peer-id/dist/src/index.js": "peerIdFromCID",
   // Noise and the keys decode whole messages.
   "protons-runtime/dist/src/stream.js": "streamMessage",
+  // Those messages have no negative or wide numbers.
+  "protons-runtime/dist/src/utils/longbits.js": "LongBits",
+  // A page gives libp2p no metrics.
+  "@libp2p/noise/dist/src/metrics.js": "registerMetrics",
+  // The transport of a page can neither accept connections nor open holes.
+  "packages/node/src/reach/relay.ts": "Relay",
+  "packages/node/src/reach/hole-puncher.ts": "HolePuncher",
+  // Only programs that embed the kernel use these.
+  "packages/kernel/src/compat/(store|replica)-of-0-2.ts": "StoreOf02|ReplicaOf02",
   // Only the command line and the API of a node lead here.
-  "packages/kernel/src/verify.ts": "verifyStore",
-  "packages/kernel/src/rebuild.ts": "rebuildStore",
+  "packages/kernel/src/repair/verify.ts": "verifyStore",
+  "packages/kernel/src/ingest/hold-reasons.ts": "holdReason",
   "packages/kvstore/src/explain.ts": "explain",
   "packages/kvstore/src/recreate.ts": "recreate",
-  "packages/node/src/copy/copy-store.ts": "copyStore",
-  "packages/node/src/custody/rescue.ts": "Rescue",
-  "packages/node/src/drafts.ts": "Drafts",
-  "packages/node/src/exporter.ts": "Exporter",
-  "packages/node/src/figures.ts": "nodeFigures",
-  "packages/node/src/importer.ts": "Importer",
-  "packages/node/src/invites.ts": "createInvite",
-  "packages/node/src/members/role-changes.ts": "RoleChanges",
-  "packages/node/src/name-clashes.ts": "NameClashes",
-  "packages/node/src/reach/relay.ts": "Relay",
-  "packages/node/src/why/diagnosis.ts": "Diagnosis",
+  "packages/node/src/features/copy/copy-store.ts": "copyStore",
+  "packages/node/src/stores/drafts.ts": "Drafts",
+  "packages/node/src/features/backup/exporter.ts": "Exporter",
+  "packages/node/src/features/diagnosis/figures.ts": "nodeFigures",
+  "packages/node/src/features/backup/importer.ts": "Importer",
+  "packages/node/src/features/recovery/restores.ts": "Restores",
+  "packages/node/src/stores/name-clashes.ts": "NameClashes",
+  "packages/node/src/features/diagnosis/diagnosis.ts": "Diagnosis",
 };
 
 /** The same for methods of classes that a page does use. They throw instead. */
 const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
-  "packages/kernel/src/store.ts": "pipeline|explain|noteExported|readComplete",
-  "packages/node/src/admissions.ts": "invite|link|#contacts",
-  "packages/node/src/custody/custody.ts": "refresh",
-  "packages/node/src/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
+  "packages/kernel/src/history/local-history.ts": "inPastOf|list|search|inIdOrder|export",
+  "packages/kernel/src/core/roster.ts": "lastRoleOf",
+  "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
+  "packages/kernel/src/driver/state.ts": "pipeline|explain|readComplete",
+  "packages/node/src/features/joining/admissions.ts": "findings|link",
+  "packages/node/src/features/custody/custody.ts": "refresh",
+  "packages/node/src/features/lifecycle/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
+  "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",
+  "packages/node/src/features/diagnosis/peer-states.ts": "findings|check",
   "packages/node/src/node.ts":
-    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|invite|link",
-  "packages/node/src/reach/reach.ts": "connect|#serve",
-  "packages/node/src/reach/hole-puncher.ts": "serve|#spend",
-  "packages/node/src/reach/nearby-search.ts": "make|receive|#search",
-  "packages/node/src/returns.ts": "resume",
-  "packages/node/src/stores.ts": "rebuild|whenSwitched|#rebuild|#markRebuilding|#beginSwitch|#noteLoss",
-  "packages/node/src/upkeep.ts": "run|tasks",
-  "packages/node/src/upgrade.ts": "plan|apply|#assertMayUpgrade",
-  "packages/node/src/warnings.ts": "ofNode|#cutAdmissionsOf|#differencesOf|ofIdentity|#secondUsesOf",
+    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|isOutdated|link|receiptOf|addressesOf|relayUsage|planUpgrade|diskBytes|clockAheadMs",
+  "packages/node/src/reach/reach.ts": "connect|#nearbySearch|#serve",
+  "packages/node/src/features/recovery/rebuilds.ts":
+    "run|#restore|#rebuild|#markRebuilding|#noteLoss|#change",
+  "packages/node/src/features/recovery/restores.ts": "findings|noteBatch",
+  "packages/node/src/features/receipts/holdings.ts": "refresh",
+  "packages/node/src/features/recovery/returns.ts": "findings|resume|isWholeBy",
+  "packages/node/src/stores/upkeep.ts": "run|tasks",
+  "packages/node/src/features/upgrade/upgrade.ts": "apply|#assertMayUpgrade",
+  "packages/node/src/stores/store-catalog.ts": "setDraft",
+  "packages/node/src/stores/inventory.ts": "putDraft|endDrafts",
+  "packages/node/src/reach/address-book.ts": "noteNearby|forgetNearby",
+  "packages/node/src/reach/direct-paths.ts": "obstacleTo",
+  "packages/node/src/features/clocks/clock-warnings.ts": "ofNode",
+  "packages/node/src/features/clocks/clock-check.ts": "aheadMsOf",
 };
 
+/** Lets the bundler drop the call that follows. */
+const UNNEEDED = "$1/* @__PURE__ */ ";
 /** A page gives libp2p a silent logger. */
-const LOG_CALL = /^( +)(?=(?:this\.)?log(?:\??\.(?:trace|error))?(?:\?\.)?\()/gm;
+const LOG_CALL = /^( +)(?=(?:this\.)?log(?:\??\.(?:trace|error)|(?:Local|Remote|Cipher)\w+)?(?:\?\.)?\()/gm;
+/** A page passes yamux the same constants as a node, which does check them. */
+const CONFIG_CHECK = /^( +)(?=verifyConfig\()/gm;
 /** Only the command line and the page of a node show these texts. */
 const HELP_OPTION = /"lattice\.options\.v1\.(?:summary|help|values)": "(?:[^"\\]|\\.)*",? ?/g;
 
 /** Without these methods, protobuf-ts reads and writes a message by reflection, with the same bytes. */
 const GENERATED_METHOD =
   /^ {4}(?:create\(value\?|internalBinaryRead\(|internalBinaryWrite\()[^]*?^ {4}\}\n/gm;
+/** Such a message then needs no class of its own. */
+const BARE_MESSAGE =
+  /^class (\w+)\$Type .*\n {4}constructor\(\) \{\n {8}super(.*\n(?: {8}.*\n)*) {4}\}\n\}\n(?:[/ ]\*.*\n)*export const \1 = .*/gm;
+
+/** A page reads only the description of a service from its client class. */
+const CLIENT_METHOD = /^ {4}\w+\(input: [^\n]*\{$[^]*?^ {4}\}$/gm;
 
 /** A peer id takes only the hash from the CID of its key. */
 const CID = "export class CID { static createV1(_code, multihash) { return { multihash }; } }";
+/** These files only label a connection with its address. So the parser loads on demand, with the carriers that need it. */
+const LABELLING = "net/src/(libp2p/tunnel|page/page-dialling).ts";
+const LABEL = "const multiaddr = (text: string) => ({ toString: () => text });";
 /** The messages of libp2p's handshake have no such fields. */
 const WIDE_NUMBERS = /^ {4}(?:\w*64\w*|s?fixed32|sint32|float|double|readLongVarint)\([^]*?^ {4}\}$/gm;
 /** The decoder for streams in the code that protons generates. */
@@ -67,11 +102,17 @@ const STREAM_DECODER = /, function\* \(reader, length, prefix[^]*?^ {12}\}(?=\);
 export const slimPage: Plugin = {
   name: "slim-page",
   setup(bundler) {
-    const change = (file: string, edit: (text: string) => string): void =>
-      bundler.onLoad({ filter: new RegExp(`/${file}$`.replaceAll("/", "[/\\\\]")) }, ({ path }) => ({
-        contents: edit(readFileSync(path, "utf8")),
-        loader: path.endsWith(".ts") ? "ts" : "js",
-      }));
+    const unseen = new Set<string>();
+    const change = (file: string, edit: (text: string) => string): void => {
+      unseen.add(file);
+      bundler.onLoad({ filter: new RegExp(`/${file}$`.replaceAll("/", "[/\\\\]")) }, ({ path }) => {
+        unseen.delete(file);
+        return { contents: edit(readFileSync(path, "utf8")), loader: path.endsWith(".ts") ? "ts" : "js" };
+      });
+    };
+    bundler.onEnd(() => ({
+      errors: [...unseen].map((file) => ({ text: `slim-page.ts: the bundle has no file ${file}` })),
+    }));
     for (const [file, names] of Object.entries(LEFT_OUT)) change(file, (text) => withoutExports(text, names));
     for (const [file, names] of Object.entries(METHODS_LEFT_OUT))
       change(file, (text) => withoutMethods(text, names));
@@ -80,9 +121,14 @@ export const slimPage: Plugin = {
       text.replace(/^export const (hashes|codecs).*/gm, ""),
     );
     change("multiformats/dist/src/cid.js", () => CID);
-    // Otherwise esbuild cuts what files share with the rest into chunks of their own, which compress worse.
-    change("browser/src/files/index.ts", (text) => `${text}export { LatticeError } from "../index.ts";`);
-    change("src/gen/.*.ts", (text) => text.replace(GENERATED_METHOD, "").replace(HELP_OPTION, ""));
+    change("src/gen/.*.client.ts", (text) => text.replace(CLIENT_METHOD, lineBreaksOf));
+    change("src/gen/.*.ts", (text) =>
+      text
+        .replace(GENERATED_METHOD, "")
+        .replace(BARE_MESSAGE, "export const $1 = new MessageType$2")
+        .replace(HELP_OPTION, ""),
+    );
+    change(LABELLING, (text) => text.replace(/^import \{ multiaddr \} .*/m, LABEL));
     change("@libp2p/(noise/dist/src/proto/payload|crypto/dist/src/keys/keys).js", (text) =>
       text.replace(STREAM_DECODER, lineBreaksOf),
     );
@@ -90,18 +136,19 @@ export const slimPage: Plugin = {
       text.replace(WIDE_NUMBERS, lineBreaksOf),
     );
     change("@libp2p/(utils|yamux|noise|multistream-select)/dist/src/.*.js", (text) =>
-      text.replace(LOG_CALL, "$1/* @__PURE__ */ "),
+      text.replace(LOG_CALL, UNNEEDED).replace(CONFIG_CHECK, UNNEEDED),
     );
   },
 };
 
 /** Renames the original, which the bundler then drops. Line numbers stay. */
 function withoutExports(text: string, names: string): string {
-  const declaration = new RegExp(`^export ((?:async )?function\\*?|class) (${names})\\b`, "gm");
+  const declaration = new RegExp(`^export ((?:async )?function\\*?|(?:abstract )?class) (${names})\\b`, "gm");
   if (!declaration.test(text)) throw new Error(`slim-page.ts: there is no export ${names}`);
   return text.replace(declaration, (_all, kind: string, name: string) => {
-    const standIn =
-      kind === "class" ? `class ${name} {}` : `function ${name}() { throw new Error("not in pages"); }`;
+    const standIn = kind.endsWith("class")
+      ? `class ${name} {}`
+      : `function ${name}() { throw new Error("not in pages"); }`;
     return `export ${standIn} ${kind} ${name}Unused`;
   });
 }
@@ -109,7 +156,7 @@ function withoutExports(text: string, names: string): string {
 /** Relies on the formatter's indentation. Line numbers stay. */
 function withoutMethods(text: string, names: string): string {
   return names.split("|").reduce((rest, name) => {
-    const method = new RegExp(`^  (?:async )?${name}[(<][^]*?^  \\}$`, "m");
+    const method = new RegExp(`^  (?:async |\\*)?${name}[(<][^]*?^  \\}$`, "m");
     if (!method.test(rest)) throw new Error(`slim-page.ts: there is no method ${name}`);
     return rest.replace(
       method,

@@ -3,7 +3,9 @@
  * other package of ours.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { dirname, join, relative } from "node:path";
+import { root } from "../run.ts";
+import { packageFolder } from "../workspace.ts";
 
 /** A comment of protobuf-ts that only repeats the declaration. They are half of the generated types. */
 const BARE_NOTE = /^ *\/\*\*\n *\* @generated [^\n]*\n *\*\/\n/gm;
@@ -16,15 +18,17 @@ const ALL_OF = /^export \* from "([^"]+)"/gm;
 const GENERATED = /^export (?:\* as (\w+)|\{([^}]*)\}(?= from "[^"]+\.client\.ts")) from "([^"]+)";\n/gm;
 
 export interface CopyOptions {
-  /** The folder with all packages. */
-  readonly packages: string;
-  /** Files such as `kernel/dist/index.d.ts` below `packages`. */
+  /** Absolute paths of files such as `dist/index.d.ts` of a package. */
   readonly entries: readonly string[];
   readonly into: string;
+  /** Packages that stay dependencies. */
+  readonly external: readonly string[];
 }
 
 /** Returns the path below `into` of each entry. */
-export function copyDeclarations({ packages, entries, into }: CopyOptions): ReadonlyMap<string, string> {
+export function copyDeclarations({ entries, into, external }: CopyOptions): ReadonlyMap<string, string> {
+  const declarationOf = (name: string, from: string): string | undefined =>
+    external.includes(name) ? undefined : findDeclaration(name, from);
   const texts = new Map<string, string>();
   const usedLines = new Set<string>();
   const visit = (file: string): void => {
@@ -33,11 +37,11 @@ export function copyDeclarations({ packages, entries, into }: CopyOptions): Read
     texts.set(file, text);
     const needed = entries.includes(file) ? text : text.replaceAll(GENERATED, "");
     for (const [, , name] of needed.matchAll(SPECIFIER)) {
-      const found = declarationOf(name!, { from: file, packages });
+      const found = declarationOf(name!, file);
       if (found !== undefined) visit(found);
     }
     for (const [, names, from, called, member] of needed.matchAll(NAMES)) {
-      const found = declarationOf((from ?? called)!, { from: file, packages });
+      const found = declarationOf((from ?? called)!, file);
       const used = names?.split(",").map(
         (each) =>
           each
@@ -51,24 +55,24 @@ export function copyDeclarations({ packages, entries, into }: CopyOptions): Read
   const use = (file: string, names: readonly string[]): void => {
     visit(file);
     for (const [, target] of texts.get(file)!.matchAll(ALL_OF)) {
-      const found = declarationOf(target!, { from: file, packages });
+      const found = declarationOf(target!, file);
       if (found !== undefined) use(found, names);
     }
     for (const [line, namespace, clients, target] of texts.get(file)!.matchAll(GENERATED)) {
       if (!(namespace ?? clients)!.match(/\w+/g)!.some((name) => names.includes(name))) continue;
       usedLines.add(file + line);
-      visit(declarationOf(target!, { from: file, packages })!);
+      visit(declarationOf(target!, file)!);
     }
   };
   for (const entry of entries) visit(entry);
 
-  const placeOf = (file: string): string => relative(packages, file).replace(/[/\\]dist[/\\]/, "/");
+  const placeOf = (file: string): string => relative(dirname(packageOf(file)), file).replace("/dist/", "/");
   for (const [file, text] of texts) {
     const target = join(into, placeOf(file));
     const own = text
       .replaceAll(GENERATED, (line) => (entries.includes(file) || usedLines.has(file + line) ? line : ""))
       .replaceAll(SPECIFIER, (line, before: string, name: string, after: string) => {
-        const found = declarationOf(name, { from: file, packages });
+        const found = declarationOf(name, file);
         if (found === undefined) return line;
         const path = relative(dirname(target), join(into, placeOf(found))).replace(/\.d\.ts$/, ".js");
         return `${before}${path.startsWith(".") ? path : `./${path}`}${after}`;
@@ -80,13 +84,10 @@ export function copyDeclarations({ packages, entries, into }: CopyOptions): Read
 }
 
 /** Returns undefined for a package of others. */
-function declarationOf(
-  name: string,
-  { from, packages }: { from: string; packages: string },
-): string | undefined {
+function findDeclaration(name: string, from: string): string | undefined {
   if (name.startsWith(".")) return join(dirname(from), name.replace(/\.[jt]s$/, ".d.ts"));
   if (name.startsWith("#")) {
-    const own = join(packages, relative(packages, from).split(sep)[0]!);
+    const own = packageOf(from);
     const { imports } = JSON.parse(readFileSync(join(own, "package.json"), "utf8")) as {
       imports: Record<string, { types: string }>;
     };
@@ -94,10 +95,14 @@ function declarationOf(
   }
   const [, folder, entry] = /^@lattice\/([^/]+)(?:\/(.+))?$/.exec(name) ?? [];
   if (folder === undefined) return undefined;
-  const { exports } = JSON.parse(readFileSync(join(packages, folder, "package.json"), "utf8")) as {
+  const { exports } = JSON.parse(readFileSync(join(root, packageFolder(folder), "package.json"), "utf8")) as {
     exports: Record<string, { types: string }>;
   };
-  return join(packages, folder, exports[entry === undefined ? "." : `./${entry}`]!.types);
+  return join(root, packageFolder(folder), exports[entry === undefined ? "." : `./${entry}`]!.types);
+}
+
+function packageOf(declaration: string): string {
+  return declaration.slice(0, declaration.lastIndexOf("/dist/"));
 }
 
 /** Before 5.7, `Uint8Array` had no type argument. */

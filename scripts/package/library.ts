@@ -8,11 +8,14 @@ import { bundle } from "../bundle/bundle.ts";
 import { bundlePage } from "../bundle/bundle-page.ts";
 import { nativeDependencies } from "../bundle/native-code.ts";
 import { root } from "../run.ts";
+import { bundleApp, PAGE_ENTRY } from "./bundle-app.ts";
+import { peersOf, SHARED, sharedOf, type Dependencies } from "./dependencies.ts";
 import { copyDeclarations } from "./declarations.ts";
 import { thirdPartyNotices } from "./notices.ts";
 import { readManifest } from "./pack.ts";
 import { bundlePlatformImports } from "./platform-imports.ts";
 import { publishSourceMaps } from "./source-maps.ts";
+import { packageFolder } from "../workspace.ts";
 
 export interface Library {
   /** Below `packages`. */
@@ -23,6 +26,8 @@ export interface Library {
   readonly withSources?: boolean;
   /** Folders of this repository that the package also contains. */
   readonly also?: readonly string[];
+  /** Our packages that it does not contain, because a program must have one copy of them. */
+  readonly peers?: readonly string[];
 }
 
 export const LIBRARIES: readonly Library[] = [
@@ -33,6 +38,10 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "counter", isForBrowsers: true },
   { folder: "list", isForBrowsers: true },
   { folder: "yjs", isForBrowsers: true },
+  { folder: "rows", isForBrowsers: true },
+  { folder: "app", isForBrowsers: true },
+  { folder: "react", isForBrowsers: true, peers: ["@lattice/app"] },
+  { folder: "vite", withSources: false },
   { folder: "http-client", isForBrowsers: true },
   { folder: "browser", isForBrowsers: true },
   // Its installation has a size limit.
@@ -42,38 +51,31 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "testkit", also: ["proto/lattice/options"] },
 ];
 
-/**
- * These stay dependencies. A program has the runtime of protobuf once, because generated code and our types share its
- * classes, and likewise Yjs. The others are tools, or belong to the program's own tests.
- */
-const SHARED = [
-  "@protobuf-ts/runtime",
-  "@protobuf-ts/runtime-rpc",
-  "yjs",
-  "y-protocols",
-  "lib0",
-  "@bufbuild/buf",
-  "@protobuf-ts/plugin",
-  "fast-check",
-  "vitest",
-];
-
-interface LibraryManifest {
+interface LibraryManifest extends Dependencies {
   readonly exports: Readonly<Record<string, { readonly types: string; readonly "@lattice/source": string }>>;
   readonly bin?: Readonly<Record<string, string>>;
-  readonly dependencies: Readonly<Record<string, string>>;
 }
 
+/** The start of the entries for our own packages, which bundle what they use of them. */
+const INTERNAL = "./internal";
 /** Storages start it as a worker thread and look for it beside the chunks. */
 const WORKER = join(root, "packages/storage/src/lmdb/merge-worker.ts");
 /** The same for the process that listens for pages. */
 const GATEWAY = join(root, "packages/net/src/browsers/browser-gateway.ts");
 
+const BUNDLERS: Readonly<Record<string, typeof bundle>> = {
+  browser: ({ outdir, withSources }) => bundlePage({ outdir, withSources }),
+  app: bundleApp,
+};
+
 export async function stageLibrary(library: Library, into: string): Promise<object> {
-  const { folder, isForBrowsers = false, withSources = true, also = [] } = library;
-  const source = join(root, "packages", folder);
+  const { folder, isForBrowsers = false, withSources = true, also = [], peers = [] } = library;
+  const source = join(root, packageFolder(folder));
   const manifest = readManifest(source) as unknown as LibraryManifest;
-  const entries = Object.entries(manifest.exports).map(([subpath, { types, "@lattice/source": file }]) => {
+  const peerDependencies = peersOf(manifest, peers);
+  const external = [...SHARED, ...Object.keys(peerDependencies)];
+  const published = Object.entries(manifest.exports).filter(([subpath]) => !subpath.startsWith(INTERNAL));
+  const entries = published.map(([subpath, { types, "@lattice/source": file }]) => {
     return { subpath, name: file.replace(/^\.\/src\/|\.ts$/g, ""), types: join(source, types) };
   });
   const programs = Object.values(manifest.bin ?? {}).map((file) => file.replace(/^\.\/dist\/|\.js$/g, ""));
@@ -84,31 +86,35 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
         name,
         join(source, "src", `${name}.ts`),
       ]),
-      ...(isForBrowsers ? [] : [["merge-worker", WORKER]]),
+      ...(isForBrowsers || folder === "vite" ? [] : [["merge-worker", WORKER]]),
       ...(folder === "runtime" ? [["browser-gateway", GATEWAY]] : []),
     ]) as Record<string, string>,
     outdir: join(into, "dist"),
-    external: SHARED,
+    external,
     isForBrowsers,
     withSources,
     // The bundlers of pages need the comments that mark code as free of side effects.
     isCompact: !isForBrowsers,
   };
-  const bundled = await (folder === "browser" ? bundlePage : bundle)(options);
+  const bundled = await (BUNDLERS[folder] ?? bundle)(options);
   const { imports, packages: more } = await bundlePlatformImports(bundled, options);
   const packages = [...new Set([...bundled.packages, ...more])];
   publishSourceMaps(join(into, "dist"));
   const places = copyDeclarations({
-    packages: join(root, "packages"),
     entries: entries.map(({ types }) => types),
     into: join(into, "types"),
+    external,
   });
   for (const path of also) cpSync(join(root, path), join(into, path), { recursive: true });
   cpSync(join(source, "README.md"), join(into, "README.md"));
   writeFileSync(join(into, "THIRD-PARTY-NOTICES.txt"), thirdPartyNotices(packages));
   const exported = entries.map(({ subpath, name, types }) => [
     subpath,
-    { types: `./types/${places.get(types)}`, default: `./dist/${name}.js` },
+    {
+      types: `./types/${places.get(types)}`,
+      ...(folder === "app" && subpath === "." && { browser: `./dist/${PAGE_ENTRY}` }),
+      default: `./dist/${name}.js`,
+    },
   ]);
   const {
     scripts: _scripts,
@@ -122,14 +128,8 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     ...(Object.keys(imports).length > 0 && { imports }),
     exports: { ...Object.fromEntries(exported), "./package.json": "./package.json" } as object,
     files: ["dist", "types", "THIRD-PARTY-NOTICES.txt", ...also],
-    dependencies: sharedOf(manifest),
+    dependencies: sharedOf(manifest, into),
+    ...(Object.keys(peerDependencies).length > 0 && { peerDependencies }),
     ...(!isForBrowsers && { optionalDependencies: nativeDependencies(packages) }),
   };
-}
-
-/** Our types may mention the runtime of protobuf even if the package itself does not depend on it. */
-function sharedOf({ dependencies }: LibraryManifest): object {
-  const store = readManifest(join(root, "packages/store")) as unknown as LibraryManifest;
-  const all = { ...store.dependencies, ...dependencies };
-  return Object.fromEntries(Object.entries(all).filter(([name]) => SHARED.includes(name)));
 }

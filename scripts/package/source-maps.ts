@@ -31,7 +31,8 @@ export function publishSourceMaps(dist: string): void {
     map.mappings = lineMappings(map.mappings);
     map.names = [];
     map.sources = names;
-    map.sourcesContent = map.sourcesContent?.map((text, at) => (isOther[at] === true ? null : text));
+    // Vite warns of a source that is null.
+    map.sourcesContent = map.sourcesContent?.map((text, at) => (isOther[at] === true ? "" : text));
     map.ignoreList = names.flatMap((_, at) => (isOther[at] === true ? [at] : []));
     writeFileSync(join(dist, file), JSON.stringify(map));
   }

@@ -4,6 +4,8 @@ import { pathToFileURL } from "node:url";
 import { root } from "../run.ts";
 import type { Installed } from "./installed.ts";
 import {
+  APP_LIBRARIES,
+  APP_TYPE_CHECK,
   BUNDLED_MEMBERS,
   BUNDLED_PAGES,
   BUNDLED_PROGRAMS,
@@ -14,6 +16,7 @@ import {
   runNode,
   RUNTIME,
   STACK_TRACES,
+  STARTER,
   TUTORIAL,
   TYPE_CHECK,
   type Use,
@@ -44,10 +47,17 @@ const TOOLS = ["esbuild@0.28.2", "fast-check@4.10.2", "vite@8.3.8", "vitest@5.1.
 const TARBALL_TRIALS: readonly TarballTrial[] = [
   {
     name: "TypeScript and bundlers",
-    packages: LIBRARIES,
+    packages: [...LIBRARIES, ...APP_LIBRARIES],
     // The oldest supported version. It checks the declarations too.
-    also: ["typescript@5.4", "@types/node@22", ...TOOLS],
-    uses: [TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_MEMBERS, ...BUNDLED_PROGRAMS],
+    also: [
+      "typescript@5.4",
+      "@types/node@22",
+      "react@19.3.1",
+      "@types/react@19.3.3",
+      "yjs@13.6.33",
+      ...TOOLS,
+    ],
+    uses: [TYPE_CHECK, APP_TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_MEMBERS, ...BUNDLED_PROGRAMS],
   },
   {
     packages: ["store", "testkit", "cli"],
@@ -73,6 +83,7 @@ const TARBALL_TRIALS: readonly TarballTrial[] = [
 export function trials(tarballs: ReadonlyMap<string, string>): Trial[] {
   return [
     ...(tarballs.has("cli") ? gitTrials() : []),
+    ...starterTrial(tarballs),
     linters([...tarballs.values()]),
     ...TARBALL_TRIALS.flatMap((trial) => withEachManager(trial, tarballs)),
   ];
@@ -107,13 +118,27 @@ function gitTrials(): Trial[] {
   ];
 }
 
+function starterTrial(tarballs: ReadonlyMap<string, string>): Trial[] {
+  if (!["create", "app", "react", "vite", "runtime", "cli"].every((name) => tarballs.has(name))) return [];
+  return [
+    {
+      name: "the starter",
+      install: ["npx", "--yes", `file:${tarballs.get("create")}`, "app"],
+      uses: STARTER,
+    },
+  ];
+}
+
 function linters(tarballs: readonly string[]): Trial {
   return {
     name: "manifests and types",
     install: ["npm", "install", "publint@0.3.25", "@arethetypeswrong/cli@0.18.5"],
     uses: tarballs.flatMap((tarball) => [
       { command: ["publint", "--strict", tarball] },
-      { command: ["attw", "--profile", "esm-only", tarball] },
+      // The starter exports nothing. The checker would take the sources of its template for declarations.
+      ...(tarball.includes("lattice-create-")
+        ? []
+        : [{ command: ["attw", "--profile", "esm-only", tarball] }]),
     ]),
   };
 }

@@ -1,6 +1,7 @@
 /** Installs packages into empty folders, as users would, without access to this repository, and uses them. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { root } from "../run.ts";
@@ -33,13 +34,16 @@ export async function tryPackages(
   let isOk = true;
   const work = async (): Promise<void> => {
     for (let trial = waiting.shift(); trial !== undefined; trial = waiting.shift()) {
-      const result = await ("compare" in trial ? compare(trial, home) : tryOne(trial, home)).catch(
+      const folder = mkdtempSync(join(home, "trial-"));
+      const result = await ("compare" in trial ? compare(trial, folder) : tryOne(trial, folder, home)).catch(
         (error: unknown) => {
           isOk = false;
           return `FAILED: ${(error as Error).message}`;
         },
       );
       console.log(`${trial.name}: ${result}`);
+      // An installation has many files, so they go while the other trial runs.
+      await rm(folder, { recursive: true, force: true });
     }
   };
   try {
@@ -54,12 +58,11 @@ export async function tryPackages(
   }
 }
 
-async function compare(comparison: Comparison, home: string): Promise<string> {
-  return `holds; ${await comparison.compare(mkdtempSync(join(home, "trial-")))}`;
+async function compare(comparison: Comparison, folder: string): Promise<string> {
+  return `holds; ${await comparison.compare(folder)}`;
 }
 
-async function tryOne({ install, limits, uses }: Trial, home: string): Promise<string> {
-  const folder = mkdtempSync(join(home, "trial-"));
+async function tryOne({ install, limits, uses }: Trial, folder: string, home: string): Promise<string> {
   writeFileSync(
     join(folder, "package.json"),
     JSON.stringify({ name: "trial", private: true, type: "module" }),

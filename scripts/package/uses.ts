@@ -29,6 +29,8 @@ export const LIBRARIES: readonly string[] = [
   "list",
 ];
 
+export const APP_LIBRARIES: readonly string[] = ["rows", "app", "react"];
+
 /** Runs a node, which must have both transports. */
 export function runNode(...lattice: readonly string[]): Use {
   return {
@@ -75,6 +77,36 @@ export const TUTORIAL: Use = {
   input: "store create score --root --type example:counter\nincrement 5\nincrement -2\nget\n",
   expected: /^3$/m,
 };
+
+/** Tests, builds and starts the app that the starter has created. */
+export const STARTER: readonly Use[] = [
+  { command: ["sh", "-c", "cd app && npm test && npm run build"], expected: /1 passed[^]*built in/ },
+  {
+    files: () => ({
+      "app/dev.js": `
+        import { createServer } from "vite";
+        const server = await createServer({ server: { port: 0 }, optimizeDeps: { noDiscovery: true } });
+        await server.listen();
+        await new Promise((resolve) => {
+          server.config.logger.info = server.config.logger.error = (line) => /Join|Lattice/.test(line) && resolve(console.log(line));
+          server.printUrls();
+        });
+        await server.close();
+      `,
+    }),
+    command: ["sh", "-c", "cd app && node dev.js && npm run --silent lattice -- --embedded store list"],
+    expected: /Join as an admin: http[^]*core:rows/,
+    inspect: (folder) => {
+      const copies = globSync("app/node_modules/**/yjs/package.json", { cwd: folder }).filter(
+        (path) => !path.includes("/types/"),
+      );
+      if (copies.length !== 1) throw new Error(`the app has ${copies.length} copies of Yjs`);
+      const kept = readFileSync(join(folder, "app/dist/service-worker.js"), "utf8");
+      if (!kept.includes("page-worker")) throw new Error("the service worker does not keep the app's worker");
+      return "an app that passes its test, builds and runs its node";
+    },
+  },
+];
 
 export const RUNTIME: Use = {
   files: () => ({
@@ -146,6 +178,22 @@ export const TYPE_CHECK: Use = {
   }),
   command: ["tsc"],
   expected: /^$/,
+};
+
+/** Follows TYPE_CHECK. The declarations of lib0, which those of Yjs import, need TypeScript 5.7 or `skipLibCheck`. */
+export const APP_TYPE_CHECK: Use = {
+  files: () => ({
+    "main.mts": `
+        import { defineApp, richText, table } from "@lattice/app";
+        import { inMemory } from "@lattice/app/memory";
+        import { useRows } from "@lattice/react";
+        export { rows } from "@lattice/rows";
+        const app = defineApp({ tables: { notes: table({ text: richText() }) } });
+        void inMemory(app, "ann").then(({ members: [ann] }) => useRows(ann.tables.notes)[0]?.text.open());
+      `,
+  }),
+  command: ["sh", "-c", "tsc || true"],
+  expected: /^(node_modules\/(\S+\/)?lib0\/.*\n)*$/,
 };
 
 /** It needs all native code, and writes enough for merges into LMDB. */

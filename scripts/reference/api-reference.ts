@@ -4,7 +4,7 @@ import {
   METHOD_OPTIONS,
   HELP_OPTION,
   SUMMARY_OPTION,
-} from "../../packages/api/src/descriptors/custom-options.ts";
+} from "../../packages/rpc/src/descriptors/custom-options.ts";
 import {
   FieldDescriptorProto_Label as Label,
   FieldDescriptorProto_Type as Type,
@@ -23,6 +23,7 @@ const PROTOS = [
   "lattice/daemon/v1/daemon.proto",
   "lattice/kvstore/v1/kvstore.proto",
   "lattice/logstore/v1/logstore.proto",
+  "lattice/rows/v1/rows.proto",
 ] as const;
 
 /** Field numbers in descriptor.proto, which locate the declaration of a comment. */

@@ -1,8 +1,8 @@
 import { usageOf, type Command, type JsonAnswer } from "../../apps/cli/src/commands/command.ts";
 import { COMMANDS } from "../../apps/cli/src/commands/registry.ts";
-import type { Flag } from "../../apps/cli/src/flags.ts";
-import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/help.ts";
-import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/invocation.ts";
+import type { Flag } from "../../apps/cli/src/line/flags.ts";
+import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/line/invocation.ts";
 import { escapeCell, table } from "./markdown.ts";
 
 export function cliReference(): string {

@@ -1,9 +1,9 @@
 /** The man page, with the macros of man(7). */
 import { usageOf } from "../../apps/cli/src/commands/command.ts";
 import { COMMANDS } from "../../apps/cli/src/commands/registry.ts";
-import type { Flag } from "../../apps/cli/src/flags.ts";
-import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/help.ts";
-import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/invocation.ts";
+import type { Flag } from "../../apps/cli/src/line/flags.ts";
+import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/line/invocation.ts";
 import { packageVersion } from "../../apps/cli/src/version.ts";
 
 /** Last change to the layout of the page. */

@@ -1,0 +1,50 @@
+/** `@lattice/app` has two bundles: a slim one with a worker for pages, and one without native code for everything else. */
+import { join } from "node:path";
+import type { Plugin } from "esbuild";
+import { bundle, FOR_BROWSERS, type Bundled, type BundleOptions } from "../bundle/bundle.ts";
+import { bundlePage } from "../bundle/bundle-page.ts";
+import { root } from "../run.ts";
+
+/** Below `dist`. */
+export const PAGE_ENTRY = "page/index.js";
+
+const SOURCES = join(root, "packages/app/src");
+
+/** Members in memory use no libp2p, and other members get their node from `@lattice/runtime`. */
+const withoutNetwork: Plugin = {
+  name: "without-network",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^#device$/ }, () => ({ path: join(SOURCES, "devices/node.ts") }));
+    // The device of Node takes only `takeInvite` from there, for tests in a simulated page.
+    bundler.onResolve({ filter: /^@lattice\/browser\/device$/ }, () => ({
+      path: join(root, "packages/browser/src/invite-link.ts"),
+    }));
+    bundler.onResolve({ filter: /^@lattice\/net$/ }, () => ({
+      path: join(root, "packages/net/src/portable.ts"),
+      sideEffects: false,
+    }));
+  },
+};
+
+export async function bundleApp(options: BundleOptions): Promise<Bundled> {
+  const page = await bundleAppForPages({ ...options, outdir: join(options.outdir, "page") });
+  // Members in memory need no disk, like those in pages.
+  const overrides = {
+    ...FOR_BROWSERS,
+    conditions: ["browser"],
+    plugins: [withoutNetwork, ...FOR_BROWSERS.plugins!],
+  };
+  const rest = await bundle({ ...options, overrides });
+  return { ...rest, packages: [...page.packages, ...rest.packages] };
+}
+
+function bundleAppForPages(options: Omit<BundleOptions, "entries">): Promise<Bundled> {
+  const entries = {
+    index: join(SOURCES, "index.ts"),
+    "page-worker": join(SOURCES, "devices/page-worker.ts"),
+  };
+  return bundlePage({ ...options, entries });
+}
+
+// The benchmark of apps runs this file with a folder, to measure what is published.
+if (import.meta.main) await bundleAppForPages({ name: "@lattice/app", outdir: process.argv[2]! });
