@@ -8,10 +8,11 @@ interface Violation {
   readonly where: string;
 }
 
-/** Checks what the page currently shows, with the rules of axe. */
-export async function expectAccessible({ page }: Pick<WatchedPage, "page">): Promise<void> {
-  await page.evaluate(axe.source);
-  const { violations } = await page.evaluate<axe.AxeResults>("axe.run()");
+/** Checks what the page currently shows, with all rules of axe or with one. */
+export async function expectAccessible({ page }: Pick<WatchedPage, "page">, rule?: string): Promise<void> {
+  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source);
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rule && [rule] });
+  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run(${options})`);
   const found: Violation[] = violations.flatMap(({ id, help, nodes }) =>
     nodes.map(({ html, failureSummary }) => ({ rule: id, help, where: `${html}\n${failureSummary}` })),
   );

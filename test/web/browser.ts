@@ -114,7 +114,7 @@ export class WatchedPage {
     const link = await node.answer("node", "link");
     this.#origin = new URL(link).origin;
     await this.page.goto(link);
-    await this.page.getByRole("heading", { name: "Node", exact: true }).waitFor();
+    await this.page.locator("#content :is(h1, h2)").first().waitFor();
   }
 
   /** Opens the page without the token of the link. */

@@ -7,7 +7,7 @@ import { linkCodeIn } from "../src/connection/session.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
 import { ratesOf, shownSpan, withSample } from "../src/overview/activity.ts";
-import { formatRoute, parseRoute, STORE_TABS, storePath } from "../src/routing/route.ts";
+import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
 import { storeTitle, storeTree } from "../src/stores/store-tree.ts";
 import { tabsOf } from "../src/stores/store-views.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
@@ -15,33 +15,39 @@ import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
 
 describe("routes", () => {
-  it("are restored from their own paths", () => {
-    const hex = fc.stringMatching(/^[0-9a-f]{2,32}$/);
-    const tab = fc.constantFrom(...STORE_TABS);
+  it("reads the path of any view and item", () => {
+    const item = fc.option(fc.string({ minLength: 1, unit: "grapheme" }), { nil: undefined });
     fc.assert(
-      fc.property(hex, tab, fc.string({ minLength: 1 }), (store, which, item) => {
-        const path = storePath(store, which, item);
-        // URLs cannot contain a lone surrogate.
-        if (!item.isWellFormed()) return;
-        expect(parseRoute(path)).toEqual({ page: "store", store, tab: which, item });
-        expect(formatRoute(parseRoute(path))).toBe(path);
+      fc.property(fc.constantFrom(...STORE_VIEWS), item, (view, name) => {
+        expect(parseRoute(storePath("ab12", view, name))).toEqual({
+          page: "store",
+          store: "ab12",
+          view,
+          item: name,
+        });
       }),
     );
-    for (const path of ["/", "/stores", "/events", "/cluster"])
-      expect(formatRoute(parseRoute(path))).toBe(path);
   });
 
-  it("with an unknown path lead to no page", () => {
-    for (const path of [
-      "/x",
-      "/events/1",
-      "/stores/zz",
-      "/stores/ab/what",
-      "/stores/ab/keys/1/2",
-      "/stores/ab/keys/%ff",
-    ])
-      expect(parseRoute(path).page).toBe("nowhere");
+  it.each([
+    ["/stores/ab12", "data"],
+    ["/stores/ab12/keys/6b", "data"],
+    ["/stores/ab12/log", "data"],
+    ["/stores/ab12/convergence", "members"],
+  ])("opens %s on the view %s", (path, view) => {
+    expect(parseRoute(path)).toMatchObject({ page: "store", view });
   });
+
+  it("leaves empty parameters out", () => {
+    expect(storePath("ab", "data", undefined, { q: "a&b", folder: "" })).toBe("/stores/ab/data?q=a%26b");
+  });
+
+  it.each(["/x", "/stores/zz", "/stores/ab/x", "/stores/ab/data/%", "/stores/ab/data/1/2", "/cluster/x"])(
+    "knows no page %s",
+    (path) => {
+      expect(parseRoute(path).page).toBe("nowhere");
+    },
+  );
 });
 
 describe("stores", () => {

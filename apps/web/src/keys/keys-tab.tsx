@@ -60,7 +60,7 @@ export function KeysTab({ id, methods, item }: StoreTabProps): ReactNode {
   });
   const selected = useMemo(() => (item === undefined ? undefined : fromHex(item)), [item]);
   const select = (key: Uint8Array | undefined): void =>
-    navigate(storePath(id, "keys", key === undefined ? undefined : toHex(key)));
+    navigate(storePath(id, "data", key === undefined ? undefined : toHex(key)));
   return (
     <div className={selected === undefined ? "split" : "split split-open"}>
       <section className="split-list" aria-label="Keys">

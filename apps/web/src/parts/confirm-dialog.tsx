@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
 import { problemText } from "../connection/call-problem.ts";
+import { Button } from "./button.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Notice } from "./notice.tsx";
 
@@ -25,20 +26,19 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
   };
   return (
     <Dialog title={title} onClose={onClose}>
-      <form onSubmit={onSubmit}>
+      <form onSubmit={onSubmit} onChange={() => action.isError && action.reset()}>
         {children}
         {action.error === null ? null : <Notice kind="problem">{problemText(action.error)}</Notice>}
         <div className="form-end">
-          <button type="button" className="button" onClick={onClose}>
-            Cancel
-          </button>
-          <button
+          <Button onClick={onClose}>Cancel</Button>
+          <Button
             type="submit"
-            className={isDangerous ? "button button-danger" : "button button-primary"}
-            disabled={!isReady || action.isPending}
+            variant={isDangerous ? "danger" : "primary"}
+            disabled={!isReady}
+            isBusy={action.isPending}
           >
             {verb}
-          </button>
+          </Button>
         </div>
       </form>
     </Dialog>

@@ -1,5 +1,6 @@
-/** A modal dialog. The browser keeps the focus inside, closes it with Escape and restores the focus. */
-import { useId, useLayoutEffect, useRef, type MouseEvent, type ReactNode } from "react";
+/** A modal dialog. It keeps the focus inside, closes with Escape and gives the focus back. */
+import { Dialog as Base } from "@base-ui/react/dialog";
+import { useRef, type ReactNode } from "react";
 import { Icon } from "./icon.tsx";
 
 export interface DialogProps {
@@ -11,44 +12,30 @@ export interface DialogProps {
 
 /** The dialog is open while it is mounted. */
 export function Dialog({ title, onClose, children, wide = false }: DialogProps): ReactNode {
-  const dialog = useRef<HTMLDialogElement>(null);
-  const titleId = useId();
-  // A layout effect closes the dialog before it is removed. Otherwise, the browser would not restore the
-  // focus.
-  useLayoutEffect(() => {
-    const { current } = dialog;
-    if (current !== null && !current.open) current.showModal();
-    // By default, the browser focuses the close button. React's `autoFocus` runs before the dialog is
-    // visible.
-    current?.querySelector<HTMLElement>(".dialog-body :is(input, textarea)")?.focus();
-    return () => current?.close();
-  }, []);
-  const closeOnBackdrop = (event: MouseEvent): void => {
-    if (event.target === dialog.current) onClose();
-  };
+  const popup = useRef<HTMLDivElement>(null);
+  const firstField = (): HTMLElement | null =>
+    popup.current?.querySelector<HTMLElement>(
+      ".dialog-body :is(input:not([type=file], [hidden]), textarea):enabled",
+    ) ?? popup.current;
   return (
-    <dialog
-      ref={dialog}
-      className={wide ? "dialog dialog-wide" : "dialog"}
-      aria-labelledby={titleId}
-      onCancel={(event) => {
-        event.preventDefault();
-        onClose();
-      }}
-      onMouseDown={closeOnBackdrop}
-    >
-      <header className="dialog-head">
-        <h2 id={titleId}>{title}</h2>
-        <button
-          type="button"
-          className="button button-quiet button-icon"
-          aria-label="Close"
-          onClick={onClose}
+    <Base.Root open onOpenChange={onClose}>
+      <Base.Portal>
+        <Base.Backdrop className="dialog-backdrop" />
+        <Base.Popup
+          ref={popup}
+          className={wide ? "dialog dialog-wide" : "dialog"}
+          aria-modal="true"
+          initialFocus={firstField}
         >
-          <Icon name="close" />
-        </button>
-      </header>
-      <div className="dialog-body">{children}</div>
-    </dialog>
+          <div className="dialog-head">
+            <Base.Title dir="auto">{title}</Base.Title>
+            <Base.Close className="button button-quiet button-icon" aria-label="Close">
+              <Icon name="close" />
+            </Base.Close>
+          </div>
+          <div className="dialog-body">{children}</div>
+        </Base.Popup>
+      </Base.Portal>
+    </Base.Root>
   );
 }

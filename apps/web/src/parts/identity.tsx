@@ -1,8 +1,8 @@
 /** Shows a member's name and color, or the first digits of its key. */
 import type { ReactNode } from "react";
 import { shortHex, toHex } from "../text/hex.ts";
-import { shownText } from "../text/shown-text.ts";
 import { authorHue } from "./author-colour.ts";
+import { UserText } from "./user-text.tsx";
 
 export interface IdentityProps {
   readonly publicKey: Uint8Array;
@@ -15,12 +15,8 @@ export function Identity({ publicKey, name, isSelf }: IdentityProps): ReactNode 
   return (
     <span className="identity" title={toHex(publicKey)}>
       <span className={`dot dot-hue-${authorHue(publicKey)}`} aria-hidden="true" />
-      {name === undefined || name === "" ? (
-        <code>{shortHex(publicKey)}</code>
-      ) : (
-        <span>{shownText(name)}</span>
-      )}
-      {isSelf === true ? <span className="muted"> (this node)</span> : null}
+      {name === undefined || name === "" ? <code>{shortHex(publicKey)}</code> : <UserText text={name} clip />}
+      {isSelf === true ? <span className="muted"> (you)</span> : null}
     </span>
   );
 }

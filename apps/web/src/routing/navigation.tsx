@@ -5,7 +5,7 @@ import { parseRoute, type Route } from "./route.ts";
 const MOVED = "lattice:moved";
 
 export function navigate(path: string, options: { readonly replace?: boolean } = {}): void {
-  if (path === location.pathname) return;
+  if (path === location.pathname + location.search) return;
   if (options.replace === true) history.replaceState(null, "", path);
   else history.pushState(null, "", path);
   dispatchEvent(new Event(MOVED));
@@ -23,6 +23,18 @@ function subscribe(onChange: () => void): () => void {
 export function useRoute(): Route {
   const path = useSyncExternalStore(subscribe, () => location.pathname);
   return useMemo(() => parseRoute(path), [path]);
+}
+
+/** A value in the query string; empty if it is absent. Setting it adds no step to the browser's history. */
+export function useParam(name: string): [value: string, set: (value: string) => void] {
+  const value = useSyncExternalStore(subscribe, () => new URLSearchParams(location.search).get(name) ?? "");
+  const set = (next: string): void => {
+    const url = new URL(location.href);
+    if (next === "") url.searchParams.delete(name);
+    else url.searchParams.set(name, next);
+    navigate(url.pathname + url.search, { replace: true });
+  };
+  return [value, set];
 }
 
 type LinkProps = Omit<ComponentProps<"a">, "href"> & { readonly to: string; readonly children: ReactNode };

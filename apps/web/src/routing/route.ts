@@ -1,91 +1,75 @@
 /** The routes of the page and their paths. */
 
-export type StoreTab =
-  | "keys"
-  | "log"
-  | "methods"
-  | "history"
-  | "convergence"
-  | "members"
-  | "state"
-  | "settings";
-
-export const STORE_TABS: readonly StoreTab[] = [
-  "keys",
-  "log",
-  "methods",
+export const STORE_VIEWS = [
+  "data",
+  "activity",
   "history",
-  "convergence",
   "members",
-  "state",
   "settings",
-];
+  "methods",
+  "state",
+] as const;
+
+export type StoreView = (typeof STORE_VIEWS)[number];
+
+/** Keeps the bookmarks of earlier releases working. */
+const RENAMED_VIEWS: ReadonlyMap<string, StoreView> = new Map([
+  ["keys", "data"],
+  ["log", "data"],
+  ["convergence", "members"],
+]);
+
+export interface StoreRoute {
+  readonly page: "store";
+  /** Id in hex. */
+  readonly store: string;
+  readonly view: StoreView;
+  /** The selected item, such as a key or a member in hex, or a method. */
+  readonly item: string | undefined;
+}
 
 export type Route =
-  | { readonly page: "overview" }
-  | { readonly page: "stores" }
-  | { readonly page: "events" }
-  | { readonly page: "cluster" }
-  | {
-      readonly page: "store";
-      /** Id in hex. */
-      readonly store: string;
-      /** If undefined, the store's type determines the tab. */
-      readonly tab: StoreTab | undefined;
-      /** The selected item: a key in hex, the hash of an intention, or a method. */
-      readonly item: string | undefined;
-    }
+  | { readonly page: "home" | "stores" | "events" | "devices" }
+  | { readonly page: "cluster"; readonly view: "data" | "members" }
+  | StoreRoute
   | { readonly page: "nowhere"; readonly path: string };
 
+const PLAIN_ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
+  ["", { page: "home" }],
+  ["stores", { page: "stores" }],
+  ["events", { page: "events" }],
+  ["devices", { page: "devices" }],
+  ["cluster", { page: "cluster", view: "data" }],
+  ["cluster/members", { page: "cluster", view: "members" }],
+]);
+
 export function parseRoute(path: string): Route {
-  const [first = "", ...rest] = path.split("/").filter((part) => part !== "");
-  const place = rest.length === 0 ? plainRoute(first) : first === "stores" ? storeRoute(rest) : undefined;
-  return place ?? { page: "nowhere", path };
+  const parts = path.split("/").filter((part) => part !== "");
+  const route = PLAIN_ROUTES.get(parts.join("/")) ?? (parts[0] === "stores" && storeRoute(parts.slice(1)));
+  return route || { page: "nowhere", path };
 }
 
-function plainRoute(name: string): Route | undefined {
-  switch (name) {
-    case "":
-      return { page: "overview" };
-    case "stores":
-    case "events":
-    case "cluster":
-      return { page: name };
-    default:
-      return undefined;
-  }
-}
-
-function storeRoute([store = "", tab, item, ...more]: readonly string[]): Route | undefined {
-  if (!/^[0-9a-f]{2,}$/.test(store) || more.length > 0) return undefined;
-  if (tab !== undefined && !isStoreTab(tab)) return undefined;
+function storeRoute([store = "", name = "data", item, ...more]: readonly string[]): Route | undefined {
+  const view = STORE_VIEWS.find((known) => known === name) ?? RENAMED_VIEWS.get(name);
+  if (!/^[0-9a-f]{2,}$/.test(store) || view === undefined || more.length > 0) return undefined;
   try {
-    return { page: "store", store, tab, item: item === undefined ? undefined : decodeURIComponent(item) };
+    return { page: "store", store, view, item: item === undefined ? undefined : decodeURIComponent(item) };
   } catch {
     // An address with invalid escapes names no page.
     return undefined;
   }
 }
 
-function isStoreTab(text: string): text is StoreTab {
-  return (STORE_TABS as readonly string[]).includes(text);
-}
-
-export function formatRoute(route: Route): string {
-  switch (route.page) {
-    case "overview":
-      return "/";
-    case "store": {
-      const parts = ["/stores", route.store, route.tab, route.item && encodeURIComponent(route.item)];
-      return parts.filter((part) => part !== undefined && part !== "").join("/");
-    }
-    case "nowhere":
-      return route.path;
-    default:
-      return `/${route.page}`;
-  }
-}
-
-export function storePath(store: string, tab?: StoreTab, item?: string): string {
-  return formatRoute({ page: "store", store, tab, item });
+/** Leaves out parameters that are empty. */
+export function storePath(
+  store: string,
+  view?: StoreView,
+  item?: string,
+  params: Readonly<Record<string, string | undefined>> = {},
+): string {
+  const parts = ["/stores", store, view, item && encodeURIComponent(item)];
+  const query = new URLSearchParams(
+    Object.entries(params).flatMap(([name, value]) => (value ? [[name, value]] : [])),
+  );
+  return parts.filter(Boolean).join("/") + (query.size === 0 ? "" : `?${query.toString()}`);
 }

@@ -1,25 +1,29 @@
 /** The frame of the page: sign-in, navigation and dialogs. */
-import { useEffect, useRef, useState, type ReactNode } from "react";
+import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { shownText } from "../text/shown-text.ts";
 import { isSignedOut } from "../connection/call-problem.ts";
 import { keys, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { useEventStream } from "../events/event-feed.ts";
 import { Icon } from "../parts/icon.tsx";
+import { lazyView } from "../parts/lazy-view.ts";
 import { toggleTheme } from "../parts/theme.ts";
-import { JoinDialog } from "../peers/join-dialog.tsx";
 import { navigate, useRoute } from "../routing/navigation.tsx";
-import { formatRoute } from "../routing/route.ts";
-import { CreateStoreDialog } from "../stores/create-store-dialog.tsx";
 import { ConnectionBar } from "./connection-bar.tsx";
-import { HelpDialog } from "./help-dialog.tsx";
 import { PageBoundary } from "./page-boundary.tsx";
-import { Palette } from "./palette.tsx";
 import { RoutedPage } from "./routed-page.tsx";
 import { ShellDialogs, type ShellDialog } from "./shell-dialogs.tsx";
 import { useShortcuts, type Shortcut } from "./shortcuts.ts";
 import { Sidebar } from "./sidebar.tsx";
 import { SignIn } from "./sign-in.tsx";
+import { ToastArea } from "./toast-area.tsx";
+import { useFocusRescue } from "./use-focus-rescue.ts";
+
+const CreateStoreDialog = lazyView(() => import("../stores/create-store-dialog.tsx"), "CreateStoreDialog");
+const JoinDialog = lazyView(() => import("../peers/join-dialog.tsx"), "JoinDialog");
+const InviteDialog = lazyView(() => import("../peers/invite-dialog.tsx"), "InviteDialog");
+const HelpDialog = lazyView(() => import("./help-dialog.tsx"), "HelpDialog");
+const Palette = lazyView(() => import("./palette.tsx"), "Palette");
 
 export function App(): ReactNode {
   const { data: status, error } = useNodeStatus();
@@ -56,11 +60,11 @@ function Frame(): ReactNode {
   const [dialog, setDialog] = useState<ShellDialog>();
   const [isNavOpen, setIsNavOpen] = useState(false);
   const route = useRoute();
-  const path = formatRoute(route);
   const shortcuts = shortcutsOf(setDialog);
   const close = (): void => setDialog(undefined);
   useShortcuts(shortcuts);
-  useHeadingFocus(route.page === "store" ? route.store : route.page);
+  useFocusRescue();
+  useContentFocus(route.page === "store" ? route.store : route.page);
   return (
     <ShellDialogs open={setDialog}>
       <a className="skip-link" href="#content">
@@ -71,25 +75,34 @@ function Frame(): ReactNode {
         <aside className="sidebar" id="sidebar" aria-label="Node and stores">
           <Sidebar onMove={() => setIsNavOpen(false)} />
         </aside>
-        <main className="content" id="content">
+        <main className="content" id="content" tabIndex={-1}>
           <ConnectionBar />
-          <PageBoundary path={path}>
-            <RoutedPage route={route} />
+          <PageBoundary path={location.pathname}>
+            <Suspense>
+              <RoutedPage route={route} />
+            </Suspense>
           </PageBoundary>
         </main>
       </div>
-      <OpenDialog dialog={dialog} shortcuts={shortcuts} onClose={close} />
+      <ToastArea />
+      <PageBoundary path={dialog?.kind ?? ""}>
+        <Suspense>
+          <OpenDialog dialog={dialog} shortcuts={shortcuts} onClose={close} />
+        </Suspense>
+      </PageBoundary>
     </ShellDialogs>
   );
 }
 
-/** Moves the focus to the heading after navigation, for keyboards and screen readers. */
-function useHeadingFocus(path: string): void {
+/** Moves the focus to the content after navigation, for keyboards and screen readers. It may still be loading. */
+function useContentFocus(path: string): void {
   const known = useRef(path);
   useEffect(() => {
     if (known.current === path) return;
     known.current = path;
-    document.querySelector<HTMLElement>("#content h1")?.focus({ preventScroll: true });
+    (document.querySelector<HTMLElement>("#content h1") ?? document.getElementById("content"))?.focus({
+      preventScroll: true,
+    });
   }, [path]);
 }
 
@@ -130,6 +143,8 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
       return <CreateStoreDialog parent={dialog.parent} onClose={onClose} />;
     case "join":
       return <JoinDialog onClose={onClose} />;
+    case "invite":
+      return <InviteDialog id={dialog.store} title="this store" onClose={onClose} />;
     case "help":
       return <HelpDialog shortcuts={shortcuts} onClose={onClose} />;
     case "palette":
@@ -141,9 +156,9 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
 
 function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortcut[] {
   return [
-    { keys: "Ctrl K", what: "go to any page by name", run: () => openDialog({ kind: "palette" }) },
+    { keys: "Ctrl K", what: "find a store, key, member or page", run: () => openDialog({ kind: "palette" }) },
     { keys: "/", what: "search on this page", run: focusSearch },
-    { keys: "g o", what: "overview", run: () => navigate("/") },
+    { keys: "g h", what: "home", run: () => navigate("/") },
     { keys: "g s", what: "stores", run: () => navigate("/stores") },
     { keys: "g e", what: "events", run: () => navigate("/events") },
     { keys: "g c", what: "cluster", run: () => navigate("/cluster") },
@@ -151,6 +166,11 @@ function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortc
     { keys: "j", what: "join a store", run: () => openDialog({ kind: "join" }) },
     { keys: "[", what: "previous tab", run: () => stepTab(-1) },
     { keys: "]", what: "next tab", run: () => stepTab(1) },
+    {
+      keys: "u",
+      what: "undo what the notice reports",
+      run: () => document.querySelector<HTMLElement>("[data-toast-action]")?.click(),
+    },
     { keys: "t", what: "switch between dark and light", run: toggleTheme },
     { keys: "?", what: "this list", run: () => openDialog({ kind: "help" }) },
   ];

@@ -1,21 +1,28 @@
 /** Renders the page of a route. */
 import type { ReactNode } from "react";
-import { ClusterPage } from "../cluster/cluster-page.tsx";
-import { EventsPage } from "../events/events-page.tsx";
+import { lazyView } from "../parts/lazy-view.ts";
 import { Empty } from "../parts/loading.tsx";
 import { PageHead } from "../parts/page-head.tsx";
 import { OverviewPage } from "../overview/overview-page.tsx";
 import { Link } from "../routing/navigation.tsx";
 import type { Route } from "../routing/route.ts";
-import { StorePage } from "../stores/store-page.tsx";
-import { StoresPage } from "../stores/stores-page.tsx";
+
+const ClusterPage = lazyView(() => import("../cluster/cluster-page.tsx"), "ClusterPage");
+
+const EventsPage = lazyView(() => import("../events/events-page.tsx"), "EventsPage");
+
+const StorePage = lazyView(() => import("../stores/store-page.tsx"), "StorePage");
+
+const StoresPage = lazyView(() => import("../stores/stores-page.tsx"), "StoresPage");
 
 export function RoutedPage({ route }: { readonly route: Route }): ReactNode {
   switch (route.page) {
-    case "overview":
+    case "home":
       return <OverviewPage />;
     case "stores":
       return <StoresPage />;
+    case "devices":
+      return <Nowhere path="/devices" />;
     case "events":
       return <EventsPage />;
     case "cluster":
@@ -36,7 +43,7 @@ function Nowhere({ path }: { readonly path: string }): ReactNode {
           There is no page <code>{path}</code> here.
         </p>
         <Link to="/" className="button">
-          Go to the overview
+          Go home
         </Link>
       </Empty>
     </div>

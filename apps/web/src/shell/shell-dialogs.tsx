@@ -4,6 +4,7 @@ import { createContext, use, type ReactNode } from "react";
 export type ShellDialog =
   | { readonly kind: "create"; readonly parent?: string }
   | { readonly kind: "join" }
+  | { readonly kind: "invite"; readonly store: string }
   | { readonly kind: "help" }
   | { readonly kind: "palette" };
 

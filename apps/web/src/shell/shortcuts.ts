@@ -27,7 +27,8 @@ export function useShortcuts(shortcuts: readonly Shortcut[]): void {
         if (event.key.toLowerCase() === "k" && pressed("Ctrl K")) event.preventDefault();
         return;
       }
-      if (isTyping(event.target) || document.querySelector("dialog[open]") !== null) return;
+      if (isTyping(event.composedPath()[0]) || document.querySelector("[role=dialog], [role=menu]") !== null)
+        return;
       const isSecond = first !== "" && event.timeStamp - firstMs < SEQUENCE_MS;
       const keys = isSecond ? `${first} ${event.key}` : event.key;
       first = "";
@@ -43,8 +44,13 @@ export function useShortcuts(shortcuts: readonly Shortcut[]): void {
   }, []);
 }
 
-function isTyping(target: EventTarget | null): boolean {
+function isTyping(target: EventTarget | undefined): boolean {
   if (!(target instanceof HTMLElement)) return false;
   const isText = target instanceof HTMLInputElement && !["checkbox", "radio", "button"].includes(target.type);
-  return isText || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement;
+  return (
+    isText ||
+    target.isContentEditable ||
+    target instanceof HTMLTextAreaElement ||
+    target instanceof HTMLSelectElement
+  );
 }

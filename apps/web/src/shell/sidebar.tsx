@@ -16,9 +16,10 @@ const SECTIONS: readonly {
   readonly label: string;
   readonly icon: IconName;
 }[] = [
-  { path: "/", page: "overview", label: "Overview", icon: "overview" },
+  { path: "/", page: "home", label: "Home", icon: "home" },
   { path: "/stores", page: "stores", label: "Stores", icon: "stores" },
   { path: "/events", page: "events", label: "Events", icon: "events" },
+  { path: "/devices", page: "devices", label: "Devices", icon: "phone" },
   { path: "/cluster", page: "cluster", label: "Cluster", icon: "cluster" },
 ];
 

@@ -1,36 +1,40 @@
 /** Shows a store with its tabs. */
-import { lazy, Suspense, useState, type ReactNode } from "react";
+import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { useStoreMethods, useStores, useStoreStatus } from "../data/queries.ts";
-import type { StoreMethods } from "../data/store-methods.ts";
-import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
-import { KeysTab } from "../keys/keys-tab.tsx";
-import { valueDraftKey } from "../keys/value-draft.ts";
-import { entryDraftKey, LogTab } from "../log/log-tab.tsx";
-import { MethodsTab } from "../methods/methods-tab.tsx";
+import { lazyView } from "../parts/lazy-view.ts";
 import { Empty, Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { PageHead } from "../parts/page-head.tsx";
-import { MembersTab } from "../peers/members-tab.tsx";
+import { Tabs } from "../parts/tabs.tsx";
 import { Link } from "../routing/navigation.tsx";
-import { storePath, type Route, type StoreTab } from "../routing/route.ts";
+import { storePath, type StoreRoute, type StoreView } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
+import { DataTab } from "./data-tab.tsx";
 import { PausedWrites } from "./paused-writes.tsx";
-import { SettingsTab } from "./settings-tab.tsx";
-import { StateTab } from "./state-tab.tsx";
 import { StatusNotice } from "./status-notice.tsx";
 import { isClosed } from "./store-access.ts";
-import { StoreActionDialog } from "./store-action-dialog.tsx";
 import type { StoreAction } from "./store-actions.ts";
 import { StoreHead } from "./store-head.tsx";
-import { tabsOf } from "./store-views.ts";
 
-const HistoryTab = lazy(async () => ({ default: (await import("../history/history-tab.tsx")).HistoryTab }));
-const ConvergenceTab = lazy(async () => ({
-  default: (await import("../convergence/convergence-tab.tsx")).ConvergenceTab,
-}));
+const ClosedData = lazyView(() => import("./closed-data.tsx"), "ClosedData");
 
-type StoreRoute = Route & { page: "store" };
+const HistoryTab = lazyView(() => import("../history/history-tab.tsx"), "HistoryTab");
+
+const MembersTab = lazyView(() => import("../peers/members-tab.tsx"), "MembersTab");
+
+const SettingsTab = lazyView(() => import("./settings-tab.tsx"), "SettingsTab");
+const StateTab = lazyView(() => import("./state-tab.tsx"), "StateTab");
+const MethodsTab = lazyView(() => import("../methods/methods-tab.tsx"), "MethodsTab");
+const StoreActionDialog = lazyView(() => import("./store-action-dialog.tsx"), "StoreActionDialog");
+
+/** A tab opens on the first of its views. */
+const TABS: readonly { readonly label: string; readonly views: readonly StoreView[] }[] = [
+  { label: "Data", views: ["data"] },
+  { label: "Activity", views: ["activity", "history"] },
+  { label: "Members", views: ["members"] },
+  { label: "Settings", views: ["settings", "methods", "state"] },
+];
 
 export function StorePage({ route }: { readonly route: StoreRoute }): ReactNode {
   const { data: stores, error, refetch } = useStores();
@@ -65,19 +69,19 @@ export function StorePage({ route }: { readonly route: StoreRoute }): ReactNode 
   return <OpenStore store={store} route={{ ...route, store: toHex(store.id) }} />;
 }
 
-function OpenStore({
-  store,
-  route,
-}: {
+interface OpenStoreProps {
   readonly store: daemon.Store;
   readonly route: StoreRoute;
-}): ReactNode {
-  const { data: methods, error, refetch } = useStoreMethods(route.store);
+}
+
+function OpenStore({ store, route }: OpenStoreProps): ReactNode {
   const status = useStoreStatus(route.store);
   const [action, setAction] = useState<StoreAction>();
-  const tabs = tabsOf(methods?.service);
-  // The default tab depends on the store's methods.
-  const tab = route.tab ?? (methods === undefined ? undefined : tabs[0]!);
+  const tabs = TABS.map(({ label, views }) => ({
+    label,
+    to: storePath(route.store, views[0]),
+    isCurrent: views.includes(route.view),
+  }));
   return (
     <div className="page page-store">
       <StoreHead store={store} status={status.data} />
@@ -86,102 +90,35 @@ function OpenStore({
         <Notice kind="warning">The data shown may be outdated: {status.data.projectionPaused}</Notice>
       )}
       {store.status === "" ? null : <StatusNotice store={store} onAction={setAction} />}
-      {action === undefined ? null : (
-        <StoreActionDialog action={action} store={store} onClose={() => setAction(undefined)} />
-      )}
-      <PausedWrites id={route.store} reason={status.data?.writesPaused ?? ""} />
-      <TabLinks store={route.store} tabs={tabs} current={tab} />
-      <div className="tab-body">
-        {tab === undefined ? null : (
-          <OpenTab store={store} route={{ ...route, tab }} methods={methods} onAction={setAction} />
+      <Suspense>
+        {action === undefined ? null : (
+          <StoreActionDialog action={action} store={store} onClose={() => setAction(undefined)} />
         )}
-        {methods === undefined && store.problem === "" ? (
-          <Problem
-            what="The methods of this store could not be loaded"
-            error={error}
-            onRetry={() => void refetch()}
-          />
-        ) : null}
-        {methods === undefined && error === null && tab === undefined ? <Loading what="the store" /> : null}
+      </Suspense>
+      <PausedWrites id={route.store} reason={status.data?.writesPaused ?? ""} />
+      <Tabs label="Views of this store" tabs={tabs} />
+      <div className="tab-body">
+        <Suspense fallback={<Loading what="the store" />}>
+          <OpenView store={store} route={route} onAction={setAction} />
+        </Suspense>
       </div>
     </div>
   );
 }
 
-const TAB_LABELS: Readonly<Record<StoreTab, string>> = {
-  keys: "Keys",
-  log: "Log",
-  methods: "Methods",
-  history: "History",
-  convergence: "Convergence",
-  members: "Members",
-  state: "State",
-  settings: "Settings",
-};
-
-interface TabLinksProps {
-  readonly store: string;
-  readonly tabs: readonly StoreTab[];
-  readonly current: StoreTab | undefined;
-}
-
-function TabLinks({ store, tabs, current }: TabLinksProps): ReactNode {
-  return (
-    <nav className="tabs" aria-label="Views of this store" data-tabs="">
-      <ul>
-        {tabs.map((tab) => (
-          <li key={tab}>
-            <Link to={storePath(store, tab)} aria-current={tab === current ? "page" : undefined}>
-              {TAB_LABELS[tab]}
-            </Link>
-          </li>
-        ))}
-      </ul>
-    </nav>
-  );
-}
-
-interface OpenTabProps {
-  readonly store: daemon.Store;
-  readonly route: StoreRoute & { readonly tab: StoreTab };
-  readonly methods: StoreMethods | undefined;
-  readonly onAction: (action: StoreAction) => void;
-}
-
-function OpenTab({ store, route, methods, onAction }: OpenTabProps): ReactNode {
-  const { store: id, tab, item } = route;
-  switch (tab) {
-    case "keys":
-    case "log":
-    case "methods": {
-      if (methods === undefined) return null;
-      if (isClosed(store))
-        return (
-          <>
-            <UnsavedDraft
-              id={id}
-              draftKey={tab === "log" ? entryDraftKey(id) : valueDraftKey(id, item ?? "")}
-            />
-            <Empty>
-              This store is {store.status}, so its data is closed. You can still see its history and members.
-            </Empty>
-          </>
-        );
-      const View = { keys: KeysTab, log: LogTab, methods: MethodsTab }[tab];
-      return <View store={store} id={id} methods={methods} item={item} />;
-    }
+function OpenView({
+  store,
+  route,
+  onAction,
+}: OpenStoreProps & { readonly onAction: (action: StoreAction) => void }): ReactNode {
+  const { store: id, view, item } = route;
+  switch (view) {
+    case "data":
+    case "methods":
+      return <TypeView store={store} route={route} />;
+    case "activity":
     case "history":
-      return (
-        <Suspense fallback={<Loading what="the history" />}>
-          <HistoryTab id={id} item={item} />
-        </Suspense>
-      );
-    case "convergence":
-      return (
-        <Suspense fallback={<Loading what="convergence" />}>
-          <ConvergenceTab id={id} />
-        </Suspense>
-      );
+      return <HistoryTab id={id} item={item} />;
     case "members":
       return <MembersTab id={id} store={store} />;
     case "state":
@@ -189,4 +126,16 @@ function OpenTab({ store, route, methods, onAction }: OpenTabProps): ReactNode {
     case "settings":
       return <SettingsTab store={store} onAction={onAction} />;
   }
+}
+
+/** A view that calls the methods of the store's type. */
+function TypeView({ store, route }: OpenStoreProps): ReactNode {
+  const { data: methods, error, refetch } = useStoreMethods(route.store);
+  if (methods === undefined) {
+    if (store.problem !== "") return null;
+    if (error === null) return <Loading what="the store" />;
+    return <Problem what="The store could not be loaded" error={error} onRetry={() => void refetch()} />;
+  }
+  const View = isClosed(store) ? ClosedData : route.view === "data" ? DataTab : MethodsTab;
+  return <View store={store} id={route.store} methods={methods} item={route.item} />;
 }

@@ -1,0 +1,35 @@
+/**
+ * A notice of what an action has done, often with Undo. It stays until it is closed or replaced, because people who use
+ * a keyboard or a screen reader need time to reach it.
+ */
+import { useSyncExternalStore } from "react";
+
+export interface Toast {
+  readonly text: string;
+  readonly action?: { readonly label: string; readonly run: () => Promise<unknown> } | undefined;
+}
+
+let shown: (Toast & { readonly id: number }) | undefined;
+let count = 0;
+const listeners = new Set<() => void>();
+
+export function toast(next: Toast): void {
+  shown = { ...next, id: ++count };
+  for (const listener of listeners) listener();
+}
+
+/** Does nothing if another toast has replaced that one. */
+export function closeToast(id: number): void {
+  if (shown?.id !== id) return;
+  shown = undefined;
+  for (const listener of listeners) listener();
+}
+
+export function useToast(): typeof shown {
+  return useSyncExternalStore(subscribe, () => shown);
+}
+
+function subscribe(onChange: () => void): () => void {
+  listeners.add(onChange);
+  return () => listeners.delete(onChange);
+}

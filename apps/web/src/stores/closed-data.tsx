@@ -1,0 +1,17 @@
+import type { ReactNode } from "react";
+import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
+import { valueDraftKey } from "../keys/value-draft.ts";
+import { entryDraftKey } from "../log/log-tab.tsx";
+import { Empty } from "../parts/loading.tsx";
+import type { StoreTabProps } from "./store-tab-props.ts";
+
+/** Takes the place of the data of an archived store. Drafts stay readable. */
+export function ClosedData({ store, id, item }: StoreTabProps): ReactNode {
+  return (
+    <>
+      <UnsavedDraft id={id} draftKey={entryDraftKey(id)} />
+      <UnsavedDraft id={id} draftKey={valueDraftKey(id, item ?? "")} />
+      <Empty>This store is {store.status}, so its data is closed. You can still see its members.</Empty>
+    </>
+  );
+}

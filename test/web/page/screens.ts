@@ -1,0 +1,121 @@
+/** Runs the same test on a desktop with the keyboard alone, and on a phone by touch. */
+import type { BrowserContextOptions, Locator, Page } from "playwright-core";
+import { expect } from "vitest";
+import type { NodeProcess } from "../../e2e/daemon.ts";
+import { expectAccessible } from "../accessibility.ts";
+import { Browser, describeInBrowser, expectSoon, type WatchedPage } from "../browser.ts";
+
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+/** A control that takes more presses of Tab counts as unreachable. */
+const TAB_COUNT_MAX = 150;
+
+export function describeOnScreens(
+  name: string,
+  body: (screen: Screen) => void,
+  options: BrowserContextOptions = {},
+): void {
+  describeInBrowser(`${name}, by keyboard`, () => body(new Screen(false, options)));
+  describeInBrowser(`${name}, on a phone`, () => body(new Screen(true, options)));
+}
+
+export class Screen {
+  readonly isPhone: boolean;
+  readonly browser: Browser;
+  #watched: WatchedPage | undefined;
+  #node: NodeProcess | undefined;
+
+  /** Must be called in a `describe`. */
+  constructor(isPhone: boolean, options: BrowserContextOptions = {}) {
+    this.isPhone = isPhone;
+    this.browser = new Browser({ ...(isPhone && PHONE), ...options });
+  }
+
+  get watched(): WatchedPage {
+    return this.#watched!;
+  }
+
+  get page(): Page {
+    return this.watched.page;
+  }
+
+  /** Signs in at the first visit of a node. */
+  async open(node: NodeProcess, path = "/"): Promise<Page> {
+    if (this.#watched === undefined) {
+      this.#watched = await this.browser.open();
+      // A tap moves the focus only to some elements, and a page that has just loaded has none.
+      if (!this.isPhone)
+        await this.page.addInitScript('addEventListener("focusin", () => (window.hadFocus = true))');
+    }
+    const isSignedIn = this.#node === node;
+    if (!isSignedIn) await this.watched.signIn(node);
+    this.#node = node;
+    if (isSignedIn || path !== "/") await this.watched.goTo(path);
+    return this.page;
+  }
+
+  /** Presses a button, follows a link or toggles a checkbox. */
+  async use(control: Locator): Promise<void> {
+    if (this.isPhone) return control.tap();
+    await this.reach(control);
+    const isToggle = await control.evaluate((element) => element.matches("[type=checkbox], [type=radio]"));
+    await this.page.keyboard.press(isToggle ? "Space" : "Enter");
+  }
+
+  /** Replaces the text of a field. */
+  async type(field: Locator, text: string): Promise<void> {
+    await (this.isPhone ? field.tap() : this.reach(field));
+    await this.page.keyboard.press("ControlOrMeta+a");
+    await (text === "" ? this.page.keyboard.press("Delete") : this.page.keyboard.insertText(text));
+  }
+
+  async choose(menuButton: Locator, name: string | RegExp): Promise<void> {
+    await this.use(menuButton);
+    const item = this.page.getByRole("menuitem", { name });
+    if (this.isPhone) return item.tap();
+    await expectSoon(() => this.page.locator("[role=menuitem]:focus").count()).toBe(1);
+    await this.reach(item, "ArrowDown");
+    await this.page.keyboard.press("Enter");
+  }
+
+  /** Moves the focus to a control, with keys only. */
+  async reach(control: Locator, key = "Tab"): Promise<void> {
+    await expectSoon(() => control.isEnabled()).toBe(true);
+    const place = (): Promise<string> =>
+      control.evaluate((element) => {
+        if (element.matches(":focus-within")) return "here";
+        const root = element.getRootNode() as { host?: typeof element };
+        // The bit says that the control precedes the focus.
+        return element.ownerDocument.activeElement.compareDocumentPosition(root.host ?? element) & 2
+          ? "before"
+          : "after";
+      });
+    const step = key === "Tab" && (await place()) === "before" ? "Shift+Tab" : key;
+    for (let count = 0; (await place()) !== "here"; count++) {
+      expect(count, `presses of ${step} to reach ${String(control)}`).toBeLessThan(TAB_COUNT_MAX);
+      await this.page.keyboard.press(step);
+    }
+  }
+
+  /** Checks what must hold in every view, and takes its picture. */
+  async check(picture?: string): Promise<void> {
+    await expectSoon(() => this.page.evaluate(LAYOUT_PROBLEMS)).toEqual([]);
+    const name = this.isPhone ? `${picture}-phone` : picture;
+    for (const colorScheme of ["dark", "light"] as const) {
+      // Colors would otherwise be measured while they fade.
+      await this.page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
+      await expectAccessible(this, colorScheme === "dark" ? "color-contrast" : undefined);
+      if (picture !== undefined) await this.watched.picture(colorScheme === "dark" ? `${name}-dark` : name!);
+    }
+    expect(this.watched.complaints).toEqual([]);
+  }
+}
+
+const LAYOUT_PROBLEMS = `(() => {
+  const problems = [];
+  for (const element of document.querySelectorAll("html, main, .tab-body, [role=dialog]"))
+    if (element.scrollWidth > element.clientWidth + 1) problems.push("too wide: " + element.tagName + "." + element.className);
+  for (const element of document.querySelectorAll("[aria-activedescendant]"))
+    if (!document.getElementById(element.getAttribute("aria-activedescendant"))) problems.push("no active descendant");
+  if (window.hadFocus && document.activeElement === document.body) problems.push("the focus is on the body");
+  return problems;
+})()`;
