@@ -40,6 +40,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
         network: facts.network?.() ?? [],
       };
     },
+    attention: async () => ({}),
     setName: async ({ name }) => {
       await node.setName(name);
       return {};

@@ -97,6 +97,8 @@ import type { ListTypesReply } from "./daemon.ts";
 import type { ListTypesRequest } from "./daemon.ts";
 import type { SetNodeNameReply } from "./daemon.ts";
 import type { SetNodeNameRequest } from "./daemon.ts";
+import type { AttentionReply } from "./daemon.ts";
+import type { AttentionRequest } from "./daemon.ts";
 import { stackIntercept } from "@protobuf-ts/runtime-rpc";
 import type { NodeStatus } from "./daemon.ts";
 import type { GetStatusRequest } from "./daemon.ts";
@@ -110,6 +112,10 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: GetStatus
      */
     getStatus(input: GetStatusRequest, options?: RpcOptions): UnaryCall<GetStatusRequest, NodeStatus>;
+    /**
+     * @generated from protobuf rpc: Attention
+     */
+    attention(input: AttentionRequest, options?: RpcOptions): UnaryCall<AttentionRequest, AttentionReply>;
     /**
      * @generated from protobuf rpc: SetName
      */
@@ -156,52 +162,59 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<GetStatusRequest, NodeStatus>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: Attention
+     */
+    attention(input: AttentionRequest, options?: RpcOptions): UnaryCall<AttentionRequest, AttentionReply> {
+        const method = this.methods[1], opt = this._transport.mergeOptions(options);
+        return stackIntercept<AttentionRequest, AttentionReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: SetName
      */
     setName(input: SetNodeNameRequest, options?: RpcOptions): UnaryCall<SetNodeNameRequest, SetNodeNameReply> {
-        const method = this.methods[1], opt = this._transport.mergeOptions(options);
+        const method = this.methods[2], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetNodeNameRequest, SetNodeNameReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[2], opt = this._transport.mergeOptions(options);
+        const method = this.methods[3], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[3], opt = this._transport.mergeOptions(options);
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -67,6 +67,87 @@ export interface NodeStatus {
      * @generated from protobuf field: repeated lattice.daemon.v1.WhyStep network = 12
      */
     network: WhyStep[];
+    /**
+     * The name of the machine, as a suggestion for `name`.
+     *
+     * @generated from protobuf field: string host_name = 13
+     */
+    hostName: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AttentionRequest
+ */
+export interface AttentionRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AttentionReply
+ */
+export interface AttentionReply {
+    /**
+     * The most urgent come first.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.Concern concerns = 1
+     */
+    concerns: Concern[];
+    /**
+     * Some store has other members, and all members are known to hold all that they keep. Conflicts do not count.
+     *
+     * @generated from protobuf field: bool in_sync = 2
+     */
+    inSync: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.Concern
+ */
+export interface Concern {
+    /**
+     * Such as conflicts, member-behind, member-unknown, only-here, files-only-here, lost-files, closed or alone.
+     *
+     * @generated from protobuf field: string kind = 1
+     */
+    kind: string;
+    /**
+     * Empty if it concerns the node.
+     *
+     * @generated from protobuf field: bytes store_id = 2
+     */
+    storeId: Uint8Array;
+    /**
+     * Empty unless it concerns one member.
+     *
+     * @generated from protobuf field: bytes peer = 3
+     */
+    peer: Uint8Array;
+    /**
+     * How many conflicts, changes or files; 0 if there is nothing to count.
+     *
+     * @generated from protobuf field: uint64 count = 4
+     */
+    count: bigint;
+    /**
+     * One line to show to people. It does not name the store.
+     *
+     * @generated from protobuf field: string text = 5
+     */
+    text: string;
+    /**
+     * What to do; empty if there is no advice.
+     *
+     * @generated from protobuf field: string remedy = 6
+     */
+    remedy: string;
+    /**
+     * problem or warning if it needs a person, syncing if it should pass by itself, or note.
+     *
+     * @generated from protobuf field: string verdict = 7
+     */
+    verdict: string;
+    /**
+     * Further lines, such as one for each address.
+     *
+     * @generated from protobuf field: repeated string details = 8
+     */
+    details: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.SetNodeNameRequest
@@ -3035,7 +3116,8 @@ class NodeStatus$Type extends MessageType<NodeStatus> {
             { no: 9, name: "started_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 10, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 11, name: "clock_ahead_ms", kind: "scalar", T: 18 /*ScalarType.SINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 12, name: "network", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep }
+            { no: 12, name: "network", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep },
+            { no: 13, name: "host_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -3043,6 +3125,48 @@ class NodeStatus$Type extends MessageType<NodeStatus> {
  * @generated MessageType for protobuf message lattice.daemon.v1.NodeStatus
  */
 export const NodeStatus = /* @__PURE__ */ new NodeStatus$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AttentionRequest$Type extends MessageType<AttentionRequest> {
+    constructor() {
+        super("lattice.daemon.v1.AttentionRequest", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AttentionRequest
+ */
+export const AttentionRequest = /* @__PURE__ */ new AttentionRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AttentionReply$Type extends MessageType<AttentionReply> {
+    constructor() {
+        super("lattice.daemon.v1.AttentionReply", [
+            { no: 1, name: "concerns", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Concern },
+            { no: 2, name: "in_sync", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AttentionReply
+ */
+export const AttentionReply = /* @__PURE__ */ new AttentionReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Concern$Type extends MessageType<Concern> {
+    constructor() {
+        super("lattice.daemon.v1.Concern", [
+            { no: 1, name: "kind", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "remedy", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "verdict", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "details", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Concern
+ */
+export const Concern = /* @__PURE__ */ new Concern$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SetNodeNameRequest$Type extends MessageType<SetNodeNameRequest> {
     constructor() {
@@ -4762,6 +4886,7 @@ export const CallReply = /* @__PURE__ */ new CallReply$Type();
  */
 export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.NodeService", [
     { name: "GetStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show node identity and status" }, I: GetStatusRequest, O: NodeStatus },
+    { name: "Attention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List what is not in sync or needs attention, in all stores" }, I: AttentionRequest, O: AttentionReply },
     { name: "SetName", options: { "lattice.options.v1.summary": "Name this node in all its stores" }, I: SetNodeNameRequest, O: SetNodeNameReply },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
