@@ -1,0 +1,44 @@
+/** Shortens keys and values for a row, so that the part that matters stays visible. */
+import { printableText } from "../text/bytes-text.ts";
+import { toHex } from "../text/hex.ts";
+import { shownText } from "../text/shown-text.ts";
+
+const START_CHARACTERS = 20;
+const END_CHARACTERS = 36;
+/** Characters that stay on each side of a match. */
+const CONTEXT_CHARACTERS = 12;
+
+/** Omits the middle of a long key, because similar keys differ at their ends. The first match stays. */
+export function keyLabel(key: Uint8Array, sought = ""): string {
+  const text = printableText(key);
+  const whole = text === undefined ? `0x${toHex(key)}` : shownText(text);
+  const characters = Array.from(whole);
+  const end = characters.length - END_CHARACTERS;
+  if (end <= START_CHARACTERS + 1) return whole;
+  const part = (from: number, to?: number): string => characters.slice(from, to).join("");
+  const [before = "", match] = splitAtMatches(whole, sought);
+  const from = Array.from(before).length;
+  const to = from + Array.from(match ?? "").length;
+  if (match === undefined || to <= START_CHARACTERS || from >= end)
+    return `${part(0, START_CHARACTERS)}…${part(end)}`;
+  const start = Math.max(0, from - CONTEXT_CHARACTERS);
+  const stop = Math.min(to, from + END_CHARACTERS);
+  const rest =
+    characters.length - stop > 2 * CONTEXT_CHARACTERS ? `…${part(-2 * CONTEXT_CHARACTERS)}` : part(stop);
+  return `${start === 0 ? "" : "…"}${part(start, stop)}${rest}`;
+}
+
+/** Returns a value as one line that starts shortly before the first match. */
+export function excerptLine(excerpt: string, sought: string): string {
+  const line = shownText(excerpt.replace(/\s+/g, " "));
+  const [before = "", match] = splitAtMatches(line, sought);
+  const characters = Array.from(before);
+  if (match === undefined || characters.length <= 2 * CONTEXT_CHARACTERS) return line;
+  return `…${characters.slice(-CONTEXT_CHARACTERS).join("")}${line.slice(before.length)}`;
+}
+
+/** The parts at odd positions are the matches. Case is ignored. */
+export function splitAtMatches(text: string, sought: string): string[] {
+  if (sought === "") return [text];
+  return text.split(new RegExp(`(${sought.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&")})`, "iu"));
+}
