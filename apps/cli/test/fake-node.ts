@@ -253,6 +253,8 @@ export class FakeNode {
       rebuild: async () => ({ intentionCount: 4n, stateDigest: id(1) }),
       history: async ({ limit }: daemon.PageRequest) => page(intentions, limit),
       log: async ({ limit }: daemon.PageRequest) => page(intentions.toReversed(), limit),
+      activity: async () => ({}),
+      holders: async () => ({}),
       floating: async () => ({}),
       tips: async () => ({ tips: [{ author, name: "alice", seq: 4n, id: id(4) }] }),
       intention: async () => intentions[0]!,

@@ -105,6 +105,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       };
     },
     upgrade: async ({ store, dryRun }) => upgradeStore(node, node.open(store), dryRun),
+    activity: () => Promise.reject(new LatticeError("unimplemented", "this node lists no activity")),
+    holders: () => Promise.reject(new LatticeError("unimplemented", "this node lists no holders")),
     history: async (request, { signal }) => pageOfLog(node, request, { reverse: true, signal }),
     log: async (request, { signal }) => pageOfLog(node, request, { reverse: false, signal }),
     floating: async (request) => pageOfFloating(node, request),

@@ -40,6 +40,10 @@ import type { TipsReply } from "./daemon.ts";
 import type { ListRequest } from "./daemon.ts";
 import type { IntentionPage } from "./daemon.ts";
 import type { PageRequest } from "./daemon.ts";
+import type { HoldersReply } from "./daemon.ts";
+import type { HoldersRequest } from "./daemon.ts";
+import type { ActivityReply } from "./daemon.ts";
+import type { ActivityRequest } from "./daemon.ts";
 import type { UpgradeStoreReply } from "./daemon.ts";
 import type { UpgradeStoreRequest } from "./daemon.ts";
 import type { CheckFilesReply } from "./daemon.ts";
@@ -318,6 +322,14 @@ export interface IStoreServiceClient {
      * @generated from protobuf rpc: Upgrade
      */
     upgrade(input: UpgradeStoreRequest, options?: RpcOptions): UnaryCall<UpgradeStoreRequest, UpgradeStoreReply>;
+    /**
+     * @generated from protobuf rpc: Activity
+     */
+    activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply>;
+    /**
+     * @generated from protobuf rpc: Holders
+     */
+    holders(input: HoldersRequest, options?: RpcOptions): UnaryCall<HoldersRequest, HoldersReply>;
     /**
      * @generated from protobuf rpc: History
      */
@@ -601,185 +613,199 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<UpgradeStoreRequest, UpgradeStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: Activity
+     */
+    activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply> {
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ActivityRequest, ActivityReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Holders
+     */
+    holders(input: HoldersRequest, options?: RpcOptions): UnaryCall<HoldersRequest, HoldersReply> {
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        return stackIntercept<HoldersRequest, HoldersReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: History
      */
     history(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Log
      */
     log(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Floating
      */
     floating(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Tips
      */
     tips(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, TipsReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, TipsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Intention
      */
     intention(input: IntentionRequest, options?: RpcOptions): UnaryCall<IntentionRequest, IntentionInfo> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<IntentionRequest, IntentionInfo>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Forks
      */
     forks(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ForksReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ForksReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Digest
      */
     digest(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, DigestReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, DigestReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Explain
      */
     explain(input: ExplainRequest, options?: RpcOptions): UnaryCall<ExplainRequest, ExplainReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExplainRequest, ExplainReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Why
      */
     why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[34], opt = this._transport.mergeOptions(options);
         return stackIntercept<WhyRequest, WhyReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListPeers
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply> {
-        const method = this.methods[33], opt = this._transport.mergeOptions(options);
+        const method = this.methods[35], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Receipts
      */
     receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply> {
-        const method = this.methods[34], opt = this._transport.mergeOptions(options);
+        const method = this.methods[36], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReceiptsRequest, ReceiptsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Wait
      */
     wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply> {
-        const method = this.methods[35], opt = this._transport.mergeOptions(options);
+        const method = this.methods[37], opt = this._transport.mergeOptions(options);
         return stackIntercept<WaitRequest, WaitReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[36], opt = this._transport.mergeOptions(options);
+        const method = this.methods[38], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetRole
      */
     setRole(input: RoleRequest, options?: RpcOptions): UnaryCall<RoleRequest, RoleReply> {
-        const method = this.methods[37], opt = this._transport.mergeOptions(options);
+        const method = this.methods[39], opt = this._transport.mergeOptions(options);
         return stackIntercept<RoleRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Revoke
      */
     revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply> {
-        const method = this.methods[38], opt = this._transport.mergeOptions(options);
+        const method = this.methods[40], opt = this._transport.mergeOptions(options);
         return stackIntercept<RevokeRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Readmit
      */
     readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply> {
-        const method = this.methods[39], opt = this._transport.mergeOptions(options);
+        const method = this.methods[41], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
-        const method = this.methods[40], opt = this._transport.mergeOptions(options);
+        const method = this.methods[42], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[41], opt = this._transport.mergeOptions(options);
+        const method = this.methods[43], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[42], opt = this._transport.mergeOptions(options);
+        const method = this.methods[44], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[43], opt = this._transport.mergeOptions(options);
+        const method = this.methods[45], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[44], opt = this._transport.mergeOptions(options);
+        const method = this.methods[46], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[45], opt = this._transport.mergeOptions(options);
+        const method = this.methods[47], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[46], opt = this._transport.mergeOptions(options);
+        const method = this.methods[48], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[47], opt = this._transport.mergeOptions(options);
+        const method = this.methods[49], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[48], opt = this._transport.mergeOptions(options);
+        const method = this.methods[50], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[49], opt = this._transport.mergeOptions(options);
+        const method = this.methods[51], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -1612,6 +1612,190 @@ export enum MemberReadiness_Readiness {
     WAITING = 2
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.ActivityRequest
+ */
+export interface ActivityRequest {
+    /**
+     * Empty for all stores that can be read.
+     *
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Only changes by this member: its name, or the start of its key.
+     *
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * Only changes of data whose subject, such as a key, starts with this.
+     *
+     * @generated from protobuf field: bytes prefix = 3
+     */
+    prefix: Uint8Array;
+    /**
+     * Only changes that are dated at this time or later.
+     *
+     * @generated from protobuf field: uint64 since_ms = 4
+     */
+    sinceMs: bigint;
+    /**
+     * `position` of an earlier reply: only what has arrived since, however it is dated, last arrival first.
+     * The call fails with failed-precondition if the position is no longer valid.
+     *
+     * @generated from protobuf field: bytes since = 5
+     */
+    since: Uint8Array;
+    /**
+     * Maximum number of writes; 0 for 50. One write gives up to 10 changes.
+     *
+     * @generated from protobuf field: uint32 limit = 6
+     */
+    limit: number;
+    /**
+     * `next` of the previous page, whose other fields must stay the same; empty for the first page.
+     *
+     * @generated from protobuf field: bytes cursor = 7
+     */
+    cursor: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ActivityReply
+ */
+export interface ActivityReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.Change changes = 1
+     */
+    changes: Change[];
+    /**
+     * Empty on the last page. Other pages can be short or empty, because each call reads only a part of the log.
+     *
+     * @generated from protobuf field: bytes next = 2
+     */
+    next: Uint8Array;
+    /**
+     * The end of this list, for `since`. It is the same on all pages, and valid only on this node.
+     *
+     * @generated from protobuf field: bytes position = 3
+     */
+    position: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.Change
+ */
+export interface Change {
+    /**
+     * @generated from protobuf field: bytes store_id = 1
+     */
+    storeId: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes author = 2
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: string author_name = 3
+     */
+    authorName: string;
+    /**
+     * When it was written, by its author's clock.
+     *
+     * @generated from protobuf field: uint64 time_ms = 4
+     */
+    timeMs: bigint;
+    /**
+     * A verb, such as "added", "changed" or "deleted".
+     *
+     * @generated from protobuf field: string action = 5
+     */
+    action: string;
+    /**
+     * The data that has changed, such as a key. Empty for a change of members or of the store itself.
+     *
+     * @generated from protobuf field: bytes subject = 6
+     */
+    subject: Uint8Array;
+    /**
+     * The sentence without its author, such as "deleted customers/1003".
+     *
+     * @generated from protobuf field: string text = 7
+     */
+    text: string;
+    /**
+     * Of the write. The changes of a batch share it.
+     *
+     * @generated from protobuf field: bytes hash = 8
+     */
+    hash: Uint8Array;
+    /**
+     * It has no effect, because its author's role was revoked.
+     *
+     * @generated from protobuf field: bool cut = 9
+     */
+    cut: boolean;
+    /**
+     * Further matching changes of the same write that are not listed. `prefix` finds them.
+     *
+     * @generated from protobuf field: uint32 more_count = 10
+     */
+    moreCount: number;
+    /**
+     * Such as "team/photos".
+     *
+     * @generated from protobuf field: string store_name = 11
+     */
+    storeName: string;
+    /**
+     * data, members or store.
+     *
+     * @generated from protobuf field: string kind = 12
+     */
+    kind: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.HoldersRequest
+ */
+export interface HoldersRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Of the write.
+     *
+     * @generated from protobuf field: bytes hash = 2
+     */
+    hash: Uint8Array;
+    /**
+     * The file that the write refers to, if any. A member then needs its content too.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.File file = 3
+     */
+    file?: File;
+    /**
+     * Of the write. With 0, the node searches its whole log for the hash.
+     *
+     * @generated from protobuf field: uint64 timestamp = 4
+     */
+    timestamp: bigint;
+}
+/**
+ * Names of the present members, including this node.
+ *
+ * @generated from protobuf message lattice.daemon.v1.HoldersReply
+ */
+export interface HoldersReply {
+    /**
+     * @generated from protobuf field: repeated string have = 1
+     */
+    have: string[];
+    /**
+     * They are not known to hold it. Confirmations take about a second.
+     *
+     * @generated from protobuf field: repeated string lack = 2
+     */
+    lack: string[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.PageRequest
  */
 export interface PageRequest {
@@ -4028,6 +4212,89 @@ class MemberReadiness$Type extends MessageType<MemberReadiness> {
  */
 export const MemberReadiness = /* @__PURE__ */ new MemberReadiness$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class ActivityRequest$Type extends MessageType<ActivityRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ActivityRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "since", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ActivityRequest
+ */
+export const ActivityRequest = /* @__PURE__ */ new ActivityRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ActivityReply$Type extends MessageType<ActivityReply> {
+    constructor() {
+        super("lattice.daemon.v1.ActivityReply", [
+            { no: 1, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Change },
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "position", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ActivityReply
+ */
+export const ActivityReply = /* @__PURE__ */ new ActivityReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Change$Type extends MessageType<Change> {
+    constructor() {
+        super("lattice.daemon.v1.Change", [
+            { no: 1, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "author_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "time_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "action", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "subject", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 9, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "more_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 11, name: "store_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 12, name: "kind", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Change
+ */
+export const Change = /* @__PURE__ */ new Change$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class HoldersRequest$Type extends MessageType<HoldersRequest> {
+    constructor() {
+        super("lattice.daemon.v1.HoldersRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "file", kind: "message", T: () => File },
+            { no: 4, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.HoldersRequest
+ */
+export const HoldersRequest = /* @__PURE__ */ new HoldersRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class HoldersReply$Type extends MessageType<HoldersReply> {
+    constructor() {
+        super("lattice.daemon.v1.HoldersReply", [
+            { no: 1, name: "have", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "lack", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.HoldersReply
+ */
+export const HoldersReply = /* @__PURE__ */ new HoldersReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class PageRequest$Type extends MessageType<PageRequest> {
     constructor() {
         super("lattice.daemon.v1.PageRequest", [
@@ -4923,6 +5190,8 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "DropFiles", options: { "lattice.options.v1.summary": "Free this node's copies of files that other members hold" }, I: DropFilesRequest, O: DropFilesReply },
     { name: "CheckFiles", options: { "lattice.options.v1.summary": "Read all files of one store on this node, and fetch damaged ones again" }, I: StoreRequest, O: CheckFilesReply },
     { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
+    { name: "Activity", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List who changed what, latest first" }, I: ActivityRequest, O: ActivityReply },
+    { name: "Holders", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show which members are known to hold a write and its file" }, I: HoldersRequest, O: HoldersReply },
     { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions, latest first" }, I: PageRequest, O: IntentionPage },
     { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },
     { name: "Floating", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions that are held back" }, I: PageRequest, O: IntentionPage },
