@@ -6,7 +6,7 @@ import {
   type KeyListState,
 } from "../src/keys/key-list-state.ts";
 import { toRow, type KeyPage } from "../src/keys/key-window.ts";
-import { WATCH, type WatchEvent } from "../src/keys/kv-messages.ts";
+import { WATCH, type WatchEvent } from "../src/value/kv-messages.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Head } from "../src/keys/kv-messages.ts";
-import { mergeDraft } from "../src/keys/value-draft.ts";
+import type { Head } from "../src/value/kv-messages.ts";
+import { mergeDraft } from "../src/value/value-draft.ts";
 
 function head(hash: number, content: Pick<Head, "value" | "file">): Head {
   return { hash: Uint8Array.of(hash), author: new Uint8Array(), timestamp: 0n, cut: false, ...content };

@@ -9,7 +9,7 @@ import {
   type KeyPage,
   type KeyWindow,
 } from "./key-window.ts";
-import { WATCH, type WatchEvent } from "./kv-messages.ts";
+import { WATCH, type WatchEvent } from "../value/kv-messages.ts";
 
 export type Reading = "none" | "start" | "behind" | "before";
 

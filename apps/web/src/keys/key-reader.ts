@@ -1,7 +1,7 @@
 /** Loads pages of keys from the store. */
 import type { StoreMethods } from "../data/store-methods.ts";
 import { toRow, type KeyPage } from "./key-window.ts";
-import type { ListReply } from "./kv-messages.ts";
+import type { ListReply } from "../value/kv-messages.ts";
 
 /** Enough for several screens, so that scrolling needs few requests. */
 const PAGE_ROWS = 500;

@@ -7,7 +7,7 @@
  *  2. There are no gaps between the first and the last row.
  */
 import { compareBytes } from "../text/compare-bytes.ts";
-import type { Entry } from "./kv-messages.ts";
+import type { Entry } from "../value/kv-messages.ts";
 
 /** Maximum number of loaded rows. */
 export const WINDOW_ROWS_MAX = 6_000;

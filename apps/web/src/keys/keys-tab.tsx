@@ -16,13 +16,13 @@ import { readBytes, type BytesForm } from "../text/bytes-text.ts";
 import { fromHex, toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { ConflictList } from "./conflict-list.tsx";
-import { KeyDetail } from "./key-detail.tsx";
+import { KeyDetail } from "../value/key-detail.tsx";
 import { KeyList } from "./key-list.tsx";
-import { keyQuery } from "./key-query.ts";
+import { keyQuery } from "../value/key-query.ts";
 import { NewKeyDialog } from "./new-key-dialog.tsx";
 import { conflictsText, useConflicts } from "./use-conflicts.ts";
 import { useKeyWindow } from "./use-key-window.ts";
-import type { CountReply } from "./kv-messages.ts";
+import type { CountReply } from "../value/kv-messages.ts";
 
 interface Search {
   readonly text: string;
@@ -110,7 +110,7 @@ export function KeysTab({ id, methods, item }: StoreTabProps): ReactNode {
             key={toHex(selected)}
             id={id}
             methods={methods}
-            entryKey={selected}
+            keyBytes={selected}
             onClose={() => select(undefined)}
           />
         )}

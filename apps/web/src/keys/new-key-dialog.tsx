@@ -10,9 +10,9 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { useKept } from "../parts/use-kept.ts";
 import { readBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
-import { HeadValue } from "./conflict-view.tsx";
-import type { Head, InspectReply } from "./kv-messages.ts";
-import { conditionOf } from "./value-draft.ts";
+import { HeadValue } from "../conflict/conflict-view.tsx";
+import type { Head, InspectReply } from "../value/kv-messages.ts";
+import { conditionOf } from "../value/value-draft.ts";
 
 interface NewKeyDialogProps {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** Loads one page of conflicts. That takes several calls if the node has to skip many keys with equal values. */
 import type { StoreMethods } from "../data/store-methods.ts";
-import type { Conflict, ConflictsReply } from "./kv-messages.ts";
+import type { Conflict, ConflictsReply } from "../value/kv-messages.ts";
 
 const PAGE_CONFLICTS = 100;
 

@@ -4,7 +4,7 @@ import { keys } from "../data/queries.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
-import type { Conflict } from "./kv-messages.ts";
+import type { Conflict } from "../value/kv-messages.ts";
 import { readConflicts } from "./read-conflicts.ts";
 
 /** For each call that the first page takes, so that a long search does not keep the node busy. */

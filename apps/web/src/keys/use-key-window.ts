@@ -14,7 +14,7 @@ import {
   type Reading,
 } from "./key-list-state.ts";
 import type { KeyPage } from "./key-window.ts";
-import { WATCH, type WatchEvent } from "./kv-messages.ts";
+import { WATCH, type WatchEvent } from "../value/kv-messages.ts";
 
 export interface KeyWindowUse {
   readonly methods: StoreMethods;

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
-import { valueDraftKey } from "../keys/value-draft.ts";
+import { valueDraftKey } from "../value/value-draft.ts";
 import { entryDraftKey } from "../log/log-tab.tsx";
 import { Empty } from "../parts/loading.tsx";
 import type { StoreTabProps } from "./store-tab-props.ts";

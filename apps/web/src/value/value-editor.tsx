@@ -21,7 +21,7 @@ import { useStoreAccess } from "../stores/store-access.ts";
 import { naturalForm, readBytes, writeBytes, type BytesForm } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
-import { HeadValue } from "./conflict-view.tsx";
+import { HeadValue } from "../conflict/conflict-view.tsx";
 import type { Head, PutReply } from "./kv-messages.ts";
 import { conditionOf, valueDraftKey, type ValueDraft } from "./value-draft.ts";
 

@@ -10,7 +10,7 @@ import { Time } from "../parts/time.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { toHex } from "../text/hex.ts";
 import { hlcToMs } from "../text/times.ts";
-import { HeadValue } from "./conflict-view.tsx";
+import { HeadValue } from "../conflict/conflict-view.tsx";
 import { keyQuery } from "./key-query.ts";
 import type { Head, HistoryReply } from "./kv-messages.ts";
 import { conditionOf } from "./value-draft.ts";

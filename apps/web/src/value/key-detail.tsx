@@ -16,7 +16,7 @@ import { bytesLine, naturalForm, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
-import { ConflictView } from "./conflict-view.tsx";
+import { ConflictView } from "../conflict/conflict-view.tsx";
 import { FileUpload, FileValue } from "./file-value.tsx";
 import { KeyHistory } from "./key-history.tsx";
 import { keyQuery } from "./key-query.ts";
@@ -24,7 +24,7 @@ import { ValueEditor } from "./value-editor.tsx";
 import { conditionOf } from "./value-draft.ts";
 import type { Head, InspectReply } from "./kv-messages.ts";
 
-export interface KeyDetailProps {
+interface KeyDetailProps {
   readonly id: string;
   readonly methods: StoreMethods;
   readonly entryKey: Uint8Array;
@@ -39,7 +39,8 @@ function useHeads({ id, methods, entryKey }: KeyDetailProps): UseQueryResult<Ins
   });
 }
 
-export function KeyDetail(props: KeyDetailProps): ReactNode {
+export function KeyDetail({ keyBytes, ...rest }: Omit<KeyDetailProps, "entryKey"> & { readonly keyBytes: Uint8Array; readonly store?: unknown }): ReactNode {
+  const props = { ...rest, entryKey: keyBytes };
   const { id, methods, entryKey, onClose } = props;
   const { data, error, refetch } = useHeads(props);
   const names = useMemberNames(id);

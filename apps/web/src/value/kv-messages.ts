@@ -29,6 +29,8 @@ export interface Head {
   readonly file?: FileRef | undefined;
   /** Whether a revocation has taken its effect away. */
   readonly cut: boolean;
+  /** The hashes of the writes that it replaced. Only a history has them, on request. */
+  readonly supersedes?: readonly Uint8Array[];
 }
 
 export interface PutReply {

@@ -15,10 +15,10 @@ import { naturalForm, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
-import { fileText } from "./file-text.ts";
-import { FileValue } from "./file-value.tsx";
-import type { Head } from "./kv-messages.ts";
-import { conditionOf, mergeDraft, valueDraftKey, type ValueDraft } from "./value-draft.ts";
+import { fileText } from "../value/file-text.ts";
+import { FileValue } from "../value/file-value.tsx";
+import type { Head } from "../value/kv-messages.ts";
+import { conditionOf, mergeDraft, valueDraftKey, type ValueDraft } from "../value/value-draft.ts";
 
 export interface ConflictViewProps {
   readonly id: string;
