@@ -1,5 +1,5 @@
 /** The query `history`: the writes of a key in pages, including those that are cut. */
-import { concatBytes, ID_BYTES, LatticeError, type IntentionId } from "@lattice/model";
+import { concatBytes, ID_BYTES, idHash, LatticeError, type IntentionId } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
 import { checkKey } from "./check-request.ts";
 import type { Head, HistoryReply, HistoryRequest, KvOp } from "./gen/lattice/kvstore/v1/kvstore.ts";
@@ -8,7 +8,8 @@ import { HISTORY_PENDING_COUNT_MAX, PAGE_BYTES_MAX } from "./limits.ts";
 import { pageCount } from "./pagination.ts";
 import { headMessage } from "./queries.ts";
 
-export function history(context: QueryContext<KvOp>, { key, limit, cursor }: HistoryRequest): HistoryReply {
+export function history(context: QueryContext<KvOp>, request: HistoryRequest): HistoryReply {
+  const { key, limit, cursor } = request;
   checkKey(key);
   const countMax = pageCount(limit);
   const walk = new HistoryWalk(context, key, cursor.length === 0 ? undefined : decodeCursor(cursor));
@@ -17,8 +18,9 @@ export function history(context: QueryContext<KvOp>, { key, limit, cursor }: His
   while (writes.length < countMax && bytes < PAGE_BYTES_MAX) {
     const write = walk.next();
     if (write === undefined) break;
-    writes.push({ ...headMessage(write), cut: write.isCut });
-    bytes += write.value?.length ?? 0;
+    const supersedes = request.supersedes ? write.supersedes.map((id) => idHash(id)) : [];
+    writes.push({ ...headMessage(write), cut: write.isCut, supersedes });
+    bytes += (write.value?.length ?? 0) + supersedes.length * ID_BYTES;
   }
   return { writes, next: concatBytes(...walk.pendingIds()) };
 }

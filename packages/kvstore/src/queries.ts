@@ -120,5 +120,12 @@ export function inspect(context: Context, request: InspectRequest): InspectReply
 
 export function headMessage(head: RegisterHead): Head {
   const { id, author } = head;
-  return { hash: idHash(id), author, timestamp: idTimestamp(id), ...contentFields(head), cut: false };
+  return {
+    hash: idHash(id),
+    author,
+    timestamp: idTimestamp(id),
+    ...contentFields(head),
+    cut: false,
+    supersedes: [],
+  };
 }

@@ -39,7 +39,13 @@ function useHeads({ id, methods, entryKey }: KeyDetailProps): UseQueryResult<Ins
   });
 }
 
-export function KeyDetail({ keyBytes, ...rest }: Omit<KeyDetailProps, "entryKey"> & { readonly keyBytes: Uint8Array; readonly store?: unknown }): ReactNode {
+export function KeyDetail({
+  keyBytes,
+  ...rest
+}: Omit<KeyDetailProps, "entryKey"> & {
+  readonly keyBytes: Uint8Array;
+  readonly store?: unknown;
+}): ReactNode {
   const props = { ...rest, entryKey: keyBytes };
   const { id, methods, entryKey, onClose } = props;
   const { data, error, refetch } = useHeads(props);

@@ -15,7 +15,10 @@ export async function restoreBefore({ methods, key, hash }: UndoneWrite): Promis
   const name = toHex(hash);
   const before = await versionBefore(readHistory(methods, key), name);
   if (before === undefined)
-    throw new LatticeError("not-found", "the earlier version was not found: open the key and choose a version");
+    throw new LatticeError(
+      "not-found",
+      "the earlier version was not found: open the key and choose a version",
+    );
   const written =
     before === "none"
       ? methods.call<PutReply>("Delete", { key, if: [name] })

@@ -433,6 +433,12 @@ export interface Head {
      * @generated from protobuf field: bool cut = 6
      */
     cut: boolean;
+    /**
+     * Only in a history, on request: the hashes of the writes that this one replaced.
+     *
+     * @generated from protobuf field: repeated bytes supersedes = 7
+     */
+    supersedes: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.HistoryRequest
@@ -450,6 +456,10 @@ export interface HistoryRequest {
      * @generated from protobuf field: bytes cursor = 3
      */
     cursor: Uint8Array;
+    /**
+     * @generated from protobuf field: bool supersedes = 4
+     */
+    supersedes: boolean;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.HistoryReply
@@ -2145,7 +2155,8 @@ class Head$Type extends MessageType<Head> {
             { no: 3, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "file", kind: "message", T: () => File },
-            { no: 6, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "supersedes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Head>): Head {
@@ -2154,6 +2165,7 @@ class Head$Type extends MessageType<Head> {
         message.author = new Uint8Array(0);
         message.timestamp = 0n;
         message.cut = false;
+        message.supersedes = [];
         if (value !== undefined)
             reflectionMergePartial<Head>(this, message, value);
         return message;
@@ -2180,6 +2192,9 @@ class Head$Type extends MessageType<Head> {
                     break;
                 case /* bool cut */ 6:
                     message.cut = reader.bool();
+                    break;
+                case /* repeated bytes supersedes */ 7:
+                    message.supersedes.push(reader.bytes());
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2211,6 +2226,9 @@ class Head$Type extends MessageType<Head> {
         /* bool cut = 6; */
         if (message.cut !== false)
             writer.tag(6, WireType.Varint).bool(message.cut);
+        /* repeated bytes supersedes = 7; */
+        for (let i = 0; i < message.supersedes.length; i++)
+            writer.tag(7, WireType.LengthDelimited).bytes(message.supersedes[i]);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2227,7 +2245,8 @@ class HistoryRequest$Type extends MessageType<HistoryRequest> {
         super("lattice.kvstore.v1.HistoryRequest", [
             { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.values": "List prefix entries.key" } },
             { no: 2, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.named": true } },
-            { no: 3, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+            { no: 3, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
+            { no: 4, name: "supersedes", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "also list the writes that each one replaced", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<HistoryRequest>): HistoryRequest {
@@ -2235,6 +2254,7 @@ class HistoryRequest$Type extends MessageType<HistoryRequest> {
         message.key = new Uint8Array(0);
         message.limit = 0;
         message.cursor = new Uint8Array(0);
+        message.supersedes = false;
         if (value !== undefined)
             reflectionMergePartial<HistoryRequest>(this, message, value);
         return message;
@@ -2252,6 +2272,9 @@ class HistoryRequest$Type extends MessageType<HistoryRequest> {
                     break;
                 case /* bytes cursor */ 3:
                     message.cursor = reader.bytes();
+                    break;
+                case /* bool supersedes */ 4:
+                    message.supersedes = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2274,6 +2297,9 @@ class HistoryRequest$Type extends MessageType<HistoryRequest> {
         /* bytes cursor = 3; */
         if (message.cursor.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.cursor);
+        /* bool supersedes = 4; */
+        if (message.supersedes !== false)
+            writer.tag(4, WireType.Varint).bool(message.supersedes);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
