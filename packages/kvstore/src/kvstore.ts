@@ -18,6 +18,7 @@ import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-o
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
 import { recreate } from "./recreate.ts";
+import { search } from "./search/search.ts";
 import { watch } from "./watch/watch.ts";
 import { KVSTORE_TYPE } from "./type-name.ts";
 
@@ -45,7 +46,7 @@ export const kvstore = defineStore({
   applyCut: applyCutOp,
   undo: undoOp,
   commands: { put, delete: remove, deletePrefix, batch, restore, resolve },
-  queries: { get, getVersion, list, listKeys, count, conflicts, inspect, history },
+  queries: { get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
   streams: { watch },
   explain,
 });

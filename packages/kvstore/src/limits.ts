@@ -48,3 +48,17 @@ export const VERSION_RIVAL_COUNT_MAX = 1000;
 
 /** Keys in one write of `deletePrefix`, so that other calls can run in between. */
 export const DELETE_STEP_COUNT_MAX = 2000;
+
+export const SEARCH_TEXT_LENGTH_MAX = 200;
+export const SEARCH_COUNT_DEFAULT = 100;
+export const EXCERPT_LENGTH_MAX = 200;
+/** Keys that a search reads without a pause. */
+export const SEARCH_STEP_COUNT_MAX = 4000;
+/** Each such amount of a key and its value counts as another key. */
+export const SEARCH_KEY_BYTES = 256;
+/** Steps of one call that finds nothing. A cancelled search does at most this much more work. */
+export const SEARCH_STEPS_MAX = 16;
+/** Keys of a folder that a search reads to count them. */
+export const FOLDER_COUNT_MAX = 1000;
+/** The index of files is not in the order of keys. A search sorts it up to this size, and otherwise reads all keys. */
+export const SORTED_FILE_COUNT_MAX = 2000;

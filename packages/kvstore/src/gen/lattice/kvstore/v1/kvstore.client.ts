@@ -20,6 +20,8 @@ import type { ConflictsReply } from "./kvstore.ts";
 import type { ConflictsRequest } from "./kvstore.ts";
 import type { CountReply } from "./kvstore.ts";
 import type { CountRequest } from "./kvstore.ts";
+import type { SearchReply } from "./kvstore.ts";
+import type { SearchRequest } from "./kvstore.ts";
 import type { ListKeysReply } from "./kvstore.ts";
 import type { ListReply } from "./kvstore.ts";
 import type { ListRequest } from "./kvstore.ts";
@@ -76,6 +78,12 @@ export interface IKvStoreClient {
      * @generated from protobuf rpc: ListKeys
      */
     listKeys(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListKeysReply>;
+    /**
+     * One call reads a bounded part of the store, so a page can be short or empty although more follows.
+     *
+     * @generated from protobuf rpc: Search
+     */
+    search(input: SearchRequest, options?: RpcOptions): UnaryCall<SearchRequest, SearchReply>;
     /**
      * @generated from protobuf rpc: Count
      */
@@ -175,31 +183,40 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
         return stackIntercept<ListRequest, ListKeysReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * One call reads a bounded part of the store, so a page can be short or empty although more follows.
+     *
+     * @generated from protobuf rpc: Search
+     */
+    search(input: SearchRequest, options?: RpcOptions): UnaryCall<SearchRequest, SearchReply> {
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        return stackIntercept<SearchRequest, SearchReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Count
      */
     count(input: CountRequest, options?: RpcOptions): UnaryCall<CountRequest, CountReply> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<CountRequest, CountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Conflicts
      */
     conflicts(input: ConflictsRequest, options?: RpcOptions): UnaryCall<ConflictsRequest, ConflictsReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConflictsRequest, ConflictsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Inspect
      */
     inspect(input: InspectRequest, options?: RpcOptions): UnaryCall<InspectRequest, InspectReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<InspectRequest, InspectReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: History
      */
     history(input: HistoryRequest, options?: RpcOptions): UnaryCall<HistoryRequest, HistoryReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<HistoryRequest, HistoryReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -208,21 +225,21 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
      * @generated from protobuf rpc: Restore
      */
     restore(input: RestoreRequest, options?: RpcOptions): UnaryCall<RestoreRequest, RestoreReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<RestoreRequest, RestoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Resolve
      */
     resolve(input: ResolveRequest, options?: RpcOptions): UnaryCall<ResolveRequest, ResolveReply> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<ResolveRequest, ResolveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Watch
      */
     watch(input: WatchRequest, options?: RpcOptions): ServerStreamingCall<WatchRequest, WatchEvent> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<WatchRequest, WatchEvent>("serverStreaming", this._transport, method, opt, input);
     }
 }

@@ -303,6 +303,137 @@ export interface Entry {
     file?: File;
 }
 /**
+ * @generated from protobuf message lattice.kvstore.v1.SearchRequest
+ */
+export interface SearchRequest {
+    /**
+     * At most 200 characters. Empty: all keys. Files and values that are not text match only by their key.
+     *
+     * @generated from protobuf field: string text = 1
+     */
+    text: string;
+    /**
+     * @generated from protobuf field: bytes prefix = 2
+     */
+    prefix: Uint8Array;
+    /**
+     * Empty: all keys that exist.
+     *
+     * @generated from protobuf field: string only = 3
+     */
+    only: string;
+    /**
+     * @generated from protobuf field: bool folders = 4
+     */
+    folders: boolean;
+    /**
+     * 0 = 100.
+     *
+     * @generated from protobuf field: uint32 limit = 5
+     */
+    limit: number;
+    /**
+     * `next` of the previous page.
+     *
+     * @generated from protobuf field: bytes cursor = 6
+     */
+    cursor: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.SearchReply
+ */
+export interface SearchReply {
+    /**
+     * In the order of the keys.
+     *
+     * @generated from protobuf field: repeated lattice.kvstore.v1.Found found = 1
+     */
+    found: Found[];
+    /**
+     * Empty at the end.
+     *
+     * @generated from protobuf field: bytes next = 2
+     */
+    next: Uint8Array;
+    /**
+     * The page has ended before its limit. It may be empty; continue with `next`.
+     *
+     * @generated from protobuf field: bool partial = 3
+     */
+    partial: boolean;
+}
+/**
+ * A key, or a folder with keys that match.
+ *
+ * @generated from protobuf message lattice.kvstore.v1.Found
+ */
+export interface Found {
+    /**
+     * A folder's ends in "/".
+     *
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * Only for a folder: the keys in it that match, at any depth.
+     *
+     * @generated from protobuf field: optional uint64 key_count = 2
+     */
+    keyCount?: bigint;
+    /**
+     * Counting has stopped, so the folder may have more.
+     *
+     * @generated from protobuf field: bool has_more_keys = 3
+     */
+    hasMoreKeys: boolean;
+    /**
+     * At most 200 characters of a text value, around the first match. "…" marks a cut.
+     *
+     * @generated from protobuf field: string excerpt = 4
+     */
+    excerpt: string;
+    /**
+     * Of the value or file, in bytes.
+     *
+     * @generated from protobuf field: uint64 size = 5
+     */
+    size: bigint;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 6
+     */
+    file?: File;
+    /**
+     * Of the shown write, which is the deletion if the key is deleted.
+     *
+     * @generated from protobuf field: bytes author = 7
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 timestamp = 8
+     */
+    timestamp: bigint;
+    /**
+     * @generated from protobuf field: bool conflicted = 9
+     */
+    conflicted: boolean;
+    /**
+     * @generated from protobuf field: bool deleted = 10
+     */
+    deleted: boolean;
+    /**
+     * Of the shown write.
+     *
+     * @generated from protobuf field: bytes hash = 11
+     */
+    hash: Uint8Array;
+    /**
+     * The value is not text.
+     *
+     * @generated from protobuf field: bool binary = 12
+     */
+    binary: boolean;
+}
+/**
  * @generated from protobuf message lattice.kvstore.v1.CountRequest
  */
 export interface CountRequest {
@@ -1770,6 +1901,289 @@ class Entry$Type extends MessageType<Entry> {
  */
 export const Entry = /* @__PURE__ */ new Entry$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class SearchRequest$Type extends MessageType<SearchRequest> {
+    constructor() {
+        super("lattice.kvstore.v1.SearchRequest", [
+            { no: 1, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true, "lattice.options.v1.values": "List prefix entries.key" } },
+            { no: 3, name: "only", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "conflicts, files or deleted", "lattice.options.v1.named": true } },
+            { no: 4, name: "folders", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "group keys by the next / after the prefix", "lattice.options.v1.named": true } },
+            { no: 5, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.named": true } },
+            { no: 6, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+        ]);
+    }
+    create(value?: PartialMessage<SearchRequest>): SearchRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.text = "";
+        message.prefix = new Uint8Array(0);
+        message.only = "";
+        message.folders = false;
+        message.limit = 0;
+        message.cursor = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<SearchRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SearchRequest): SearchRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string text */ 1:
+                    message.text = reader.string();
+                    break;
+                case /* bytes prefix */ 2:
+                    message.prefix = reader.bytes();
+                    break;
+                case /* string only */ 3:
+                    message.only = reader.string();
+                    break;
+                case /* bool folders */ 4:
+                    message.folders = reader.bool();
+                    break;
+                case /* uint32 limit */ 5:
+                    message.limit = reader.uint32();
+                    break;
+                case /* bytes cursor */ 6:
+                    message.cursor = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SearchRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string text = 1; */
+        if (message.text !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.text);
+        /* bytes prefix = 2; */
+        if (message.prefix.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.prefix);
+        /* string only = 3; */
+        if (message.only !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.only);
+        /* bool folders = 4; */
+        if (message.folders !== false)
+            writer.tag(4, WireType.Varint).bool(message.folders);
+        /* uint32 limit = 5; */
+        if (message.limit !== 0)
+            writer.tag(5, WireType.Varint).uint32(message.limit);
+        /* bytes cursor = 6; */
+        if (message.cursor.length)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.cursor);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.SearchRequest
+ */
+export const SearchRequest = /* @__PURE__ */ new SearchRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SearchReply$Type extends MessageType<SearchReply> {
+    constructor() {
+        super("lattice.kvstore.v1.SearchReply", [
+            { no: 1, name: "found", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Found },
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "partial", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SearchReply>): SearchReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.found = [];
+        message.next = new Uint8Array(0);
+        message.partial = false;
+        if (value !== undefined)
+            reflectionMergePartial<SearchReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SearchReply): SearchReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.kvstore.v1.Found found */ 1:
+                    message.found.push(Found.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* bytes next */ 2:
+                    message.next = reader.bytes();
+                    break;
+                case /* bool partial */ 3:
+                    message.partial = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SearchReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.kvstore.v1.Found found = 1; */
+        for (let i = 0; i < message.found.length; i++)
+            Found.internalBinaryWrite(message.found[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* bytes next = 2; */
+        if (message.next.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.next);
+        /* bool partial = 3; */
+        if (message.partial !== false)
+            writer.tag(3, WireType.Varint).bool(message.partial);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.SearchReply
+ */
+export const SearchReply = /* @__PURE__ */ new SearchReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Found$Type extends MessageType<Found> {
+    constructor() {
+        super("lattice.kvstore.v1.Found", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "key_count", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "has_more_keys", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "excerpt", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "file", kind: "message", T: () => File },
+            { no: 7, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 8, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 9, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "deleted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 12, name: "binary", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Found>): Found {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.hasMoreKeys = false;
+        message.excerpt = "";
+        message.size = 0n;
+        message.author = new Uint8Array(0);
+        message.timestamp = 0n;
+        message.conflicted = false;
+        message.deleted = false;
+        message.hash = new Uint8Array(0);
+        message.binary = false;
+        if (value !== undefined)
+            reflectionMergePartial<Found>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Found): Found {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* optional uint64 key_count */ 2:
+                    message.keyCount = reader.uint64().toBigInt();
+                    break;
+                case /* bool has_more_keys */ 3:
+                    message.hasMoreKeys = reader.bool();
+                    break;
+                case /* string excerpt */ 4:
+                    message.excerpt = reader.string();
+                    break;
+                case /* uint64 size */ 5:
+                    message.size = reader.uint64().toBigInt();
+                    break;
+                case /* lattice.kvstore.v1.File file */ 6:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
+                case /* bytes author */ 7:
+                    message.author = reader.bytes();
+                    break;
+                case /* uint64 timestamp */ 8:
+                    message.timestamp = reader.uint64().toBigInt();
+                    break;
+                case /* bool conflicted */ 9:
+                    message.conflicted = reader.bool();
+                    break;
+                case /* bool deleted */ 10:
+                    message.deleted = reader.bool();
+                    break;
+                case /* bytes hash */ 11:
+                    message.hash = reader.bytes();
+                    break;
+                case /* bool binary */ 12:
+                    message.binary = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Found, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* optional uint64 key_count = 2; */
+        if (message.keyCount !== undefined)
+            writer.tag(2, WireType.Varint).uint64(message.keyCount);
+        /* bool has_more_keys = 3; */
+        if (message.hasMoreKeys !== false)
+            writer.tag(3, WireType.Varint).bool(message.hasMoreKeys);
+        /* string excerpt = 4; */
+        if (message.excerpt !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.excerpt);
+        /* uint64 size = 5; */
+        if (message.size !== 0n)
+            writer.tag(5, WireType.Varint).uint64(message.size);
+        /* lattice.kvstore.v1.File file = 6; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(6, WireType.LengthDelimited).fork(), options).join();
+        /* bytes author = 7; */
+        if (message.author.length)
+            writer.tag(7, WireType.LengthDelimited).bytes(message.author);
+        /* uint64 timestamp = 8; */
+        if (message.timestamp !== 0n)
+            writer.tag(8, WireType.Varint).uint64(message.timestamp);
+        /* bool conflicted = 9; */
+        if (message.conflicted !== false)
+            writer.tag(9, WireType.Varint).bool(message.conflicted);
+        /* bool deleted = 10; */
+        if (message.deleted !== false)
+            writer.tag(10, WireType.Varint).bool(message.deleted);
+        /* bytes hash = 11; */
+        if (message.hash.length)
+            writer.tag(11, WireType.LengthDelimited).bytes(message.hash);
+        /* bool binary = 12; */
+        if (message.binary !== false)
+            writer.tag(12, WireType.Varint).bool(message.binary);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.Found
+ */
+export const Found = /* @__PURE__ */ new Found$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class CountRequest$Type extends MessageType<CountRequest> {
     constructor() {
         super("lattice.kvstore.v1.CountRequest", [
@@ -3109,6 +3523,7 @@ export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvSto
     { name: "GetVersion", options: { "lattice.options.v1.summary": "Get a version of a key from its history" }, I: GetVersionRequest, O: GetVersionReply },
     { name: "List", options: { "lattice.options.v1.summary": "List keys and their values in order" }, I: ListRequest, O: ListReply },
     { name: "ListKeys", options: { "lattice.options.v1.summary": "List keys in order, without their values" }, I: ListRequest, O: ListKeysReply },
+    { name: "Search", options: { "lattice.options.v1.summary": "Find text in keys and values, ignoring case" }, I: SearchRequest, O: SearchReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the keys" }, I: CountRequest, O: CountReply },
     { name: "Conflicts", options: { "lattice.options.v1.summary": "List keys in conflict" }, I: ConflictsRequest, O: ConflictsReply },
     { name: "Inspect", options: { "lattice.options.v1.summary": "Show all current values of a key, with author and time" }, I: InspectRequest, O: InspectReply },

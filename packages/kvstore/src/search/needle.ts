@@ -1,0 +1,63 @@
+/** The text of a search. It ignores case as Unicode's simple case folding does. Core; no I/O. */
+import { isText, utf8 } from "@lattice/model";
+import { EXCERPT_LENGTH_MAX } from "../limits.ts";
+
+/** Characters before the match. Few, so that a narrow row still shows the match. */
+const LEAD_LENGTH = 24;
+const decoder = /* @__PURE__ */ new TextDecoder();
+
+export class Needle {
+  readonly #pattern: RegExp;
+  /** The text as it would appear in lowercase ASCII. */
+  readonly #ascii: Uint8Array;
+
+  constructor(text: string) {
+    this.#pattern = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
+    // The long s is the only letter that folds to ASCII although its lowercase form is not ASCII.
+    this.#ascii = utf8(text.replaceAll("ſ", "s").toLowerCase());
+  }
+
+  /** False if the bytes from `start` on cannot contain the text. Much faster than decoding them. */
+  mayBeIn(bytes: Uint8Array, start: number): boolean {
+    const ascii = this.#ascii;
+    if (ascii.length === 0) return true;
+    // Bit 0x20 is the case of a letter. Other characters that differ only in it just pass too.
+    const first = ascii[0]! | 0x20;
+    // Comparing only a few characters keeps the time linear.
+    const comparedCount = Math.min(ascii.length, 16);
+    for (let at = start; at < bytes.length; at++) {
+      const byte = bytes[at]!;
+      if (byte > 0x7f) return true;
+      if ((byte | 0x20) !== first) continue;
+      let same = 1;
+      while (same < comparedCount && (bytes[at + same]! | 0x20) === (ascii[same]! | 0x20)) same += 1;
+      if (same === comparedCount) return true;
+    }
+    return false;
+  }
+
+  isInKey(key: Uint8Array): boolean {
+    return this.#ascii.length === 0 || this.#pattern.test(decoder.decode(key));
+  }
+
+  isInValue(value: Uint8Array): boolean {
+    const text = decoder.decode(value);
+    return this.#pattern.test(text) && isText(text);
+  }
+
+  /** Returns the part around the first match, or the start. Undefined if the value is not text. */
+  excerptOf(value: Uint8Array): string | undefined {
+    const text = decoder.decode(value);
+    if (!isText(text)) return undefined;
+    const at = text.search(this.#pattern);
+    const start = at > 2 * LEAD_LENGTH ? boundary(text, at - LEAD_LENGTH) : 0;
+    const rest = (start > 0 ? "…" : "") + text.slice(start, start + EXCERPT_LENGTH_MAX + 1);
+    if (rest.length <= EXCERPT_LENGTH_MAX) return rest;
+    return `${rest.slice(0, boundary(rest, EXCERPT_LENGTH_MAX - 1))}…`;
+  }
+}
+
+/** Moves back from the middle of a surrogate pair. */
+function boundary(text: string, at: number): number {
+  return text.codePointAt(at - 1)! > 0xffff ? at - 1 : at;
+}
