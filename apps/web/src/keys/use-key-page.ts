@@ -20,7 +20,7 @@ export interface KeyPage<Row extends Found> {
   /** The request that the rows answer. */
   readonly request: SearchRequest;
   readonly found: readonly Row[];
-  /** The cursor of the next page. Undefined on the last page and during a search. */
+  /** The cursor of the next page. Undefined on the last page, and until the page is full. */
   readonly next?: Uint8Array | undefined;
   readonly isSearching: boolean;
   readonly error?: unknown;
@@ -42,7 +42,7 @@ export function useKeyPage<Row extends Found>(
   useEffect(() => readAgain.current?.(), [version]);
   const retry = (): void => readAgain.current?.();
   if (page.request === request) return { ...page, retry };
-  return { request: page.request, found: page.found, isSearching: true, retry };
+  return { ...page, isSearching: true, error: undefined, retry };
 }
 
 function followPage<Row extends Found>(
