@@ -5,6 +5,7 @@ import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
 import { benchFiles } from "./mesh/files.ts";
+import { benchFirstContent } from "./first-content.ts";
 import { benchFirstSync } from "./mesh/first-sync.ts";
 import { benchGet } from "./mesh/get.ts";
 import { benchGrpcFront } from "./consensus/grpc-front.ts";
@@ -33,6 +34,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   stores: benchStores,
   open: benchOpen,
   browser: benchBrowser,
+  page: benchFirstContent,
   help: benchHelp,
   cli: benchCli,
   raft: benchRaft,

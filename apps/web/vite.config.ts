@@ -1,8 +1,20 @@
 /** Builds the page: `dist/index.html`, and files with a hash in their name in `dist/assets`. */
+import { fileURLToPath } from "node:url";
 import { defaultClientConditions, defineConfig } from "vite";
 
+const preact = (entry: string): string => fileURLToPath(import.meta.resolve(`preact/${entry}`));
+
 export default defineConfig({
-  resolve: { conditions: ["@lattice/source", ...defaultClientConditions] },
+  resolve: {
+    conditions: ["@lattice/source", ...defaultClientConditions],
+    // The page is written for React's API. Preact runs it with a tenth of the script, which halves the first load.
+    alias: [
+      { find: /^react(-dom)?$/, replacement: preact("compat") },
+      { find: "react-dom/client", replacement: preact("compat/client") },
+      { find: /^react\/(jsx-.*)$/, replacement: preact("compat/jsx-runtime") },
+      { find: /^use-sync-external-store\/shim$/, replacement: preact("compat") },
+    ],
+  },
   build: {
     target: "es2022",
     // The page's security policy forbids most inline content.
@@ -11,6 +23,8 @@ export default defineConfig({
     reportCompressedSize: false,
     chunkSizeWarningLimit: 900,
     rolldownOptions: {
+      // One file compresses better than many, and needs one connection.
+      output: { codeSplitting: { groups: [{ name: "start", tags: ["$initial"] }] } },
       onLog: (level, log, tell) => {
         // Ignores the "use client" directives of React libraries, which only matter to frameworks that render
         // on servers.

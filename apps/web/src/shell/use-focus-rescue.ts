@@ -17,7 +17,10 @@ export function useFocusRescue(): void {
       if (isLost && trail[0] !== undefined && !isUsable(trail[0])) focusNear(trail);
     };
     // Dialogs and views may place the focus themselves within the frame.
-    const observer = new MutationObserver(() => requestAnimationFrame(rescue));
+    const observer = new MutationObserver((changes) => {
+      for (const { addedNodes } of changes) addedNodes.forEach(applyAutofocus);
+      requestAnimationFrame(rescue);
+    });
     observer.observe(document.body, {
       subtree: true,
       childList: true,
@@ -29,6 +32,12 @@ export function useFocusRescue(): void {
       removeEventListener("focusin", remember);
     };
   }, []);
+}
+
+/** Browsers honor the attribute only while a page loads. */
+function applyAutofocus(added: Node): void {
+  if (!(added instanceof HTMLElement)) return;
+  (added.autofocus ? added : added.querySelector<HTMLElement>("[autofocus]"))?.focus();
 }
 
 function isUsable(element: Element): boolean {
