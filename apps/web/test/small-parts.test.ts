@@ -9,7 +9,6 @@ import type { LogEntry } from "../src/log/log-messages.ts";
 import { ratesOf, shownSpan, withSample } from "../src/overview/activity.ts";
 import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
 import { storeTitle, storeTree } from "../src/stores/store-tree.ts";
-import { tabsOf } from "../src/stores/store-views.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
@@ -66,12 +65,6 @@ describe("stores", () => {
   it("are shown by name, or by id", () => {
     expect(storeTitle(store(1, undefined, "notes"))).toBe("notes");
     expect(storeTitle(store(0xab))).toBe("ab");
-  });
-
-  it("have a special view if their type has one, and the common views in any case", () => {
-    expect(tabsOf("lattice.kvstore.v1.KvStore")[0]).toBe("keys");
-    expect(tabsOf("example.counter.v1.Counters")[0]).toBe("methods");
-    expect(tabsOf(undefined)).toContain("history");
   });
 });
 

@@ -72,7 +72,7 @@ export class Screen {
     await this.use(menuButton);
     const item = this.page.getByRole("menuitem", { name });
     if (this.isPhone) return item.tap();
-    await expectSoon(() => this.page.locator("[role=menuitem]:focus").count()).toBe(1);
+    await expectSoon(() => this.page.locator("[role=menu]:focus-within").count()).toBe(1);
     await this.reach(item, "ArrowDown");
     await this.page.keyboard.press("Enter");
   }

@@ -36,4 +36,47 @@ describeOnScreens("the frame of the page", (screen) => {
     await page.keyboard.press("Escape");
     await expectShown(button.and(page.locator(":focus")));
   });
+
+  it("finds keys and members with Ctrl K", async () => {
+    const page = await screen.open(ada.node);
+    const find = async (text: string, name: string): Promise<void> => {
+      if (screen.isPhone) await screen.use(page.getByRole("button", { name: "Find" }));
+      else await page.keyboard.press("Control+k");
+      await screen.type(page.getByRole("dialog").getByRole("combobox"), text);
+      await expectShown(page.getByRole("option", { name, selected: true }));
+      await screen.check("palette");
+      await (screen.isPhone ? page.getByRole("option", { name }).tap() : page.keyboard.press("Enter"));
+    };
+    await find("beans", "garden/beans key in notes");
+    await expectShown(page.getByRole("heading", { name: "garden/beans" }));
+    await find("ada", "ada member of notes");
+    await expectSoon(() => page.url()).toMatch(/members$/);
+  });
+
+  if (!screen.isPhone) {
+    it("has shortcuts", async () => {
+      const page = await screen.open(ada.node, `/stores/${id}`);
+      await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
+      await page.keyboard.press("?");
+      await expectShown(page.getByRole("dialog").getByText("next tab"));
+      await screen.check();
+      await page.keyboard.press("Escape");
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+      await page.keyboard.type("]t");
+      await expectSoon(() => page.url()).toMatch(/activity$/);
+      expect(await page.locator("html").getAttribute("data-theme")).toBe("dark");
+      await page.keyboard.type("tgh");
+      await expectSoon(() => new URL(page.url()).pathname).toBe("/");
+    });
+
+    it("offers to reload if a part of it is missing after an update of the node", async () => {
+      const page = await screen.open(ada.node);
+      await page.route("**/assets/store-methods-*.js", (route) => route.fulfill({ status: 404 }));
+      await screen.open(ada.node, `/stores/${id}`);
+      await expectShown(page.getByText("A part of the page could not be loaded"));
+      await page.unrouteAll();
+      await screen.use(page.getByRole("button", { name: "Reload" }));
+      await expectShown(page.getByText(/garden/).first());
+    });
+  }
 });

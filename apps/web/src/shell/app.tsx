@@ -5,6 +5,7 @@ import { isSignedOut } from "../connection/call-problem.ts";
 import { keys, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { useEventStream } from "../events/event-feed.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { toggleTheme } from "../parts/theme.ts";
@@ -12,7 +13,7 @@ import { navigate, useRoute } from "../routing/navigation.tsx";
 import { ConnectionBar } from "./connection-bar.tsx";
 import { PageBoundary } from "./page-boundary.tsx";
 import { RoutedPage } from "./routed-page.tsx";
-import { ShellDialogs, type ShellDialog } from "./shell-dialogs.tsx";
+import { ShellDialogs, useOpenDialog, type ShellDialog } from "./shell-dialogs.tsx";
 import { useShortcuts, type Shortcut } from "./shortcuts.ts";
 import { Sidebar } from "./sidebar.tsx";
 import { SignIn } from "./sign-in.tsx";
@@ -75,7 +76,7 @@ function Frame(): ReactNode {
         <aside className="sidebar" id="sidebar" aria-label="Node and stores">
           <Sidebar onMove={() => setIsNavOpen(false)} />
         </aside>
-        <main className="content" id="content" tabIndex={-1}>
+        <main className="content" id="content" tabIndex={-1} onClick={() => setIsNavOpen(false)}>
           <ConnectionBar />
           <PageBoundary path={location.pathname}>
             <Suspense>
@@ -114,6 +115,7 @@ function PhoneBar({
   readonly onToggle: () => void;
 }): ReactNode {
   const { data: status } = useNodeStatus();
+  const openDialog = useOpenDialog();
   return (
     <header className="phone-bar">
       <button
@@ -126,7 +128,13 @@ function PhoneBar({
       >
         <Icon name={isNavOpen ? "close" : "menu"} />
       </button>
-      <strong>{shownText(status?.name ?? "") || "Lattice"}</strong>
+      <strong className="clip">{shownText(status?.name ?? "") || "Lattice"}</strong>
+      <Button
+        variant="quiet"
+        icon="search"
+        aria-label="Find"
+        onClick={() => openDialog({ kind: "palette" })}
+      />
     </header>
   );
 }

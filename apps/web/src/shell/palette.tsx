@@ -1,21 +1,13 @@
-/** The command palette: finds pages, stores and actions by name. */
+/** The command palette: finds stores, keys, members and commands by name. */
 import { useId, useState, type KeyboardEvent, type ReactNode } from "react";
-import { useStores } from "../data/queries.ts";
 import { Dialog } from "../parts/dialog.tsx";
-import { navigate } from "../routing/navigation.tsx";
-import { storePath } from "../routing/route.ts";
-import { storeTitle, storeTree } from "../stores/store-tree.ts";
+import { UserText } from "../parts/user-text.tsx";
 import type { Shortcut } from "./shortcuts.ts";
+import { useDestinations, type Destination } from "./use-destinations.ts";
 
 interface PaletteProps {
   readonly shortcuts: readonly Shortcut[];
   readonly onClose: () => void;
-}
-
-interface Destination {
-  readonly label: string;
-  readonly note: string;
-  readonly run: () => void;
 }
 
 const SHOWN_MAX = 12;
@@ -24,7 +16,8 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
   const [text, setText] = useState("");
   const [at, setAt] = useState(0);
   const listId = useId();
-  const destinations = matching(useDestinations(shortcuts), text).slice(0, SHOWN_MAX);
+  const { found, isSearching } = useDestinations(text, shortcuts);
+  const destinations = found.slice(0, SHOWN_MAX);
   const chosen = destinations[Math.min(at, destinations.length - 1)];
   const choose = (destination: Destination | undefined): void => {
     if (destination === undefined) return;
@@ -48,11 +41,11 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
         className="palette-input"
         type="text"
         role="combobox"
-        aria-label="Name of a store, page or command"
-        aria-expanded="true"
+        aria-label="Name of a store, key, member or command"
+        aria-expanded={destinations.length > 0}
         aria-controls={listId}
         aria-activedescendant={chosen === undefined ? undefined : `${listId}-${destinations.indexOf(chosen)}`}
-        placeholder="Store, page or command"
+        placeholder="Store, key, member or command"
         value={text}
         onChange={(event) => {
           setText(event.target.value);
@@ -60,10 +53,16 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
         }}
         onKeyDown={onKeyDown}
       />
-      <ul className="palette-list" id={listId} role="listbox" aria-label="Matches">
+      <ul
+        className="palette-list"
+        id={listId}
+        role="listbox"
+        aria-label="Matches"
+        hidden={destinations.length === 0}
+      >
         {destinations.map((destination, index) => (
           <li
-            key={`${destination.label} ${destination.note}`}
+            key={index}
             id={`${listId}-${index}`}
             role="option"
             aria-selected={destination === chosen}
@@ -72,36 +71,14 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
               choose(destination);
             }}
           >
-            <span>{destination.label}</span>
-            <span className="muted">{destination.note}</span>
+            <UserText text={destination.label} clip />
+            <span className="muted clip">{destination.note}</span>
           </li>
         ))}
       </ul>
-      {destinations.length === 0 ? <p className="muted">No match.</p> : null}
+      <p className="muted" role="status">
+        {isSearching ? "Searching…" : destinations.length === 0 && "No match."}
+      </p>
     </Dialog>
   );
-}
-
-function useDestinations(shortcuts: readonly Shortcut[]): readonly Destination[] {
-  const { data: stores = [] } = useStores();
-  const pages = storeTree(stores).map(({ store, id }) => ({
-    label: storeTitle(store),
-    note: `${store.type} ${id.slice(0, 8)}`,
-    run: () => navigate(storePath(id)),
-  }));
-  const commands = shortcuts
-    .filter(({ keys }) => keys !== "Ctrl K" && keys !== "/")
-    .map(({ keys, what, run }) => ({ label: what, note: keys, run }));
-  return [...pages, ...commands];
-}
-
-function matching(destinations: readonly Destination[], text: string): readonly Destination[] {
-  const words = text
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== "");
-  return destinations.filter(({ label, note }) => {
-    const name = `${label} ${note}`.toLowerCase();
-    return words.every((word) => name.includes(word));
-  });
 }
