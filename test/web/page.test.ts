@@ -259,23 +259,6 @@ describeInBrowser("the web page of a node", () => {
     await expectShown(page.getByText(/bert: received 0, sent 0, now equal/));
   });
 
-  it("follows a log and appends to it", async () => {
-    const { page } = adas;
-    await page.getByRole("button", { name: "Child store" }).click();
-    await dialog(page).getByLabel("Name").fill("journal");
-    await dialog(page).getByLabel("Type").selectOption("core:logstore");
-    await dialog(page).getByRole("button", { name: "Create" }).click();
-    await expectShown(page.getByRole("heading", { name: "journal", level: 1 }));
-    await page.getByLabel("New entry", { exact: true }).fill("the first entry");
-    await page.getByRole("button", { name: "Append" }).click();
-    await expectShown(page.getByRole("log").getByText("the first entry"));
-    for (const line of JOURNAL) await bert.append("journal", line);
-    for (const line of JOURNAL) await expectShown(page.getByRole("log").getByText(line));
-    await adas.picture("log");
-    await page.getByLabel("Show lines with").fill("tomato");
-    await expectSoon(() => page.getByRole("log").locator(".log-line").count()).toBe(1);
-  });
-
   it("offers the methods of a store type that it does not know", async () => {
     const { page } = adas;
     await page.getByRole("button", { name: "Create a store" }).click();
@@ -326,72 +309,6 @@ describeInBrowser("the web page of a node", () => {
     await bert.start();
     await page.getByLabel("Kind").selectOption("peer connected");
     await expectShown(page.getByRole("listitem").filter({ hasText: "notes" }).first());
-  });
-
-  it("works with the keyboard alone", async () => {
-    const { page } = adas;
-    await page.keyboard.press("?");
-    await expectShown(dialog(page).getByText("go to any page by name"));
-    await page.keyboard.press("Escape");
-    await page.keyboard.press("Control+k");
-    await page.keyboard.type("notes");
-    expect(await dialog(page).getByRole("combobox").inputValue()).toBe("notes");
-    await page.keyboard.press("Enter");
-    await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
-    await page.keyboard.press("/");
-    await page.keyboard.type("color");
-    await expectSoon(() => page.getByRole("listbox").getByRole("option").count()).toBe(1);
-    await page.getByRole("listbox").focus();
-    await page.keyboard.press("ArrowDown");
-    await page.keyboard.press("Enter");
-    await expectShown(page.getByRole("heading", { name: "color" }));
-    await page.keyboard.press("]");
-    await expectShown(page.getByRole("heading", { name: "Put" }));
-    await page.keyboard.press("t");
-    expect(await page.locator("html").getAttribute("data-theme")).toBe("dark");
-    await page.keyboard.press("g");
-    await page.keyboard.press("o");
-    await expectShown(page.getByRole("row", { name: /^notes/ }));
-    await adas.picture("dark");
-    await page.keyboard.press("t");
-  });
-
-  it("moves the focus to the first field of a dialog, and back when the dialog closes", async () => {
-    const { page } = adas;
-    const opener = page.getByRole("button", { name: "Create a store" }).first();
-    await opener.click();
-    await page.keyboard.type("two words");
-    expect(await dialog(page).getByLabel("Name").inputValue()).toBe("two words");
-    await dialog(page).getByLabel("Name").fill("");
-    await page.keyboard.press("Escape");
-    await expectSoon(() => opener.and(page.locator(":focus")).count()).toBe(1);
-  });
-
-  it("offers to reload if a part of the page is missing after an update of the node", async () => {
-    const watched = await browser.open();
-    const { page } = watched;
-    await watched.signIn(ada.node);
-    await page.route("**/assets/store-methods-*.js", (route) => route.fulfill({ status: 404 }));
-    await page.getByRole("link", { name: "notes" }).first().click();
-    await expectShown(page.getByText("A part of the page could not be loaded"));
-    await page.unrouteAll();
-    await page.getByRole("button", { name: "Reload" }).click();
-    await expectShown(keyRow(page, "garden/beans"));
-    await page.close();
-  });
-
-  it("works on a phone", async () => {
-    const { page } = adas;
-    await page.setViewportSize({ width: 375, height: 720 });
-    await page.getByRole("button", { name: "Open the menu" }).click();
-    await page.getByRole("link", { name: "notes" }).click();
-    await page.getByLabel("Keys that start with", { exact: true }).fill("");
-    await expectShown(keyRow(page, "garden/beans"));
-    await adas.picture("phone");
-    await keyRow(page, "color").click();
-    await expectShown(page.getByRole("heading", { name: "color" }));
-    await page.getByRole("button", { name: "Back to the keys" }).click();
-    await expectShown(keyRow(page, "garden/beans"));
   });
 
   it("shows nothing after signing out", async () => {

@@ -44,24 +44,30 @@ export function MessageView({ type, message }: MessageViewProps): ReactNode {
           {json}
         </pre>
       ) : (
-        <FieldList type={type} message={message} />
+        <MessageFields type={type} message={message} />
       )}
     </div>
   );
 }
 
-function FieldList({ type, message }: MessageViewProps): ReactNode {
+export function MessageFields({
+  type,
+  message,
+  without = [],
+}: MessageViewProps & { readonly without?: readonly string[] }): ReactNode {
   if (type.fields.length === 0) return <p className="muted">Done.</p>;
   return (
     <dl className="message-fields">
-      {type.fields.map((field) => (
-        <div key={field.no}>
-          <dt>{labelOf(field)}</dt>
-          <dd>
-            <FieldValue field={field} value={valueOf(message, field)} />
-          </dd>
-        </div>
-      ))}
+      {type.fields
+        .filter(({ name }) => !without.includes(name))
+        .map((field) => (
+          <div key={field.no}>
+            <dt>{labelOf(field)}</dt>
+            <dd>
+              <FieldValue field={field} value={valueOf(message, field)} />
+            </dd>
+          </div>
+        ))}
     </dl>
   );
 }
@@ -145,7 +151,7 @@ function MessageTable({ type, messages, label }: MessageTableProps): ReactNode {
 
 function ElementValue({ field, value }: { readonly field: FieldInfo; readonly value: unknown }): ReactNode {
   const element = elementOf(field);
-  if (element.kind === "message") return <FieldList type={element.T()} message={value as Message} />;
+  if (element.kind === "message") return <MessageFields type={element.T()} message={value as Message} />;
   if (value instanceof Uint8Array) return <BytesValue field={field} bytes={value} />;
   return <span className="scalar">{scalarText(field, element, value)}</span>;
 }

@@ -9,24 +9,27 @@ import { BytesField, type BytesDraft } from "../fields/bytes-field.tsx";
 import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Identity } from "../parts/identity.tsx";
+import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { TextField } from "../parts/text-field.tsx";
 import { changeKept, useKept } from "../parts/use-kept.ts";
+import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
+import { storeTitle } from "../stores/store-tree.ts";
 import { printableText, readBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { timeText } from "../text/times.ts";
 import type { CountReply, LogEntry } from "./log-messages.ts";
 import { useLogTail, type LogTail } from "./use-log-tail.ts";
+import "./log.css";
 
 const LINE_PX = 30;
 /** Distance to the end that still counts as the end. */
 const END_PX = 24;
 
-export function LogTab({ id, methods }: StoreTabProps): ReactNode {
+export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
   const tail = useLogTail(id, methods);
   const { mayWrite } = useStoreAccess(id);
   const [filter, setFilter] = useKept(`log.${id}.filter`, "");
@@ -40,14 +43,29 @@ export function LogTab({ id, methods }: StoreTabProps): ReactNode {
   const shown = useMemo(() => matching(tail.entries, filter), [tail.entries, filter]);
   return (
     <div className="log">
-      <div className="toolbar">
-        <TextField label="Show lines with" value={filter} onChange={setFilter} data-search="" type="search" />
-        <p className="muted toolbar-note" role="status">
-          {count.data === undefined ? "" : countOf(count.data.count, "entry", "entries")}
-          {filter === "" ? "" : `, ${shown.length} of ${tail.entries.length} loaded lines match`}
-          {tail.live.kind === "open" ? "" : " · not live: the node is unreachable"}
-        </p>
-      </div>
+      <Lead
+        note={
+          <span role="status">
+            {filter === "" ? "" : `${shown.length} of ${tail.entries.length} loaded entries match. `}
+            {tail.live.kind === "open" ? "" : "Not live: the node is unreachable."}
+          </span>
+        }
+        actions={
+          <input
+            type="search"
+            aria-label="Search the entries"
+            placeholder="Search the entries"
+            data-search=""
+            value={filter}
+            onChange={(event) => setFilter(event.target.value)}
+          />
+        }
+      >
+        <UserText text={storeTitle(store)} />{" "}
+        {count.data?.count === 0n
+          ? "is empty"
+          : count.data && `has ${countOf(count.data.count, "entry", "entries")}`}
+      </Lead>
       <Problem what="The log could not be read" error={tail.error} />
       {tail.live.kind === "failed" ? <Problem what="The log is not live" error={tail.live.error} /> : null}
       {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} /> : <Loading what="the log" />}
@@ -129,9 +147,11 @@ function LogLines({ id, tail, entries }: LogLinesProps): ReactNode {
                 className="log-line"
                 style={{ transform: `translateY(${start}px)` }}
               >
-                <time title={toHex(entry.hash)}>{timeText(Number(entry.timeMs))}</time>
+                <time>{timeText(Number(entry.timeMs))}</time>
                 <Identity publicKey={entry.author} name={names.get(toHex(entry.author))} />
-                <span className="log-content">{contentText(entry.content)}</span>
+                <span className="log-content" dir="auto">
+                  {contentText(entry.content)}
+                </span>
               </div>
             );
           })}

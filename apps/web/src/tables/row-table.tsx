@@ -1,0 +1,115 @@
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { reloadStores } from "../data/queries.ts";
+import { usePages } from "../data/use-pages.ts";
+import { Menu } from "../parts/menu.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { Paged } from "../parts/paged.tsx";
+import { Ago } from "../parts/time.tsx";
+import { toast } from "../parts/toast.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
+import type { StoreTabProps } from "../stores/store-tab-props.ts";
+import { shownText } from "../text/shown-text.ts";
+import { FieldValue } from "./field-value.tsx";
+import type { Row, Table } from "./row-messages.ts";
+
+const PAGE_ROW_COUNT = 100;
+
+export function RowTable({ id, methods, table }: StoreTabProps & { readonly table: Table }): ReactNode {
+  const request = { table: table.name, limit: PAGE_ROW_COUNT };
+  const query = usePages<{ rows: Row[] }>({ id, methods, method: "List", request });
+  const { mayWrite } = useStoreAccess(id);
+  const columns = [...new Set(table.fields.map(({ name }) => name))];
+  const change = (method: string, row: string): Promise<void> =>
+    methods.call(method, { table: table.name, id: row }).then(reloadStores);
+  const remove = useMutation({
+    mutationFn: (row: string) => change("Delete", row),
+    onSuccess: (_, row) =>
+      toast({
+        text: `Deleted a row of ${table.name}`,
+        action: { label: "Undo", run: () => change("Restore", row) },
+      }),
+  });
+  return (
+    <Paged what="the rows" query={query}>
+      {(pages) => (
+        <>
+          <Problem what="Could not delete the row" error={remove.error} />
+          <div
+            className="table-scroll row-table"
+            role="region"
+            aria-label={shownText(table.name)}
+            tabIndex={0}
+            data-focus-home=""
+          >
+            <table className="table">
+              <thead>
+                <tr>
+                  {[...columns, "changed"].map((name, at) => (
+                    <th key={at} scope="col">
+                      {shownText(name)}
+                    </th>
+                  ))}
+                  <th scope="col">
+                    <span className="hidden-text">Actions</span>
+                  </th>
+                </tr>
+              </thead>
+              <tbody>
+                {pages.flatMap(({ rows }) =>
+                  rows.map((row) => (
+                    <tr key={row.id}>
+                      <Cells store={id} row={row} columns={columns} />
+                      <td>
+                        <Menu
+                          label={`Actions for row ${shownText(row.id)}`}
+                          items={[
+                            mayWrite && {
+                              label: "Delete",
+                              isDangerous: true,
+                              onSelect: () => remove.mutate(row.id),
+                            },
+                          ]}
+                        />
+                      </td>
+                    </tr>
+                  )),
+                )}
+              </tbody>
+            </table>
+          </div>
+        </>
+      )}
+    </Paged>
+  );
+}
+
+interface CellsProps {
+  readonly store: string;
+  readonly row: Row;
+  readonly columns: readonly string[];
+}
+
+function Cells({ store, row, columns }: CellsProps): ReactNode {
+  const values = new Map(Object.entries(JSON.parse(row.fields || "{}") as object));
+  return (
+    <>
+      {columns.map((name) => (
+        <td key={name}>
+          <FieldValue
+            store={store}
+            value={values.get(name)}
+            file={row.files.find(({ field }) => field === name)}
+            clip
+          />{" "}
+          {row.conflicts.some(({ field }) => field === name) && (
+            <span className="badge badge-conflict">conflict</span>
+          )}
+        </td>
+      ))}
+      <td className="muted">
+        <Ago ms={row.updatedMs} />
+      </td>
+    </>
+  );
+}

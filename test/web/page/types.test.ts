@@ -1,0 +1,92 @@
+import { writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { beforeAll, expect, it } from "vitest";
+import { expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens } from "./screens.ts";
+
+describeOnScreens("the data of other types", (screen) => {
+  const ada = new WebNode("--types", join(import.meta.dirname, "../../../packages/types/set/dist/index.js"));
+  const ben = new WebNode();
+  const create = async (name: string, type: string): Promise<string> =>
+    `/stores/${(await ada.node.answer("store", "create", name, "--root", "--type", type)).replaceAll("-", "")}`;
+  beforeAll(async () => {
+    await ada.node.answer("node", "set-name", "ada");
+    await ben.node.answer("node", "set-name", "ben");
+  });
+
+  it("shows rows as a table, downloads a file, undoes a delete and ends a conflict", async () => {
+    const path = await create("tracker", "rows");
+    const inTracker = (node: WebNode, ...words: string[]) => node.node.answer(...words, "--store", "tracker");
+    await inTracker(
+      ada,
+      "insert",
+      "issues",
+      "--new",
+      "--id",
+      "1",
+      "title=Fix login",
+      "status=todo",
+      "rank=2",
+    );
+    await inTracker(ada, "insert", "issues", "--id", "2", "title=Add search", "status=done", "rank=1");
+    const file = join(ada.node.dataDirectory, "trace.html");
+    writeFileSync(file, "<script>alert(1)</script>");
+    await inTracker(ada, "attach", "issues", "2", "trace", `@${file}`, "--new");
+    await ben.node.answer("join", await inTracker(ada, "peer", "invite"));
+    await ada.stop();
+    await inTracker(ben, "update", "issues", "1", "status=doing");
+    await ben.stop();
+    await ada.start();
+    await inTracker(ada, "update", "issues", "1", "status=blocked");
+    await ben.start();
+
+    const page = await screen.open(ada.node, path);
+    await expectShown(page.getByRole("heading", { name: "tracker has 2 rows in 1 table" }));
+    await expectShown(page.getByRole("row", { name: /conflict.*Fix login/ }));
+    await screen.check("doc-tables");
+
+    const download = page.waitForEvent("download");
+    await screen.use(page.getByRole("button", { name: /trace.html/ }));
+    expect(await readFile(await (await download).path(), "utf8")).toBe("<script>alert(1)</script>");
+
+    await screen.choose(page.getByRole("button", { name: "Actions for row 2" }), "Delete");
+    await expectShown(page.getByRole("heading", { name: "tracker has 1 row in 1 table" }));
+    await screen.check("toast");
+    await screen.use(page.getByRole("button", { name: "Undo" }));
+    await expectShown(page.getByRole("row", { name: /Add search/ }));
+
+    await screen.use(page.getByRole("link", { name: "Conflicts" }));
+    const bens = page.getByRole("listitem").filter({ hasText: "doing" });
+    await expectShown(bens.getByText("ben"));
+    await screen.check("row-conflicts");
+    await screen.use(bens.getByRole("button", { name: "Keep this" }));
+    await expectShown(page.getByText("There are no conflicts."));
+    await screen.check();
+    expect(await inTracker(ada, "get", "issues", "1")).toContain("doing");
+  });
+
+  it("follows a log, appends to it and searches it", async () => {
+    const page = await screen.open(ada.node, await create("journal", "core:logstore"));
+    await expectShown(page.getByRole("heading", { name: "journal is empty" }));
+    await screen.type(page.getByLabel("New entry", { exact: true }), "sowed beans");
+    await screen.use(page.getByRole("button", { name: "Append" }));
+    await ada.append("journal", "the first tomato is red");
+    await expectShown(page.getByRole("heading", { name: "journal has 2 entries" }));
+    await screen.check("log");
+    await screen.type(page.getByRole("searchbox"), "tomato");
+    await expectSoon(() => page.locator(".log-content").allInnerTexts()).toEqual(["the first tomato is red"]);
+  });
+
+  it("opens a type without a view of its own on its data", async () => {
+    const path = await create("tags", "lattice:set");
+    await ada.node.answer("add", "colors", "green", "--store", "tags");
+    await ada.node.answer("add", "sizes", "large", "--store", "tags");
+    const page = await screen.open(ada.node, path);
+    await expectShown(page.getByText("green"));
+    await screen.use(page.getByRole("link", { name: "sizes" }));
+    await expectShown(page.getByText("large"));
+    await screen.check("set");
+  });
+});
