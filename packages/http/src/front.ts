@@ -10,6 +10,7 @@ import {
 import type { Log, Wording } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { Api, API_PATH } from "./api.ts";
+import { Backups, isBackupPath } from "./backups.ts";
 import { BodyReader, discardRest } from "./body-reader.ts";
 import type { Calls } from "./calls.ts";
 import { Connect, isConnect, sendConnectFailure } from "./connect/connect.ts";
@@ -66,6 +67,7 @@ export class Front implements Disposable {
   readonly #api: Api;
   readonly #connect: Connect;
   readonly #values: Values;
+  readonly #backups: Backups;
   readonly #page: StaticFiles;
   readonly #httpMetrics = new HttpMetrics();
   readonly #processMetrics = new ProcessMetrics();
@@ -86,6 +88,7 @@ export class Front implements Disposable {
     this.#api = new Api(calling);
     this.#connect = new Connect(calling);
     this.#values = new Values(this.#endpoints, bodies);
+    this.#backups = new Backups(this.#endpoints, limits);
   }
 
   /** Never rejects. */
@@ -108,6 +111,7 @@ export class Front implements Disposable {
 
   [Symbol.dispose](): void {
     this.#processMetrics[Symbol.dispose]();
+    this.#backups[Symbol.dispose]();
   }
 
   #watch(request: IncomingMessage, response: ServerResponse, state: RequestState): void {
@@ -190,6 +194,10 @@ export class Front implements Disposable {
     const { path } = exchange;
     if (path === SESSION_PATH) {
       this.#sessions.handle(exchange);
+    } else if (isBackupPath(path)) {
+      state.route = "backup";
+      state.isStream = path.endsWith("/file");
+      await this.#run(exchange, (signal) => this.#backups.handle(exchange, signal));
     } else if (path === `${API_PATH}openapi.json`) {
       requireMethod(exchange, "GET", "HEAD");
       this.#openApi ??= openApiOf(this.#endpoints, {

@@ -14,6 +14,8 @@ export const HEADERS_BYTES_MAX = 16 << 10;
 export const CONNECTIONS_MAX = 1024;
 /** Files that are being received at once. Each holds a few chunks in memory. */
 export const UPLOADS_MAX = 16;
+/** Backups that are being prepared or downloaded, together with those whose outcome is remembered. */
+export const BACKUPS_MAX = 16;
 /** Timeout for receiving a whole request. */
 export const REQUEST_ARRIVES_MS = 60_000;
 /** How long an idle connection stays open. */

@@ -65,4 +65,6 @@ async function* exportParts(
     }
   }
   yield { data: writer.signature(signer), intentionCount, totalCount };
+  if (options.since === undefined && missing.length === 0 && !signal.aborted)
+    await node.exporter.noteBackup(parts, Number(header.createdMs));
 }

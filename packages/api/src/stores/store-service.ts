@@ -208,6 +208,7 @@ function statusOf(
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
     writesPaused: blockReason(gate.find("returning")),
+    lastBackupMs: BigInt(node.exporter.lastBackupMs(entry.row.id)),
     receipts,
     level: system.levelNow(),
     rebuilding: gate.find("rebuilding") !== undefined,

@@ -9,14 +9,14 @@
  *     node's own page. Browsers send cookies to all ports of a host, and other programs on this machine may
  *     serve pages, too. The token needs no such check, because browsers never add it on their own.
  *     WebKit sends none of the three with a download, so a read that names the whole hash of a version passes
- *     without them. No other page can guess that hash.
+ *     without them. No other page can guess that hash, or the id of a backup.
  */
 import type { IncomingMessage } from "node:http";
 import { advice, say, type Wording } from "@lattice/model";
 import { HttpError } from "../problem.ts";
 import type { Secrets } from "./secrets.ts";
 
-const DOWNLOAD = /^\/stores\/[^?]+\/keys\/[^?]+\?version=[0-9a-f]{64}$/;
+const DOWNLOAD = /^\/(stores\/[^?]+\/keys\/[^?]+\?version=[0-9a-f]{64}|api\/backups\/[0-9a-f]{64}\/file)$/;
 
 export class Guard {
   readonly wording: Wording | undefined;

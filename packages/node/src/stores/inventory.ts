@@ -146,6 +146,7 @@ export class Inventory {
           for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
         settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
+        settings.delete(utf8(backupKey(id)));
         table("stores").delete(id);
       }
     });
@@ -164,6 +165,17 @@ export class Inventory {
   /** Returns before the write is durable, because the store itself knows its name. */
   putStoreName(id: StoreId, name: string): void {
     if (name !== this.storeName(id)) this.putSetting(nameKey(id), name).catch(this.#onUnsaved);
+  }
+
+  /** The time of a store's last backup; 0 if there is none. */
+  backupMs(id: StoreId): number {
+    const ms = Number(this.setting(backupKey(id)));
+    return Number.isSafeInteger(ms) && ms > 0 ? ms : 0;
+  }
+
+  /** Never rejects, because a backup must also work on a full disk. */
+  putBackupMs(id: StoreId, ms: number): Promise<void> {
+    return this.putSetting(backupKey(id), String(ms)).catch(this.#onUnsaved);
   }
 
   addresses(peer: PubKey): string[] {
@@ -285,6 +297,10 @@ function deletedKey(store: StoreId): string {
 
 function nameKey(store: StoreId): string {
   return `store-name/${toHex(store)}`;
+}
+
+function backupKey(store: StoreId): string {
+  return `backup/${toHex(store)}`;
 }
 
 function redatingKey(root: Hash): string {

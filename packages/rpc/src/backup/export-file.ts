@@ -57,8 +57,8 @@ export class ExportWriter {
         "too-large",
         "too many stores and authors for one file: export child stores separately",
       );
-    const head = Buffer.alloc(FRAME_HEAD_BYTES, kind);
-    head.writeUInt32BE(payload.length, 1);
+    const head = new Uint8Array(FRAME_HEAD_BYTES).fill(kind);
+    new DataView(head.buffer).setUint32(1, payload.length);
     this.#chain = sha256All([this.#chain, head, payload]);
     return concatBytes(head, payload, this.#chain);
   }
@@ -72,20 +72,34 @@ export async function verifyExport(
   file: AsyncIterable<Uint8Array>,
   onBatch?: (batch: daemon.ExportBatch, header: daemon.ExportHeader) => void,
 ): Promise<daemon.ExportHeader> {
-  await using reader = new ExportReader(file);
-  const header = await reader.header();
-  for (let batch = await reader.batch(header); batch !== undefined; batch = await reader.batch(header))
-    onBatch?.(batch, header);
-  return header;
+  return await readExport(file, async (reader) => {
+    const header = await reader.header();
+    for (let batch = await reader.batch(header); batch !== undefined; batch = await reader.batch(header))
+      onBatch?.(batch, header);
+    return header;
+  });
 }
 
-export class ExportReader implements AsyncDisposable {
+/** Closes the file afterwards. Pages run this too, and Safari has no `Symbol.asyncDispose`. */
+export async function readExport<T>(
+  file: AsyncIterable<Uint8Array>,
+  read: (reader: ExportReader) => Promise<T>,
+): Promise<T> {
+  const bytes = new ByteReader(file);
+  try {
+    return await read(new ExportReader(bytes));
+  } finally {
+    await bytes.close();
+  }
+}
+
+export class ExportReader {
   readonly #bytes: ByteReader;
   #chain: Hash = sha256(PREAMBLE);
   #frameOffset = 0;
 
-  constructor(file: AsyncIterable<Uint8Array>) {
-    this.#bytes = new ByteReader(file);
+  constructor(bytes: ByteReader) {
+    this.#bytes = bytes;
   }
 
   /** Must be called first. */
@@ -123,14 +137,10 @@ export class ExportReader implements AsyncDisposable {
     return undefined;
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#bytes.close();
-  }
-
   async #frame(): Promise<{ kind: number; payload: Uint8Array }> {
     this.#frameOffset = this.#bytes.offset;
-    const head = Buffer.from(await this.#read(FRAME_HEAD_BYTES));
-    const length = head.readUInt32BE(1);
+    const head = await this.#read(FRAME_HEAD_BYTES);
+    const length = new DataView(head.buffer, head.byteOffset).getUint32(1);
     if (length > EXPORT_FRAME_BYTES_MAX) throw this.#damaged();
     const payload = await this.#read(length);
     this.#chain = sha256All([this.#chain, head, payload]);

@@ -1,7 +1,7 @@
 /** Sends an export file to a node, one batch at a time. */
 import type { daemon } from "@lattice/proto";
 import type { LatticeClient } from "../client/client.ts";
-import { ExportReader } from "./export-file.ts";
+import { readExport, type ExportReader } from "./export-file.ts";
 
 export interface ImportOptions {
   readonly signal?: AbortSignal;
@@ -25,9 +25,16 @@ export interface Imported {
 export async function importExport(
   client: Pick<LatticeClient, "store">,
   file: AsyncIterable<Uint8Array>,
-  { onProgress, ...call }: ImportOptions = {},
+  options: ImportOptions = {},
 ): Promise<Imported> {
-  await using reader = new ExportReader(file);
+  return await readExport(file, (reader) => sendBatches(client, reader, options));
+}
+
+async function sendBatches(
+  client: Pick<LatticeClient, "store">,
+  reader: ExportReader,
+  { onProgress, ...call }: ImportOptions,
+): Promise<Imported> {
   const header = await reader.header();
   await client.store.checkImport(header, call);
   let intentionCount = 0;

@@ -18,6 +18,7 @@ import {
   type Clock,
   type IntentionId,
   type Signer,
+  type StoreId,
 } from "@lattice/model";
 import type { Files, Reference, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
@@ -26,10 +27,12 @@ import type { daemon } from "@lattice/proto";
 import { familyOf, type Family, type OpenPart } from "../custody/family.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Inventory } from "../../stores/inventory.ts";
 import type { Reach } from "../../reach/reach.ts";
 
 interface ExporterOptions {
   readonly catalog: StoreCatalog;
+  readonly inventory: Inventory;
   readonly holdings: Holdings;
   readonly files?: Files | undefined;
   readonly signer: Signer;
@@ -99,6 +102,18 @@ export class Exporter {
       missing,
     };
     return { header, parts, batches: batchesOf(contents), signer, warnings };
+  }
+
+  /** Remembers that an export with everything in these stores has been sent to its end. */
+  async noteBackup(parts: readonly ExportedPart[], createdMs: number): Promise<void> {
+    const { catalog, inventory } = this.#options;
+    const entries = parts.flatMap(({ store }) => catalog.entryOf(store) ?? []);
+    await Promise.all(entries.map(({ row }) => inventory.putBackupMs(row.id, createdMs)));
+  }
+
+  /** Returns 0 if the store is in no backup. */
+  lastBackupMs(id: StoreId): number {
+    return this.#options.inventory.backupMs(id);
   }
 
   /** Resolves at a moment when all states are complete, so that they know their files. */

@@ -1288,6 +1288,12 @@ export interface StoreStatus {
      */
     cutCount: number;
     /**
+     * The time of the last complete, non-incremental export that this node sent to its end, of this store or one above it; 0 if there is none.
+     *
+     * @generated from protobuf field: uint64 last_backup_ms = 23
+     */
+    lastBackupMs: bigint;
+    /**
      * The writes that each member holds. Absent if the node runs release 0.1.
      *
      * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
@@ -4020,6 +4026,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 20, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 21, name: "writes_paused", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 22, name: "cut_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 23, name: "last_backup_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
