@@ -6,11 +6,21 @@ import { Loading } from "../parts/loading.tsx";
 import { isAtLeast } from "../peers/roles.ts";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { AdvancedLead } from "../settings/advanced-lead.tsx";
 import { accessOf } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { MethodForm } from "./method-form.tsx";
 
-export function MethodsTab({ id, methods, item }: StoreTabProps): ReactNode {
+export function MethodsTab(props: StoreTabProps): ReactNode {
+  return (
+    <>
+      <AdvancedLead id={props.id}>Call any method of this store</AdvancedLead>
+      <Methods {...props} />
+    </>
+  );
+}
+
+function Methods({ id, methods, item }: StoreTabProps): ReactNode {
   const all = [...methods.byName.values()];
   const status = useStoreStatus(id);
   // A node that is not a member can still read its copy.

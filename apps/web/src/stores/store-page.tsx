@@ -11,10 +11,10 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath, type StoreRoute, type StoreView } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
 import { DataTab } from "./data-tab.tsx";
-import { PausedWrites } from "./paused-writes.tsx";
-import { StatusNotice } from "./status-notice.tsx";
+import { PausedWrites } from "../settings/paused-writes.tsx";
+import { StatusNotice } from "../settings/status-notice.tsx";
 import { isClosed } from "./store-access.ts";
-import type { StoreAction } from "./store-actions.ts";
+import type { StoreAction } from "../settings/store-actions.ts";
 import { StoreHead } from "./store-head.tsx";
 
 const ClosedData = lazyView(() => import("./closed-data.tsx"), "ClosedData");
@@ -23,10 +23,10 @@ const HistoryTab = lazyView(() => import("../history/history-tab.tsx"), "History
 
 const MembersTab = lazyView(() => import("../peers/members-tab.tsx"), "MembersTab");
 
-const SettingsTab = lazyView(() => import("./settings-tab.tsx"), "SettingsTab");
-const StateTab = lazyView(() => import("./state-tab.tsx"), "StateTab");
+const SettingsTab = lazyView(() => import("../settings/settings-tab.tsx"), "SettingsTab");
+const StateTab = lazyView(() => import("../settings/state-tab.tsx"), "StateTab");
 const MethodsTab = lazyView(() => import("../methods/methods-tab.tsx"), "MethodsTab");
-const StoreActionDialog = lazyView(() => import("./store-action-dialog.tsx"), "StoreActionDialog");
+const StoreActionDialog = lazyView(() => import("../settings/store-action-dialog.tsx"), "StoreActionDialog");
 
 /** A tab opens on the first of its views. */
 const TABS: readonly { readonly label: string; readonly views: readonly StoreView[] }[] = [

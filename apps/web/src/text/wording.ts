@@ -7,7 +7,9 @@ export const PAGE_WORDING: Wording = {
   "list-members": "see the tab Members",
   "change-role": "change its role in the tab Members",
   "name-owner": "first make another member an owner in the tab Members",
-  // The page has no controls for these.
-  export: 'save them with "lattice store export"',
-  upgrade: 'run "lattice store upgrade"',
+  export: "download a backup in the tab Settings",
+  "choose-export": "a backup that Lattice has written",
+  upgrade: "upgrade the store in the tab Settings",
+  // The page has no control for this.
+  "accept-ahead": 'accept the dates with "lattice store export FILE --accept-ahead"',
 };

@@ -15,7 +15,7 @@ export function PausedWrites({ id, reason }: { readonly id: string; readonly rea
   if (reason === "") return null;
   const button = (
     <ConfirmButton
-      question="Accept a fork of your log?"
+      question="Write before this device's earlier changes are back? That can fork its history."
       verb="Accept"
       disabled={resume.isPending}
       onConfirm={() => resume.mutate()}

@@ -2,9 +2,28 @@
 import type { daemon } from "@lattice/proto";
 import { useChildren, useStores, useStoreStatus } from "../data/queries.ts";
 import { toHex } from "../text/hex.ts";
-import { accessOf, isClosed } from "./store-access.ts";
+import { accessOf, isClosed } from "../stores/store-access.ts";
 
 export type StoreAction = "archive" | "unarchive" | "destroy" | "delete";
+
+export const ACTION_TEXTS: Readonly<Record<StoreAction, { readonly verb: string; readonly effect: string }>> =
+  {
+    archive: {
+      verb: "Archive",
+      effect:
+        "Closes this store and its child stores for all members. The data stays, and an admin can open it again.",
+    },
+    unarchive: { verb: "Unarchive", effect: "Opens this store again for all members." },
+    destroy: {
+      verb: "Destroy",
+      effect:
+        "Closes this store and its child stores for all members. This cannot be undone. Each member then deletes its own copy.",
+    },
+    delete: {
+      verb: "Delete this copy",
+      effect: "Deletes this store and its child stores from this device. Other members keep their copies.",
+    },
+  };
 
 export function useStoreActions(store: daemon.Store): Readonly<Record<StoreAction, boolean>> {
   const [id, parentId] = [toHex(store.id), toHex(store.parentId)];

@@ -5,6 +5,7 @@ import { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStoreStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
+import { Button } from "../parts/button.tsx";
 import { ConfirmButton } from "../parts/confirm-button.tsx";
 import { Hash } from "../parts/hash.tsx";
 import { Identity } from "../parts/identity.tsx";
@@ -13,10 +14,20 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { IntentionLines } from "../history/intention-lines.tsx";
 import { toHex } from "../text/hex.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
+import { AdvancedLead } from "./advanced-lead.tsx";
 
 const POLL_MS = 3_000;
 
 export function StateTab({ id }: { readonly id: string }): ReactNode {
+  return (
+    <>
+      <AdvancedLead id={id}>The state of this store on this node</AdvancedLead>
+      <Cards id={id} />
+    </>
+  );
+}
+
+function Cards({ id }: { readonly id: string }): ReactNode {
   const { data: status, error, refetch } = useStoreStatus(id);
   if (status === undefined) {
     return error === null ? (
@@ -26,7 +37,7 @@ export function StateTab({ id }: { readonly id: string }): ReactNode {
     );
   }
   return (
-    <div className="columns">
+    <div className="columns state-cards">
       <div className="stack">
         <Figures status={status} />
         <Checks id={id} />
@@ -151,9 +162,9 @@ function Checks({ id }: { readonly id: string }): ReactNode {
     <section className="card" aria-labelledby="state-checks">
       <h2 id="state-checks">Checks</h2>
       <div className="button-row">
-        <button type="button" className="button" disabled={verify.isPending} onClick={() => verify.mutate()}>
+        <Button isBusy={verify.isPending} onClick={() => verify.mutate()}>
           {verify.isPending ? "Verifying…" : "Verify"}
-        </button>
+        </Button>
         <ConfirmButton
           question="Rebuild the state from the log?"
           verb="Rebuild"

@@ -3,8 +3,7 @@ import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { Notice } from "../parts/notice.tsx";
 import { shownText } from "../text/shown-text.ts";
-import { ACTION_TEXTS } from "./store-action-dialog.tsx";
-import { useStoreActions, type StoreAction } from "./store-actions.ts";
+import { ACTION_TEXTS, useStoreActions, type StoreAction } from "./store-actions.ts";
 
 const TITLES: Readonly<Record<string, string>> = {
   archived: "Archived",

@@ -11,28 +11,8 @@ import { TextField } from "../parts/text-field.tsx";
 import { memberNames } from "../peers/member-name.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { toHex } from "../text/hex.ts";
-import type { StoreAction } from "./store-actions.ts";
-import { storeTitle } from "./store-tree.ts";
-
-export const ACTION_TEXTS: Readonly<Record<StoreAction, { readonly verb: string; readonly effect: string }>> =
-  {
-    archive: {
-      verb: "Archive",
-      effect:
-        "Closes this store and its child stores for all members. The data stays, and an admin can open it again.",
-    },
-    unarchive: { verb: "Unarchive", effect: "Opens this store again for all members." },
-    destroy: {
-      verb: "Destroy",
-      effect:
-        "Closes this store and its child stores for all members. This cannot be undone. Each member then deletes its own copy.",
-    },
-    delete: {
-      verb: "Delete this copy",
-      effect:
-        "Deletes this store and its child stores from this node's disk. Other members keep their copies.",
-    },
-  };
+import { ACTION_TEXTS, type StoreAction } from "./store-actions.ts";
+import { storeTitle } from "../stores/store-tree.ts";
 
 interface DialogProps {
   readonly store: daemon.Store;
@@ -94,7 +74,7 @@ function DeleteDialog({ store, onClose }: DialogProps): ReactNode {
     >
       <p>{effect}</p>
       <CheckField isChecked={force} onChange={setForce}>
-        Delete it even if some writes or files exist only on this node
+        Delete it even if some changes or files exist only on this device
       </CheckField>
     </ConfirmDialog>
   );
