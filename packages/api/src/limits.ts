@@ -5,3 +5,8 @@ export const PIPELINE_REPLY_BYTES = 256 << 10;
 /** How long `Wait` waits for other members: by default, and at most. */
 export const WAIT_MS = 30_000;
 export const WAIT_MS_MAX = 7 * 24 * 3_600_000;
+/** `Attention` stops counting the conflicts of a store at this number, or after this many pages. */
+export const CONFLICT_COUNT_MAX = 100;
+export const CONFLICT_PAGES_MAX = 10;
+/** A connected member that lags counts as syncing, until it has made no progress for this long. */
+export const SYNC_STALL_MS = 30_000;

@@ -3,6 +3,7 @@ import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reaso
 import { daemon, NodeServiceClient } from "@lattice/proto";
 import type { Entry, Node, NodeEvent, NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
+import { Attention } from "./attention/attention.ts";
 import { connectPeer } from "./members/peers.ts";
 import { toStore } from "./stores/store-message.ts";
 
@@ -11,6 +12,7 @@ export interface ProcessFacts {
   readonly dataDirectory: string;
   readonly version: string;
   readonly pid: number;
+  readonly hostName?: string;
   /** Problems found at startup, one line each. */
   readonly warnings?: readonly Reason[];
   /** The state of port mapping and discovery. */
@@ -22,6 +24,7 @@ export interface ProcessFacts {
 }
 
 export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<NodeServiceClient> {
+  const attention = new Attention(node);
   return implementService(NodeServiceClient, {
     getStatus: async () => {
       await node.noticeClock();
@@ -34,13 +37,15 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
         addresses: [...node.addresses()],
         peerCount: node.livePeers().length,
         pid: facts.pid,
+        hostName: facts.hostName ?? "",
         startedMs: BigInt(node.startedMs),
         warnings: [...(facts.warnings ?? []), ...node.warnings()],
         clockAheadMs: BigInt(Math.round(node.clockAheadMs())),
         network: facts.network?.() ?? [],
       };
     },
-    attention: async () => ({}),
+    attention: (_, { signal }) =>
+      attention.reply({ warnings: facts.warnings ?? [], network: facts.network?.() ?? [] }, signal),
     setName: async ({ name }) => {
       await node.setName(name);
       return {};

@@ -1,7 +1,7 @@
 export * from "#on-disk";
 export { checkFiles } from "./features/custody/check-files.ts";
 export type { Waited } from "./features/custody/copy-wait.ts";
-export type { CustodyReport, PartReport } from "./features/custody/custody.ts";
+export type { CustodyReport, PartReport, SingleReport } from "./features/custody/custody.ts";
 export type { OpenPart } from "./features/custody/family.ts";
 export { risksText, riskText, type Risk } from "./features/custody/risk.ts";
 export type { ExportedPart } from "./features/backup/exporter.ts";

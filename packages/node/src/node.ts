@@ -24,7 +24,7 @@ import type { FetchModes } from "./features/files/fetch-modes.ts";
 import { filesToWrite } from "./features/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
 import { nodeFigures, type NodeFigures } from "./features/diagnosis/figures.ts";
-import { nodeWarnings } from "./features/diagnosis/warnings.ts";
+import { entryWarnings, nodeWarnings } from "./features/diagnosis/warnings.ts";
 import { redialByLink } from "./features/joining/follow-link.ts";
 import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
 import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./features/joining/joining.ts";
@@ -397,6 +397,16 @@ export class Node implements AsyncDisposable {
   /** Problems that need attention, one line each. */
   warnings(): Reason[] {
     return nodeWarnings(this.#parts);
+  }
+
+  /** The part of `warnings` that concerns one store, without its name. */
+  warningsOf(entry: Entry): Reason[] {
+    return entryWarnings(entry, this.#parts);
+  }
+
+  /** The part of `warnings` that concerns no single store. */
+  generalWarnings(): Reason[] {
+    return [...this.#parts.clockWarnings.ofNode(), ...this.nameClashes.amongSiblings()];
   }
 
   /** Why writes to a store do not reach others, or those of others do not show here; one line each. */

@@ -2,6 +2,7 @@
  * A complete node in one call, for applications and the daemon: data directory, lock, identity, inventory,
  * transport, stores, services and socket. Service.
  */
+import { hostname } from "node:os";
 import { join } from "node:path";
 import {
   checkedSocketPath,
@@ -106,6 +107,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       dataDirectory,
       version: VERSION,
       pid: process.pid,
+      hostName: hostname(),
       warnings,
       network: () => report.steps,
       webLink: () => web?.link(),

@@ -1,9 +1,6 @@
 /** For a running node of release 0.1 or 0.2. After an update of the command, it lacks the newer methods until it restarts. */
 import { LatticeError } from "@lattice/model";
 
-/** What the doctor advises if such a node does not say why a member is not connected. */
-export const REMEDY_WITHOUT_REASON = "store sync tries again";
-
 export function lacksMethod(error: unknown): boolean {
   return LatticeError.from(error).code === "unimplemented";
 }

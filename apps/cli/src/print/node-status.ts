@@ -11,7 +11,7 @@ export function nodeStatusLines(status: daemon.NodeStatus, options: RenderOption
   const paint = options.paint ?? plainPaint;
   return alignRows([
     ...blockRows(
-      fields.filter((field) => field.name !== "network" && isPopulated(status, field)),
+      fields.filter((field) => !["network", "host_name"].includes(field.name) && isPopulated(status, field)),
       { ...status },
       options,
     ),

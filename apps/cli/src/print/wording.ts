@@ -24,6 +24,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "show-history": '"store history"',
   "show-held-writes": '"debug floating"',
   "list-held-writes": '"debug floating" lists them',
+  "show-log": '"debug log"',
 
   verify: 'run "store verify"',
   rebuild: 'run "store rebuild"',
@@ -50,6 +51,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "make-link": 'run "peer link"',
   "change-role": 'use "peer role" to change its role',
   "name-owner": 'name another one first, with "peer role MEMBER owner"',
+  "add-owner": 'run "peer role MEMBER owner"',
   readmit: 'use "peer readmit"',
   "ask-readmission": 'ask an admin to run "peer readmit"',
   "readmit-to-sync": '"peer readmit" lets it back in',
@@ -80,6 +82,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "load-module": "load its module with --types",
   "reload-modules": "load the modules again with --types",
   "other-port": "choose another port with --listen",
+  "listen-for-others": "--listen and an address",
   "skip-port-mapping": "--listen, or use --no-port-mapping",
   announce: "use --announce",
   "enable-relay": (member) => `start ${member} without --no-relay`,

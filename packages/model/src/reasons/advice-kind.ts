@@ -23,6 +23,7 @@ export type AdviceKind =
   | "show-history"
   | "show-held-writes"
   | "list-held-writes"
+  | "show-log"
   // Repair and backup.
   | "verify"
   | "rebuild"
@@ -50,6 +51,7 @@ export type AdviceKind =
   | "make-link"
   | "change-role"
   | "name-owner"
+  | "add-owner"
   | "readmit"
   | "ask-readmission"
   | "readmit-to-sync"
@@ -81,6 +83,7 @@ export type AdviceKind =
   | "load-module"
   | "reload-modules"
   | "other-port"
+  | "listen-for-others"
   | "skip-port-mapping"
   | "announce"
   /** The subject is the name of a member. */

@@ -10,8 +10,9 @@
  */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { reasonOf, type Clock, type FileRef, type PubKey, type Reason } from "@lattice/model";
+import { LatticeError, reasonOf, type Clock, type FileRef, type PubKey, type Reason } from "@lattice/model";
 import type { Copy, Holdings, StoreHoldings } from "../receipts/holdings.ts";
+import { childrenOf } from "../../stores/child-stores.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import { CopyWait, type Waited, type WaitOptions } from "./copy-wait.ts";
 import { familyOf, type Family, type OpenPart } from "./family.ts";
@@ -43,6 +44,13 @@ export interface PartReport extends OpenPart, FileCounts {
   readonly isHeardFromAll: boolean;
 }
 
+export interface SingleReport extends PartReport {
+  /** See `Holdings.ahead`. */
+  readonly aheadMembers: ReadonlySet<string>;
+  /** The paths of its children that this node does not have. */
+  readonly absentChildren: readonly string[];
+}
+
 interface FileCounts {
   /** They are complete here, and no other member is known to hold them. */
   readonly onlyHereFileCount: number;
@@ -65,18 +73,7 @@ export class Custody {
     const { open, closed, absent } = familyOf(catalog, top);
     const counts = await Promise.all(open.map(({ store }) => this.#countFiles(store)));
     const ofTop = holdings.of(top, how);
-    const parts = open.map(({ store, path }, at) => {
-      holdings.poll(store);
-      const [unconfirmedCount, copies] = [holdings.unconfirmedCount(store), holdings.copies(store)];
-      return {
-        store,
-        path,
-        ...counts[at]!,
-        unconfirmedCount,
-        copies,
-        isHeardFromAll: copies.size === ofTop.members.length,
-      };
-    });
+    const parts = open.map((part, at) => this.#withWrites({ ...part, ...counts[at]! }, ofTop.members.length));
     return {
       holdings: ofTop,
       parts,
@@ -85,6 +82,28 @@ export class Custody {
       unconfirmedCount: parts.reduce((sum, part) => sum + part.unconfirmedCount, 0),
       onlyHereFileCount: parts.reduce((sum, part) => sum + part.onlyHereFileCount, 0),
     };
+  }
+
+  /** Reports one store without those below it, for a caller that pauses between stores. `otherCount` counts the other members. */
+  async reportPart(store: Store, otherCount: number): Promise<SingleReport> {
+    const { catalog, holdings } = this.#options;
+    const counts = await this.#countFiles(store);
+    const entry = catalog.entryOf(store);
+    if (entry === undefined) throw new LatticeError("closed", "the store was closed");
+    return {
+      ...this.#withWrites({ store, path: catalog.pathOf(entry), ...counts }, otherCount),
+      aheadMembers: holdings.ahead(store),
+      absentChildren: childrenOf(entry, catalog).flatMap((child) =>
+        child.entry || child.status === "destroyed" ? [] : child.path,
+      ),
+    };
+  }
+
+  #withWrites(part: OpenPart & FileCounts, otherCount: number): PartReport {
+    const { holdings } = this.#options;
+    holdings.poll(part.store);
+    const [unconfirmedCount, copies] = [holdings.unconfirmedCount(part.store), holdings.copies(part.store)];
+    return { ...part, unconfirmedCount, copies, isHeardFromAll: copies.size === otherCount };
   }
 
   /** The other members that are known to hold each file. If one has none, this asks the members, and listeners hear of their answers. */

@@ -13,15 +13,18 @@ interface WarningSources {
   readonly nameClashes: NameClashes;
 }
 
-export function nodeWarnings({ catalog, features, clockWarnings, nameClashes }: WarningSources): Reason[] {
+export function nodeWarnings(sources: WarningSources): Reason[] {
+  const { catalog, clockWarnings, nameClashes } = sources;
   const ofStores = catalog.entries().flatMap((entry) => {
     const name = catalog.nameOf(entry) || formatStoreId(entry.row.id).slice(0, 8);
-    const findings = entry.store === undefined ? [] : features.findings(entry.store);
-    return [...problemsOf(entry), ...findings.map((finding) => finding.reason)].map(
-      (problem) => reason`store ${name}: ${problem}`,
-    );
+    return entryWarnings(entry, sources).map((problem) => reason`store ${name}: ${problem}`);
   });
   return [...clockWarnings.ofNode(), ...ofStores, ...nameClashes.amongSiblings()];
+}
+
+export function entryWarnings(entry: Entry, { features }: WarningSources): Reason[] {
+  const findings = entry.store === undefined ? [] : features.findings(entry.store);
+  return [...problemsOf(entry), ...findings.map((finding) => finding.reason)];
 }
 
 function problemsOf({ store, problem }: Entry): Reason[] {

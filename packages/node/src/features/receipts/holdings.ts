@@ -105,6 +105,18 @@ export class Holdings {
     return new Map(this.#heardFrom(store).map((key) => [bytesKey(key), this.#copy(store, key, writes)]));
   }
 
+  /** The members whose receipts name writes that this node lacks, by `bytesKey`. */
+  ahead(store: Store): Set<string> {
+    const { local } = store.history;
+    const tips = new Set(local.tips().map(({ id }) => bytesKey(id)));
+    const isMissing = ({ id }: Tip): boolean => !tips.has(bytesKey(id)) && local.get(id) === undefined;
+    return new Set(
+      this.#heardFrom(store)
+        .filter((key) => this.#receipt(store, key)?.tips.some(isMissing))
+        .map(bytesKey),
+    );
+  }
+
   /** What each present member has confirmed; see `confirmedSeqs`. */
   confirmed(store: Store): { member: PubKey; seqs: Pick<Tip, "author" | "seq">[] }[] {
     return this.#heardFrom(store).flatMap((member) => {

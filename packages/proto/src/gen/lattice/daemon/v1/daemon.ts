@@ -90,11 +90,17 @@ export interface AttentionReply {
      */
     concerns: Concern[];
     /**
-     * Some store has other members, and all members are known to hold all that they keep. Conflicts do not count.
+     * There are root stores, and all of them are in `in_sync_roots`.
      *
      * @generated from protobuf field: bool in_sync = 2
      */
     inSync: boolean;
+    /**
+     * Ids of the root stores whose members all have the same changes, also in child stores, and whose files here all have a second copy. A store with one member is never among them.
+     *
+     * @generated from protobuf field: repeated bytes in_sync_roots = 3
+     */
+    inSyncRoots: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Concern
@@ -3330,7 +3336,8 @@ class AttentionReply$Type extends MessageType<AttentionReply> {
     constructor() {
         super("lattice.daemon.v1.AttentionReply", [
             { no: 1, name: "concerns", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Concern },
-            { no: 2, name: "in_sync", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 2, name: "in_sync", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "in_sync_roots", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
 }

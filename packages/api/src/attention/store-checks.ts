@@ -1,0 +1,90 @@
+/** Checks one open store on this node. What follows from its log is read again only after a change. */
+import type { Store } from "@lattice/kernel";
+import { blockReason } from "@lattice/kernel/internal";
+import { bytesKey, equalBytes, hlcToMs, idTimestamp, say } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
+import { roleName, type Member } from "@lattice/systemstore";
+import { conflictsOf } from "./conflict-count.ts";
+
+interface LogFacts {
+  readonly version: string;
+  readonly conflicts: readonly Concern[];
+  readonly voidCount: number;
+  /** By `bytesKey` of the author. */
+  readonly forks: ReadonlyMap<string, readonly unknown[]>;
+}
+
+export class StoreChecks {
+  readonly #node: Node;
+  /** Reading an idle store would open its files. */
+  readonly #known = new WeakMap<Store, LogFacts>();
+
+  constructor(node: Node) {
+    this.#node = node;
+  }
+
+  /** Returns the concerns, and the members as the checks saw them. */
+  async run(
+    store: Store,
+    members: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<{ concerns: Concern[]; peers: PeerFacts[] }> {
+    const node = this.#node;
+    const { conflicts, voidCount, forks } = await this.#logFacts(store, signal);
+    const latestMs = store.history.local
+      .tips()
+      .reduce((ms, { id }) => Math.max(ms, hlcToMs(idTimestamp(id))), 0);
+    const aheadMs = latestMs - node.nowMs;
+    const isRoot = store.parent === undefined;
+    const live = new Set(node.livePeers(store).map(bytesKey));
+    // A member that is offline is a matter of the root.
+    const online = new Set(isRoot ? [] : node.livePeers(node.rootOf(store)).map(bytesKey));
+    const peers = members.map(({ key, name, role }): PeerFacts => {
+      const self = equalBytes(key, node.self);
+      const facts = {
+        peer: key,
+        name,
+        self,
+        role: roleName(role),
+        route: "",
+        live: self || live.has(bytesKey(key)),
+        forkCount: forks.get(bytesKey(key))?.length ?? 0,
+      };
+      if (facts.live || !(isRoot || online.has(bytesKey(key)))) return facts;
+      const { route, steps } = node.diagnosis.ofConnection(store, key);
+      return { ...facts, route, problem: steps.find(({ verdict }) => verdict === "problem") };
+    });
+    const checked = checkStore({
+      isRoot,
+      peers,
+      voidCount,
+      paused: blockReason(store.gate.find("needs-update")),
+      floatingCount: store.history.floating.count(),
+      aheadMs: aheadMs > 0 && node.storeWarnings(store).length === 0 ? aheadMs : 0,
+    });
+    const rebuilding = store.gate.find("rebuilding");
+    if (rebuilding)
+      checked.push({ kind: "rebuilding", verdict: "syncing", text: say(blockReason(rebuilding)) });
+    return { concerns: [...conflicts, ...checked], peers };
+  }
+
+  async #logFacts(store: Store, signal: AbortSignal): Promise<LogFacts> {
+    const { local } = store.history;
+    const block = store.gate.check("read");
+    // A revocation in the root can change the state of a child.
+    const counts = [store, this.#node.rootOf(store)].map(({ history }) => history.local.summary().count);
+    const version = [...counts, block?.kind].join();
+    const known = this.#known.get(store);
+    if (known?.version === version) return known;
+    const { poisonCount, cutCount, forkCount } = store.status();
+    const facts = {
+      version,
+      voidCount: poisonCount - cutCount,
+      forks: Map.groupBy(forkCount === 0 ? [] : local.forks(), ({ author }) => bytesKey(author)),
+      conflicts: block === undefined ? await conflictsOf(store, signal) : [],
+    };
+    this.#known.set(store, facts);
+    return facts;
+  }
+}

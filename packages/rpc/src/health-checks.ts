@@ -1,0 +1,152 @@
+/**
+ * The cheap checks of a node and its stores, as functions of plain facts. A node runs them for `NodeService.Attention`.
+ * A client runs them itself if the node is too old for that call.
+ */
+import { advice, counted, durationText, reason, toHex, type Reason } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "./server/say-reasons.ts";
+
+/** Half of the clock difference at which other nodes hold back a write (weaver.md §3). */
+const AHEAD_MS_MAX = 150_000;
+
+/** A `daemon.Concern` without its store. */
+export interface Concern {
+  readonly kind: string;
+  readonly verdict: "problem" | "warning" | "syncing" | "note";
+  readonly text: Reason;
+  readonly remedy?: Reason;
+  readonly details?: Reason[];
+  readonly peer?: Uint8Array;
+  readonly count?: number;
+}
+
+export interface StoreFacts {
+  readonly isRoot: boolean;
+  readonly paused: Reason;
+  readonly floatingCount: number;
+  /** Without the writes that a revocation has cut, because an admin has decided that. */
+  readonly voidCount: number;
+  /** How far the latest write is dated ahead; 0 if another warning covers the clock. */
+  readonly aheadMs: number;
+  readonly peers: readonly PeerFacts[];
+}
+
+export type PeerFacts = Pick<
+  daemon.Peer,
+  "peer" | "name" | "role" | "self" | "live" | "forkCount" | "route"
+> & {
+  readonly problem?: Step | undefined;
+};
+
+type Step = WithReasons<Omit<daemon.WhyStep, "check" | "verdict">> &
+  Pick<daemon.WhyStep, "check" | "verdict">;
+
+/** The kind of each concern is the name of its check. */
+export function checkNode(facts: {
+  readonly addresses: readonly string[];
+  readonly network: readonly WithReasons<daemon.WhyStep>[];
+  readonly warnings: readonly Reason[];
+}): Concern[] {
+  const concerns: Concern[] = [];
+  if (reachableAddresses(facts.addresses).length === 0)
+    concerns.push({
+      kind: "addresses",
+      verdict: "note",
+      text: "only this machine can reach the node",
+      remedy: reason`start it with ${advice("listen-for-others", "an address")} that others can reach`,
+    });
+  // Many routers map no ports, and members often connect anyway.
+  for (const { check, verdict, ...words } of facts.network as readonly Step[])
+    if (verdict !== "ok")
+      concerns.push({ ...words, kind: check, verdict: verdict === "problem" ? verdict : "note" });
+  return [
+    ...concerns,
+    ...facts.warnings.map((text): Concern => ({ kind: "node", verdict: "warning", text })),
+  ];
+}
+
+export function reachableAddresses(addresses: readonly string[]): string[] {
+  return addresses.filter((address) => !/\/(127\.|ip6\/::1)/.test(address));
+}
+
+export function checkStore(facts: StoreFacts): Concern[] {
+  return [...ofState(facts), ...ofForks(facts), ...ofOwners(facts), ...ofConnections(facts)];
+}
+
+function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): Iterable<Concern> {
+  if (paused !== "")
+    yield { kind: "paused", verdict: "problem", text: paused, remedy: "update this node's software" };
+  if (floatingCount > 0)
+    yield {
+      kind: "held-back",
+      verdict: "warning",
+      count: floatingCount,
+      text: `${counted(floatingCount, "change is", "changes are")} held back`,
+      remedy: reason`${advice("sync", "sync")} to fetch what is missing; ${advice("list-held-writes", "the history lists them")}`,
+    };
+  if (voidCount > 0)
+    yield {
+      kind: "no-effect",
+      verdict: "note",
+      count: voidCount,
+      text: `${counted(voidCount, "change has", "changes have")} no effect`,
+      remedy: reason`${advice("show-log", "the history")} shows the reasons`,
+    };
+  if (aheadMs >= AHEAD_MS_MAX)
+    yield {
+      kind: "clock",
+      verdict: "warning",
+      text: `its latest change is dated ${durationText(aheadMs)} ahead of this clock`,
+      remedy: reason`set the clock of the machine that wrote it, or of this one: ${advice("show-log", "the history")} shows the author`,
+    };
+}
+
+function ofForks({ peers }: StoreFacts): Concern[] {
+  return peers
+    .filter(({ forkCount }) => forkCount > 0)
+    .map((member) => ({
+      kind: "fork",
+      verdict: "note",
+      peer: member.peer,
+      count: member.forkCount,
+      text: `${counted(member.forkCount, "fork")} in the log of ${labelOf(member)}: its identity was restored or copied`,
+      remedy:
+        "no write is lost; if two nodes still use this identity, stop one and invite it as a new member",
+    }));
+}
+
+/** A store that nobody shares has no use for a second owner. */
+function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
+  const [owner, second] = peers.filter(({ role }) => role === "owner");
+  if (!isRoot || peers.length < 2 || owner === undefined || second !== undefined) return;
+  yield {
+    kind: "one-owner",
+    verdict: "note",
+    text: `${labelOf(owner)} is the only owner, and nobody can replace it if its identity is lost`,
+    remedy: reason`on ${labelOf(owner)}, ${advice("add-owner", "make a second member an owner")}`,
+  };
+}
+
+/** Members are often offline, so that is only a note. A child store has the members of its root, which names them. */
+function ofConnections({ isRoot, peers }: StoreFacts): Concern[] {
+  return peers
+    .filter(({ live, problem }) => !live && (isRoot || problem?.check === "membership"))
+    .filter(({ problem, route }) => problem !== undefined || !route.startsWith("page"))
+    .map((member) => {
+      const { peer, problem } = member;
+      const text = `${labelOf(member)} is not connected`;
+      const concern = { kind: "member-offline", verdict: "note", peer } as const;
+      if (problem === undefined)
+        return { ...concern, text, remedy: reason`${advice("sync", "sync")} to try again` };
+      return {
+        ...concern,
+        text,
+        details: [reason`${problem.check}: ${problem.text}`, ...problem.details],
+        remedy: problem.remedy,
+      };
+    });
+}
+
+function labelOf({ self, name, peer }: PeerFacts): string {
+  return self ? "this node" : name || toHex(peer).slice(0, 8);
+}
