@@ -118,6 +118,8 @@ export class FakeNode {
         startedMs: TIME_MS,
         warnings: ["the disk is nearly full"],
       }),
+      // Like an older node, so the doctor runs the checks itself.
+      attention: () => Promise.reject(new LatticeError("unimplemented", "no such method")),
       setName: async ({ name }: daemon.SetNodeNameRequest) => {
         this.name = name;
         return {};
