@@ -57,7 +57,9 @@ export class Screen {
   async use(control: Locator): Promise<void> {
     if (this.isPhone) return control.tap();
     await this.reach(control);
-    const isToggle = await control.evaluate((element) => element.matches("[type=checkbox], [type=radio]"));
+    const isToggle = await control.evaluate((element: any) =>
+      element.matches("[type=checkbox], [type=radio]"),
+    );
     await this.page.keyboard.press(isToggle ? "Space" : "Enter");
   }
 
@@ -81,9 +83,9 @@ export class Screen {
   async reach(control: Locator, key = "Tab"): Promise<void> {
     await expectSoon(() => control.isEnabled()).toBe(true);
     const place = (): Promise<string> =>
-      control.evaluate((element) => {
+      control.evaluate((element: any) => {
         if (element.matches(":focus-within")) return "here";
-        const root = element.getRootNode() as { host?: typeof element };
+        const root = element.getRootNode();
         // The bit says that the control precedes the focus.
         return element.ownerDocument.activeElement.compareDocumentPosition(root.host ?? element) & 2
           ? "before"

@@ -68,8 +68,7 @@ export function storePath(
   params: Readonly<Record<string, string | undefined>> = {},
 ): string {
   const parts = ["/stores", store, view, item && encodeURIComponent(item)];
-  const query = new URLSearchParams(
-    Object.entries(params).flatMap(([name, value]) => (value ? [[name, value]] : [])),
-  );
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(params)) if (value) query.set(name, value);
   return parts.filter(Boolean).join("/") + (query.size === 0 ? "" : `?${query.toString()}`);
 }
