@@ -19,6 +19,7 @@ import { benchRaftCore } from "./consensus/raft-core.ts";
 import { benchRaftLog } from "./consensus/raft-log.ts";
 import { benchRaftNode } from "./consensus/raft-node.ts";
 import { benchScale } from "./mesh/scale.ts";
+import { benchSearch } from "./mesh/search.ts";
 import { benchStores } from "./mesh/stores.ts";
 import { benchText } from "./mesh/text.ts";
 
@@ -28,6 +29,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   sync: benchFirstSync,
   files: benchFiles,
   scale: benchScale,
+  search: benchSearch,
   text: benchText,
   members: benchMembers,
   idle: benchIdle,

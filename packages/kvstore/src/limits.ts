@@ -49,9 +49,7 @@ export const VERSION_RIVAL_COUNT_MAX = 1000;
 /** Keys in one write of `deletePrefix`, so that other calls can run in between. */
 export const DELETE_STEP_COUNT_MAX = 2000;
 
-export const SEARCH_TEXT_LENGTH_MAX = 200;
 export const SEARCH_COUNT_DEFAULT = 100;
-export const EXCERPT_LENGTH_MAX = 200;
 /** Keys that a search reads without a pause. */
 export const SEARCH_STEP_COUNT_MAX = 4000;
 /** Each such amount of a key and its value counts as another key. */

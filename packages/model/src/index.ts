@@ -18,6 +18,7 @@ export * from "./keys.ts";
 export * from "./limits.ts";
 export * from "./ports.ts";
 export * from "./set-sum.ts";
+export { Needle } from "./text/needle.ts";
 export { sizeText } from "./text/size-text.ts";
 export * from "./store-id.ts";
 export { systemClock, systemRandom } from "./system-ports.ts";

@@ -24,7 +24,8 @@ import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
 import { commandHelp, prefixHelp, methodHelp, methodListHelp, overview } from "./help.ts";
 import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
 import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
-import { callForPages, moreText, type Answer } from "../session/method-pages.ts";
+import { callForPages, moreText, type Answer, type PageCall } from "../session/method-pages.ts";
+import { isSearch, runSearch } from "../session/search.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
@@ -233,18 +234,17 @@ async function send(
     await stream(context, { client, request, method, label });
     return [];
   }
-  const answer = await callForPages({
+  const pages: PageCall = {
     method,
     message,
     wantsAll,
     send: (page) => client.dynamic.call({ ...request, message: page }, { signal }),
-  });
+  };
+  const names = new AuthorNames(client, request.store, signal);
+  const answer = isSearch(method) ? await runSearch(context.output, pages, names) : await callForPages(pages);
+  if (answer === undefined) return files;
   if (!(await saveAnswer(context, { method, answer, target })))
-    await showAnswer(context.output, {
-      method,
-      answer,
-      names: new AuthorNames(client, request.store, signal),
-    });
+    await showAnswer(context.output, { method, answer, names });
   return files;
 }
 

@@ -18,11 +18,13 @@ export interface Answer {
   readonly warnings: readonly string[];
 }
 
-interface PageCall {
+export interface PageCall {
   readonly method: StoreMethod;
   readonly message: Uint8Array;
   readonly wantsAll: boolean;
   readonly send: (message: Uint8Array) => Promise<daemon.CallReply>;
+  /** Gets each page as it arrives. */
+  readonly onPage?: ((page: object) => Promise<void>) | undefined;
 }
 
 type Page = Record<string, unknown> & { readonly next: Uint8Array; readonly partial?: boolean };
@@ -48,12 +50,13 @@ export function moreText(method: StoreMethod, reply: object): string | undefined
 }
 
 /** Calls any unary method. It continues after a partial page and, with `wantsAll`, after every page. */
-export async function callForPages({ method, message, wantsAll, send }: PageCall): Promise<Answer> {
+export async function callForPages({ method, message, wantsAll, send, onPage }: PageCall): Promise<Answer> {
   const { request, reply } = method;
   const lists = reply.fields.filter(isRepeated).map((field) => ({ field, items: [] as unknown[] }));
   for (let next = message, bytes = 0; ;) {
     const answer = await send(next);
     const page = reply.fromBinary(answer.message) as Page;
+    await onPage?.(page);
     bytes += answer.message.length;
     if (bytes > JOINED_BYTES_MAX) throw tooLong();
     for (const { field, items } of lists) {

@@ -2,7 +2,7 @@
  * The query `search`. There is no index of words, so it reads keys in order, in bounded steps with pauses between
  * them. A cursor is the first key to read. Core; no I/O.
  */
-import { idHash, idTimestamp, LatticeError, prefixEnd } from "@lattice/model";
+import { idHash, idTimestamp, Needle, prefixEnd } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
 import { checkKeyBound } from "../check-request.ts";
 import { Found, type KvOp, type SearchReply, type SearchRequest } from "../gen/lattice/kvstore/v1/kvstore.ts";
@@ -13,14 +13,12 @@ import {
   SEARCH_KEY_BYTES,
   SEARCH_STEP_COUNT_MAX,
   SEARCH_STEPS_MAX,
-  SEARCH_TEXT_LENGTH_MAX,
 } from "../limits.ts";
 import { pageCount, prefixRange, stateRange } from "../pagination.ts";
 import { decodeRow, ROW_VALUE_AT, rowLoserCount } from "../registers/head.ts";
 import { toRegister, type Register } from "../registers/read-registers.ts";
 import { readRegisters, type RegisterReader } from "../registers/register-tables.ts";
 import { filterOf, type Bounds, type Filter, type StoredRows } from "./filters.ts";
-import { Needle } from "./needle.ts";
 
 const SLASH = 0x2f;
 /** Encoding and sending a result costs about as much as reading this many keys. */
@@ -31,8 +29,6 @@ const SEEK_COST = 16;
 export async function search(context: QueryContext<KvOp>, request: SearchRequest): Promise<SearchReply> {
   checkKeyBound("prefix", request.prefix);
   checkKeyBound("cursor", request.cursor);
-  if (request.text.length > SEARCH_TEXT_LENGTH_MAX)
-    throw new LatticeError("too-large", `search for at most ${SEARCH_TEXT_LENGTH_MAX} characters`);
   let reply = new Step(context, request).run(request.cursor);
   // First results return at once. Without any, more steps save the caller round trips.
   for (let count = 1; count < SEARCH_STEPS_MAX && context.pause !== undefined; count++) {

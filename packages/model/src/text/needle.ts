@@ -1,7 +1,10 @@
 /** The text of a search. It ignores case as Unicode's simple case folding does. Core; no I/O. */
-import { isText, utf8 } from "@lattice/model";
-import { EXCERPT_LENGTH_MAX } from "../limits.ts";
+import { utf8 } from "../bytes.ts";
+import { LatticeError } from "../errors.ts";
+import { isText } from "./text-input.ts";
 
+const TEXT_LENGTH_MAX = 200;
+const EXCERPT_LENGTH_MAX = 200;
 /** Characters before the match. Few, so that a narrow row still shows the match. */
 const LEAD_LENGTH = 24;
 const decoder = /* @__PURE__ */ new TextDecoder();
@@ -11,7 +14,10 @@ export class Needle {
   /** The text as it would appear in lowercase ASCII. */
   readonly #ascii: Uint8Array;
 
+  /** Throws `too-large` for more than 200 characters. */
   constructor(text: string) {
+    if (text.length > TEXT_LENGTH_MAX)
+      throw new LatticeError("too-large", `search for at most ${TEXT_LENGTH_MAX} characters`);
     this.#pattern = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
     // The long s is the only letter that folds to ASCII although its lowercase form is not ASCII.
     this.#ascii = utf8(text.replaceAll("ſ", "s").toLowerCase());
