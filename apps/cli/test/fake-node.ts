@@ -125,6 +125,8 @@ export class FakeNode {
         return {};
       },
       clusterStatus: async () => ({}),
+      searchCluster: async () => ({}),
+      getClusterKey: async () => ({}),
       connectPeer: async () => ({ member: true }),
       webLink: async () => ({ link: "http://localhost:8123/?token=code" }),
       listTypes: async () => ({ types: [{ type: "example:shelf", schema: 1 }] }),

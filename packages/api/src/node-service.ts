@@ -69,7 +69,14 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       if (facts.clusters === undefined) return {};
       return { endpoints: [...facts.clusters.endpoints], members: [...(await facts.clusters.members())] };
     },
+    searchCluster: async (request, { signal }) => await clustersOf(facts).search(request, signal),
+    getClusterKey: async (request, { signal }) => await clustersOf(facts).get(request, signal),
   });
+}
+
+function clustersOf({ clusters }: ProcessFacts): ClusterView {
+  if (clusters === undefined) throw new LatticeError("failed-precondition", "this node knows no clusters");
+  return clusters;
 }
 
 const { NodeEvent_Kind: EventKind, JoinProgress_Stage: Stage } = daemon;

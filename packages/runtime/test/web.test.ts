@@ -131,10 +131,19 @@ test("the node can create a link to its web page, which works once", async () =>
 
 test("the node reports the clusters that it was given, or none", async () => {
   const member = daemon.ClusterMember.create({ name: "n1", committedIndex: 7n });
-  const clusters = { endpoints: ["h:1"], members: () => Promise.resolve([member]) };
+  const clusters = {
+    endpoints: ["h:1"],
+    members: () => Promise.resolve([member]),
+    search: ({ cursor }: daemon.SearchClusterRequest) => Promise.resolve({ found: [], next: cursor }),
+    get: ({ key }: daemon.GetClusterKeyRequest) => Promise.resolve(daemon.ClusterKey.create({ key })),
+  };
   const client = clientOf(await open({ clusters }));
   expect(await client.node.clusterStatus({})).toEqual({ endpoints: ["h:1"], members: [member] });
-  expect(await clientOf(await open()).node.clusterStatus({})).toEqual({ endpoints: [], members: [] });
+  expect([...(await client.node.searchCluster({ cursor: Uint8Array.of(1) })).next]).toEqual([1]);
+  expect([...(await client.node.getClusterKey({ key: Uint8Array.of(2) })).key]).toEqual([2]);
+  const { node } = clientOf(await open());
+  expect(await node.clusterStatus({})).toEqual({ endpoints: [], members: [] });
+  await expect(node.searchCluster({})).rejects.toThrow("this node knows no clusters");
 });
 
 describe("the client over HTTP", () => {

@@ -1,5 +1,5 @@
 /**
- * Reports the status of clusters to a node, by asking each of their members.
+ * Reports the status and the keys of clusters to a node, by asking each of their members.
  *
  * Rules
  *  1. Configured members report the others, which are asked too.
@@ -7,13 +7,17 @@
  *     their cluster, and never without TLS if that member uses TLS. A local address gets it only from a local
  *     member.
  *  3. Concurrent calls share one round of requests.
+ *  4. Keys are read from one member that answers, with the same login.
  */
 import type * as Grpc from "@grpc/grpc-js";
 import type { ClusterView } from "@lattice/rpc";
+import { etcdErrorName } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { PolledMember, type MemberAnswer } from "./polled-member.ts";
 import type { AuthToken, UserPassword } from "./auth-token.ts";
+import { CallFailure } from "./call-failure.ts";
+import { getKey, searchKeys } from "./cluster-keys.ts";
 import type { ClientTls } from "./connection.ts";
 import { endpointText, parseEndpoint, type Endpoint } from "./endpoint.ts";
 import { mayShareToken } from "./share-token.ts";
@@ -62,6 +66,14 @@ class PollingView implements OpenClusterView {
     return await this.#asking;
   }
 
+  search(request: daemon.SearchClusterRequest, signal?: AbortSignal): Promise<daemon.SearchClusterReply> {
+    return this.#read(request.clusterId, (member) => searchKeys(member, request, signal));
+  }
+
+  get({ clusterId, key }: daemon.GetClusterKeyRequest, signal?: AbortSignal): Promise<daemon.ClusterKey> {
+    return this.#read(clusterId, (member) => getKey(member, key, signal));
+  }
+
   close(): Promise<void> {
     if (!this.#closing.signal.aborted)
       this.#closing.abort(new LatticeError("closed", "this view of clusters was closed"));
@@ -71,6 +83,30 @@ class PollingView implements OpenClusterView {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** If the member has gone since the last poll, it polls again and tries once more. */
+  async #read<Reply>(clusterId: bigint, read: (member: PolledMember) => Promise<Reply>): Promise<Reply> {
+    this.#closing.signal.throwIfAborted();
+    const known = this.#readerOf(clusterId);
+    try {
+      if (known !== undefined) return await read(known);
+    } catch (error) {
+      if (!(error instanceof CallFailure) || error.kind === "answered") throw readError(error);
+    }
+    await this.members();
+    const member = this.#readerOf(clusterId);
+    if (member === undefined)
+      throw new LatticeError("unavailable", `no member of cluster ${clusterId.toString(16)} answers`);
+    return await read(member).catch((error: unknown) => Promise.reject(readError(error)));
+  }
+
+  /** Prefers a member that has a leader, because its state is recent, and then a configured one. */
+  #readerOf(clusterId: bigint): PolledMember | undefined {
+    const own = [...this.#named, ...this.#found.values()].filter(
+      ({ lastStatus }) => lastStatus?.header?.clusterId === clusterId,
+    );
+    return own.find(({ lastStatus }) => lastStatus!.leader !== 0n && !lastStatus!.isLearner) ?? own[0];
   }
 
   async #ask(): Promise<daemon.ClusterMember[]> {
@@ -127,6 +163,30 @@ class PollingView implements OpenClusterView {
       isNamed,
       signal: this.#closing.signal,
     });
+  }
+}
+
+/** Never `unauthenticated`, which would mean that the caller must sign in to the node. */
+function readError(failure: unknown): LatticeError {
+  const cause = failure instanceof CallFailure ? failure.error : failure;
+  if (cause instanceof LatticeError || !(failure instanceof CallFailure)) return LatticeError.from(cause);
+  switch (etcdErrorName(failure.message)) {
+    case "userEmpty":
+      return new LatticeError(
+        "permission-denied",
+        "the keys need a login: configure a user of this cluster",
+        { cause },
+      );
+    case "permissionDenied":
+      return new LatticeError(
+        "permission-denied",
+        "the node's user of this cluster may not read all of these keys",
+        { cause },
+      );
+    default:
+      return new LatticeError("failed-precondition", `the cluster refused the read: ${failure.message}`, {
+        cause,
+      });
   }
 }
 

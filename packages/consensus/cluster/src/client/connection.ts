@@ -30,6 +30,8 @@ export interface ConnectionOptions {
   readonly grpc: typeof Grpc;
   readonly endpoint: Endpoint;
   readonly tls: ClientTls | undefined;
+  /** Larger replies fail with RESOURCE_EXHAUSTED. */
+  readonly replyBytesMax?: number;
 }
 
 export type MetadataFields = Readonly<Record<string, string>>;
@@ -57,11 +59,11 @@ export class Connection {
   readonly #grpc: typeof Grpc;
   readonly #client: Grpc.Client;
 
-  constructor({ grpc, endpoint, tls }: ConnectionOptions) {
+  constructor({ grpc, endpoint, tls, replyBytesMax = MESSAGE_BYTES_MAX }: ConnectionOptions) {
     this.where = endpointText(endpoint);
     this.#grpc = grpc;
     this.#client = new grpc.Client(this.where, credentials(grpc, endpoint, tls), {
-      "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
+      "grpc.max_receive_message_length": replyBytesMax,
       "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
       "grpc.initial_reconnect_backoff_ms": 50,
       "grpc.max_reconnect_backoff_ms": RECONNECT_BACKOFF_MS_MAX,

@@ -33,3 +33,13 @@ export const STATUS_TIMEOUT_MS = 2_000;
 export const FOUND_MEMBER_COUNT_MAX = 64;
 /** Bytes that a member may send ahead. With the default of 64 KiB, long answers arrive in many small steps. */
 export const WINDOW_BYTES = 2 << 20;
+/** The largest reply that a node takes when it shows a cluster. Above the 10 MiB that etcd advises for a request. */
+export const VIEW_REPLY_BYTES_MAX = 16 << 20;
+/** Results in a page of a search. */
+export const FOUND_COUNT_MAX = 100;
+/** A search first asks for few keys, because their size is unknown, and then for more if they are small. */
+export const SEARCH_BATCH_COUNT_MIN = 16;
+export const SEARCH_BATCH_COUNT_MAX = 2_000;
+export const SEARCH_BATCH_BYTES = 1 << 20;
+/** Batches that one call of a search reads. */
+export const SEARCH_BATCHES_MAX = 16;

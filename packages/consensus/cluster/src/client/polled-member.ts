@@ -1,5 +1,5 @@
 /**
- * Polls the status of one member. A failed request is not retried, so that the answer is current
+ * Polls the status of one member, and reads its keys. A failed request is not retried, so that the answer is current
  * and a silent member shows as unreachable.
  */
 import type * as Grpc from "@grpc/grpc-js";
@@ -10,7 +10,7 @@ import { AuthToken, type UserPassword } from "./auth-token.ts";
 import { CallFailure } from "./call-failure.ts";
 import { Connection, isTls, type ClientTls, type MetadataFields } from "./connection.ts";
 import { endpointText, type Endpoint } from "./endpoint.ts";
-import { STATUS_TIMEOUT_MS } from "./limits.ts";
+import { STATUS_TIMEOUT_MS, VIEW_REPLY_BYTES_MAX } from "./limits.ts";
 
 export interface PolledMemberOptions {
   readonly grpc: typeof Grpc;
@@ -61,6 +61,7 @@ export class PolledMember {
   readonly #signal: AbortSignal;
   readonly #connection: Connection;
   #known: KnownMember | undefined;
+  #lastStatus: etcdserverpb.StatusResponse | undefined;
 
   /** Does not connect yet. */
   constructor({ grpc, endpoint, tls, user, token, isNamed, signal }: PolledMemberOptions) {
@@ -68,8 +69,13 @@ export class PolledMember {
     this.isTls = isTls(endpoint, tls);
     this.#isNamed = isNamed;
     this.#signal = signal;
-    this.#connection = new Connection({ grpc, endpoint, tls });
-    this.token = token ?? new AuthToken(user, (request) => this.#send("Auth/Authenticate", request, NOBODY));
+    this.#connection = new Connection({ grpc, endpoint, tls, replyBytesMax: VIEW_REPLY_BYTES_MAX });
+    this.token = token ?? new AuthToken(user, (request) => this.#send("Auth/Authenticate", request));
+  }
+
+  /** Undefined unless the member answered the last poll. */
+  get lastStatus(): etcdserverpb.StatusResponse | undefined {
+    return this.#lastStatus;
   }
 
   /** Never rejects. */
@@ -79,10 +85,34 @@ export class PolledMember {
     try {
       const [status, members] = await Promise.all([this.#status(), this.#members()]);
       this.#learn(status, members);
+      this.#lastStatus = status;
       return { endpoint, isNamed, status, known: this.#known, away: "" };
     } catch (error) {
+      this.#lastStatus = undefined;
       const away = needsLogin(error) ? NEEDS_LOGIN : reasonOf(error);
       return { endpoint, isNamed, status: undefined, known: this.#known, away };
+    }
+  }
+
+  /** Reads this member's own state, which works without a majority. Throws `CallFailure`. */
+  range(
+    request: Partial<etcdserverpb.RangeRequest>,
+    signal?: AbortSignal,
+  ): Promise<etcdserverpb.RangeResponse> {
+    const { RangeRequest: I, RangeResponse: O } = etcdserverpb;
+    return this.#callAsUser("KV/Range", { I, O, request: { ...request, serializable: true }, signal });
+  }
+
+  /** Undefined if the member cannot say. Only a leader knows the time that a lease has left. */
+  async leaseSeconds(id: bigint, signal?: AbortSignal): Promise<bigint | undefined> {
+    if (this.#lastStatus?.leader === 0n) return undefined;
+    const { LeaseTimeToLiveRequest: I, LeaseTimeToLiveResponse: O } = etcdserverpb;
+    try {
+      const { ttl } = await this.#callAsUser("Lease/LeaseTimeToLive", { I, O, request: { id }, signal });
+      return ttl < 0n ? 0n : ttl;
+    } catch {
+      // The key is still worth showing.
+      return undefined;
     }
   }
 
@@ -140,20 +170,29 @@ export class PolledMember {
 
   async #call<Q extends object, R extends object>(method: string, call: Call<Q, R>): Promise<R> {
     const message = call.I.toBinary(call.I.create(call.request as never));
-    return call.O.fromBinary(await this.#send(method, message, call.metadata ?? NOBODY));
+    return call.O.fromBinary(await this.#send(method, message, call));
   }
 
-  #send(method: string, message: Uint8Array, metadata: MetadataFields): Promise<Uint8Array> {
-    const options = { metadata, timeoutMs: STATUS_TIMEOUT_MS, signal: this.#signal };
+  #send(
+    method: string,
+    message: Uint8Array,
+    { metadata = NOBODY, signal }: Sending = {},
+  ): Promise<Uint8Array> {
+    const over = signal === undefined ? this.#signal : AbortSignal.any([this.#signal, signal]);
+    const options = { metadata, timeoutMs: STATUS_TIMEOUT_MS, signal: over };
     return this.#connection.unary(`/etcdserverpb.${method}`, message, options);
   }
 }
 
-interface Call<Q extends object, R extends object> {
+interface Sending {
+  readonly metadata?: MetadataFields;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Call<Q extends object, R extends object> extends Sending {
   readonly I: IMessageType<Q>;
   readonly O: IMessageType<R>;
   readonly request: Partial<Q>;
-  readonly metadata?: MetadataFields;
 }
 
 function needsLogin(error: unknown): boolean {

@@ -45,6 +45,8 @@ export const tally: StoreType = defineStore({
     webLink: () => ({}),
     connectPeer: () => ({}),
     clusterStatus: () => ({}),
+    searchCluster: () => ({}),
+    getClusterKey: () => ({}),
   },
   streams: {
     async *events() {

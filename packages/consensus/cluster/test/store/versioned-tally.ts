@@ -44,6 +44,8 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
       webLink: () => ({}),
       connectPeer: () => ({}),
       clusterStatus: () => ({}),
+      searchCluster: () => ({}),
+      getClusterKey: () => ({}),
     },
     streams: {
       async *events() {

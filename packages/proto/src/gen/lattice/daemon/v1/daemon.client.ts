@@ -86,6 +86,10 @@ import type { CreateStoreRequest } from "./daemon.ts";
 import type { RpcTransport } from "@protobuf-ts/runtime-rpc";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { NodeService } from "./daemon.ts";
+import type { ClusterKey } from "./daemon.ts";
+import type { GetClusterKeyRequest } from "./daemon.ts";
+import type { SearchClusterReply } from "./daemon.ts";
+import type { SearchClusterRequest } from "./daemon.ts";
 import type { ClusterStatusReply } from "./daemon.ts";
 import type { ClusterStatusRequest } from "./daemon.ts";
 import type { WebLinkReply } from "./daemon.ts";
@@ -148,6 +152,18 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply>;
+    /**
+     * Like `Search` of a kvstore. The node reads as its configured user, from one member, whose state may be behind.
+     *
+     * @generated from protobuf rpc: SearchCluster
+     */
+    searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply>;
+    /**
+     * Fails with `not-found` if there is no such key.
+     *
+     * @generated from protobuf rpc: GetClusterKey
+     */
+    getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey>;
 }
 /**
  * @generated from protobuf service lattice.daemon.v1.NodeService
@@ -220,6 +236,24 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
         const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * Like `Search` of a kvstore. The node reads as its configured user, from one member, whose state may be behind.
+     *
+     * @generated from protobuf rpc: SearchCluster
+     */
+    searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * Fails with `not-found` if there is no such key.
+     *
+     * @generated from protobuf rpc: GetClusterKey
+     */
+    getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }
 /**

@@ -393,6 +393,134 @@ export interface ClusterStatusReply {
     members: ClusterMember[];
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.SearchClusterRequest
+ */
+export interface SearchClusterRequest {
+    /**
+     * @generated from protobuf field: uint64 cluster_id = 1
+     */
+    clusterId: bigint;
+    /**
+     * Empty: all keys.
+     *
+     * @generated from protobuf field: string text = 2
+     */
+    text: string;
+    /**
+     * @generated from protobuf field: bytes prefix = 3
+     */
+    prefix: Uint8Array;
+    /**
+     * Groups keys by the next "/" after the prefix.
+     *
+     * @generated from protobuf field: bool folders = 4
+     */
+    folders: boolean;
+    /**
+     * 0 = 100, which is also the maximum.
+     *
+     * @generated from protobuf field: uint32 limit = 5
+     */
+    limit: number;
+    /**
+     * `next` of the previous page.
+     *
+     * @generated from protobuf field: bytes cursor = 6
+     */
+    cursor: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SearchClusterReply
+ */
+export interface SearchClusterReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.ClusterKey found = 1
+     */
+    found: ClusterKey[];
+    /**
+     * Empty at the end. It may be set although `found` is short or empty.
+     *
+     * @generated from protobuf field: bytes next = 2
+     */
+    next: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.GetClusterKeyRequest
+ */
+export interface GetClusterKeyRequest {
+    /**
+     * @generated from protobuf field: uint64 cluster_id = 1
+     */
+    clusterId: bigint;
+    /**
+     * @generated from protobuf field: bytes key = 2
+     */
+    key: Uint8Array;
+}
+/**
+ * A key or a folder. `Found` of a kvstore describes the fields of the same name.
+ *
+ * @generated from protobuf message lattice.daemon.v1.ClusterKey
+ */
+export interface ClusterKey {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * @generated from protobuf field: optional uint64 key_count = 2
+     */
+    keyCount?: bigint;
+    /**
+     * @generated from protobuf field: bool has_more_keys = 3
+     */
+    hasMoreKeys: boolean;
+    /**
+     * @generated from protobuf field: string excerpt = 4
+     */
+    excerpt: string;
+    /**
+     * @generated from protobuf field: uint64 size = 5
+     */
+    size: bigint;
+    /**
+     * @generated from protobuf field: bool binary = 6
+     */
+    binary: boolean;
+    /**
+     * Empty in a search.
+     *
+     * @generated from protobuf field: bytes value = 7
+     */
+    value: Uint8Array;
+    /**
+     * @generated from protobuf field: int64 create_revision = 8
+     */
+    createRevision: bigint;
+    /**
+     * @generated from protobuf field: int64 mod_revision = 9
+     */
+    modRevision: bigint;
+    /**
+     * The number of writes since the key was created.
+     *
+     * @generated from protobuf field: int64 version = 10
+     */
+    version: bigint;
+    /**
+     * 0 if it has none.
+     *
+     * @generated from protobuf field: int64 lease = 11
+     */
+    lease: bigint;
+    /**
+     * The time that the lease has left. Absent if it is not known.
+     *
+     * @generated from protobuf field: optional uint64 lease_seconds = 12
+     */
+    leaseSeconds?: bigint;
+}
+/**
  * The report of a member, or what others know about one that does not answer.
  *
  * @generated from protobuf message lattice.daemon.v1.ClusterMember
@@ -3523,6 +3651,72 @@ class ClusterStatusReply$Type extends MessageType<ClusterStatusReply> {
  */
 export const ClusterStatusReply = /* @__PURE__ */ new ClusterStatusReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class SearchClusterRequest$Type extends MessageType<SearchClusterRequest> {
+    constructor() {
+        super("lattice.daemon.v1.SearchClusterRequest", [
+            { no: 1, name: "cluster_id", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "folders", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SearchClusterRequest
+ */
+export const SearchClusterRequest = /* @__PURE__ */ new SearchClusterRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SearchClusterReply$Type extends MessageType<SearchClusterReply> {
+    constructor() {
+        super("lattice.daemon.v1.SearchClusterReply", [
+            { no: 1, name: "found", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ClusterKey },
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SearchClusterReply
+ */
+export const SearchClusterReply = /* @__PURE__ */ new SearchClusterReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class GetClusterKeyRequest$Type extends MessageType<GetClusterKeyRequest> {
+    constructor() {
+        super("lattice.daemon.v1.GetClusterKeyRequest", [
+            { no: 1, name: "cluster_id", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.GetClusterKeyRequest
+ */
+export const GetClusterKeyRequest = /* @__PURE__ */ new GetClusterKeyRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ClusterKey$Type extends MessageType<ClusterKey> {
+    constructor() {
+        super("lattice.daemon.v1.ClusterKey", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "key_count", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "has_more_keys", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "excerpt", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "binary", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 8, name: "create_revision", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 9, name: "mod_revision", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 10, name: "version", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 11, name: "lease", kind: "scalar", T: 3 /*ScalarType.INT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 12, name: "lease_seconds", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ClusterKey
+ */
+export const ClusterKey = /* @__PURE__ */ new ClusterKey$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class ClusterMember$Type extends MessageType<ClusterMember> {
     constructor() {
         super("lattice.daemon.v1.ClusterMember", [
@@ -5174,7 +5368,9 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite, or return to it with a link" }, I: JoinStoreRequest, O: JoinProgress },
     { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the node at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
     { name: "WebLink", options: { "lattice.options.v1.summary": "Print a one-time link to the web page of this node" }, I: WebLinkRequest, O: WebLinkReply },
-    { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply }
+    { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply },
+    { name: "SearchCluster", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Find text in the keys and values of a cluster that this node knows" }, I: SearchClusterRequest, O: SearchClusterReply },
+    { name: "GetClusterKey", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Get a key of a cluster that this node knows" }, I: GetClusterKeyRequest, O: ClusterKey }
 ]);
 /**
  * @generated ServiceType for protobuf service lattice.daemon.v1.StoreService

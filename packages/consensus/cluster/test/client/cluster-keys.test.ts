@@ -1,0 +1,110 @@
+import { etcdserverpb } from "@lattice/etcd-proto";
+import { utf8 } from "@lattice/model";
+import { daemon } from "@lattice/proto";
+import { expect, onTestFinished, test } from "vitest";
+import { openClusterClient, openClusterView, type OpenClusterView } from "../../src/client/index.ts";
+import { Members } from "../server/members.ts";
+
+const decoder = new TextDecoder();
+
+function endpointOf(members: Members): string {
+  return `127.0.0.1:${members.of("a").member.ports.client}`;
+}
+
+async function fill(members: Members, values: Readonly<Record<string, string>>): Promise<bigint> {
+  await using client = await openClusterClient({ endpoints: [endpointOf(members)] });
+  await Promise.all(
+    Object.entries(values).map(([key, value]) => client.kv.put({ key: utf8(key), value: utf8(value) })),
+  );
+  return (await client.maintenance.status({})).header!.clusterId;
+}
+
+async function view(clusters: readonly Members[], user?: { name: string; password: string }) {
+  const opened = await openClusterView({ endpoints: clusters.map((members) => endpointOf(members)), user });
+  onTestFinished(() => opened.close());
+  return opened;
+}
+
+async function searchAll(clusters: OpenClusterView, request: Partial<daemon.SearchClusterRequest>) {
+  const lines: string[] = [];
+  let cursor: Uint8Array = new Uint8Array();
+  do {
+    const { found, next } = await clusters.search(daemon.SearchClusterRequest.create({ ...request, cursor }));
+    for (const { key, keyCount, hasMoreKeys, excerpt } of found)
+      lines.push(`${decoder.decode(key)} ${keyCount ?? excerpt}${hasMoreKeys ? "+" : ""}`);
+    cursor = next;
+  } while (cursor.length > 0);
+  return lines;
+}
+
+test("a search finds text and counts folders, with pages of any size", async () => {
+  await using members = await Members.start(["a"]);
+  const many = Array.from(
+    { length: 150 },
+    (_, at) => [`b/${100 + at}`, at === 140 ? "Zürich" : "Oslo"] as const,
+  );
+  const clusterId = await fill(members, {
+    a: "1",
+    ...Object.fromEntries(many),
+    b0: "zür",
+    "c/d/e": "2",
+    "c/f": "3",
+  });
+  const clusters = await view([members]);
+  for (const limit of [0, 1, 2]) {
+    const search = (request: object) => searchAll(clusters, { clusterId, limit, ...request });
+    expect(await search({ folders: true })).toEqual(["a 1", "b/ 150", "b0 zür", "c/ 2"]);
+    expect(await search({ folders: true, prefix: utf8("c/") })).toEqual(["c/d/ 1", "c/f 3"]);
+    expect(await search({ text: "ZÜR" })).toEqual(["b/240 Zürich", "b0 zür"]);
+    expect(await search({ text: "oslo", folders: true })).toEqual(["b/ 15+"]);
+    expect(await search({ prefix: utf8("b/") })).toHaveLength(150);
+  }
+  const cancelled = clusters.search(daemon.SearchClusterRequest.create({ clusterId }), AbortSignal.abort());
+  await expect(cancelled).rejects.toMatchObject({ code: "cancelled" });
+});
+
+test("large values after small ones do not fail a search", async () => {
+  await using members = await Members.start(["a"]);
+  const small = Array.from({ length: 16 }, (_, at) => [`a${at}`, ""] as const);
+  const large = Array.from({ length: 17 }, (_, at) => [`b${at}`, "x".repeat(1 << 20)] as const);
+  const clusterId = await fill(members, Object.fromEntries([...small, ...large, ["c", "needle"]]));
+  expect(await searchAll(await view([members]), { clusterId, text: "needle" })).toEqual(["c needle"]);
+});
+
+test("a key has its revisions and the time of its lease", async () => {
+  await using members = await Members.start(["a"]);
+  const clusterId = await fill(members, { k: "one" });
+  await using client = await openClusterClient({ endpoints: [endpointOf(members)] });
+  const { id: lease } = await client.lease.leaseGrant({ ttl: 600n });
+  await client.kv.put({ key: utf8("k"), value: utf8("two"), lease });
+  const clusters = await view([members]);
+  const found = await clusters.get({ clusterId, key: utf8("k") });
+  expect(found).toMatchObject({ createRevision: 2n, modRevision: 3n, version: 2n, lease, size: 3n });
+  expect(decoder.decode(found.value)).toBe("two");
+  expect(found.leaseSeconds).toBeGreaterThan(0n);
+  await expect(clusters.get({ clusterId, key: utf8("x") })).rejects.toMatchObject({ code: "not-found" });
+  await expect(clusters.get({ clusterId: 1n, key: utf8("k") })).rejects.toThrow(
+    "no member of cluster 1 answers",
+  );
+});
+
+test("keys are read as the configured user, also after the configured member has gone", async () => {
+  const { Auth } = etcdserverpb;
+  await using members = await Members.start(["a", "b", "c"]);
+  const clusterId = await fill(members, { k: "v" });
+  const { client } = members.of("a");
+  const root = { name: "root", password: "secret" };
+  const guest = { name: "guest", password: "secret" };
+  for (const user of [root, guest]) await client.ask(Auth, "UserAdd", user);
+  await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
+  await client.ask(Auth, "AuthEnable", {});
+  await expect(searchAll(await view([members], guest), { clusterId })).rejects.toThrow("may not read");
+  await expect(searchAll(await view([members]), { clusterId })).rejects.toThrow();
+  const clusters = await view([members], root);
+  expect(await searchAll(clusters, { clusterId })).toEqual(["k v"]);
+  await expect
+    .poll(() => clusters.members(), { timeout: 20_000 })
+    .toMatchObject([{ away: "" }, { away: "" }, { away: "" }]);
+  await members.stop("a");
+  await expect.poll(() => searchAll(clusters, { clusterId }), { timeout: 20_000 }).toEqual(["k v"]);
+});
