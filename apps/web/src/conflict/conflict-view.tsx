@@ -1,132 +1,191 @@
-/** Shows the conflicting values of a key side by side, and ways to resolve the conflict. */
-import { useMutation } from "@tanstack/react-query";
-import type { ReactNode } from "react";
-import { keys, useMemberNames } from "../data/queries.ts";
-import { queryClient } from "../data/query-client.ts";
-import type { StoreMethods } from "../data/store-methods.ts";
-import { Hash } from "../parts/hash.tsx";
-import { Icon } from "../parts/icon.tsx";
-import { Identity } from "../parts/identity.tsx";
-import { Problem } from "../parts/notice.tsx";
+/** Shows the versions of a key that is in conflict, and the ways to resolve it. */
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { Fragment, useState, type ReactNode } from "react";
+import { Button } from "../parts/button.tsx";
+import { Lead } from "../parts/lead.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
-import { useKept } from "../parts/use-kept.ts";
-import { useStoreAccess } from "../stores/store-access.ts";
-import { naturalForm, writeBytes } from "../text/bytes-text.ts";
+import { UserText } from "../parts/user-text.tsx";
 import { toHex } from "../text/hex.ts";
-import { countText, sizeText } from "../text/numbers.ts";
+import { countOf } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
-import { fileText } from "../value/file-text.ts";
-import { FileValue } from "../value/file-value.tsx";
+import { commonVersion, readHistory } from "../value/ancestry.ts";
+import { DownloadButton } from "../value/download-button.tsx";
 import type { Head } from "../value/kv-messages.ts";
-import { conditionOf, mergeDraft, valueDraftKey, type ValueDraft } from "../value/value-draft.ts";
+import type { OpenKey } from "../value/open-key.ts";
+import { andReload, restoreVersion } from "../value/undo.ts";
+import { useAuthorOf, type Author } from "../value/use-author-of.ts";
+import { conditionOf, type ValueDraft } from "../value/value-draft.ts";
+import { textOf } from "../value/value-kind.ts";
+import { VersionView } from "../value/version-view.tsx";
+import { NextConflict } from "./next-conflict.tsx";
+import "./conflict.css";
 
-export interface ConflictViewProps {
-  readonly id: string;
-  readonly methods: StoreMethods;
-  readonly entryKey: Uint8Array;
-  readonly heads: readonly Head[];
-  /** Called when the editor has a draft for the user to go on with. */
-  readonly onMerge: () => void;
+const NAMED_COUNT_MAX = 4;
+
+interface ConflictViewProps {
+  readonly of: OpenKey;
+  /** Undefined while the key has a draft. */
+  readonly onCombine: ((draft: ValueDraft) => void) | undefined;
+  /** The editor. It keeps its place, and so its cursor, when a conflict comes or goes. */
+  readonly children: ReactNode;
 }
 
-/** Without a conflict it shows only its last error, because a write by somebody else causes both. */
-export function ConflictView({ id, methods, entryKey, heads, onMerge }: ConflictViewProps): ReactNode {
-  const [draft, setDraft] = useKept<ValueDraft | null>(valueDraftKey(id, toHex(entryKey)), null);
-  const { mayWrite } = useStoreAccess(id);
+/** Stays after the conflict, to say how it ended and to lead to the next one. */
+export function ConflictView({ of, onCombine, children }: ConflictViewProps): ReactNode {
+  const { id, heads, mayWrite, focusTitle } = of;
+  const authorOf = useAuthorOf(id);
+  const isOpen = heads.length > 1;
+  const [wasOpen, setWasOpen] = useState(isOpen);
+  if (isOpen && !wasOpen) setWasOpen(true);
+  const versions = heads.toSorted((a, b) => Number(authorOf(b).isSelf) - Number(authorOf(a).isSelf));
+  const { data: common, isPending: isSearching } = useQuery({ ...commonQuery(of), enabled: isOpen });
   // `Resolve` has no condition, so it would also replace a version that has just arrived.
-  const resolve = useMutation({
-    mutationFn: (kept: Head) =>
-      methods.call("Restore", { key: entryKey, version: toHex(kept.hash), if: conditionOf(heads) }),
-    onSettled: () => queryClient.invalidateQueries({ queryKey: keys.store(id) }),
+  const keep = useMutation({
+    mutationFn: (kept: Head) => andReload(id, restoreVersion(of, kept)),
+    onSuccess: focusTitle,
   });
-  const problem = (
-    <Problem
-      what="Your choice was not saved"
-      error={resolve.error}
-      actions={
-        <button type="button" className="button" onClick={resolve.reset}>
-          Close
-        </button>
-      }
-    />
-  );
-  if (heads.length < 2) return problem;
-  const merge = (): void => {
-    if (draft === null) setDraft(mergeDraft(heads));
-    onMerge();
-  };
+  const combine = useMutation({
+    mutationFn: async () => {
+      const { combineTexts } = await import("./combine.ts");
+      const texts = versions.flatMap((version) => textOf(version) ?? []);
+      const { text, note } = combineTexts(textOf(common ?? undefined), texts);
+      const leftOut = texts.length < heads.length ? " Deletions, files and binary values are left out." : "";
+      onCombine?.({ text, note: note + leftOut, over: conditionOf(heads) });
+    },
+  });
+  const mayDecide = mayWrite && onCombine !== undefined;
+  const hasText = isOpen && heads.some((head) => textOf(head) !== undefined);
+  const isMarked = hasText && textOf(common ?? undefined) !== undefined;
   return (
-    <section className="conflict" aria-labelledby="conflict-title">
-      <h3 id="conflict-title">
-        <Icon name="conflict" /> {countText(heads.length)} versions
-      </h3>
-      <p>
-        They were written at the same time. All nodes show the first one until somebody chooses. The history
-        keeps all of them.
-      </p>
-      <ol className="conflict-heads">
-        {heads.map((head, at) => (
-          <ConflictHead
-            key={toHex(head.hash)}
-            id={id}
-            entryKey={entryKey}
-            head={head}
-            isWinner={at === 0}
-            isBusy={resolve.isPending}
-            onKeep={mayWrite ? () => resolve.mutate(head) : undefined}
-          />
-        ))}
-      </ol>
-      {mayWrite ? (
-        <button type="button" className="button" onClick={merge}>
-          Write another value instead
-        </button>
+    <>
+      {isOpen ? (
+        <Lead
+          tone="warning"
+          note={isMarked ? "The marks show what changed since the common version." : undefined}
+        >
+          <Sentence authors={versions.map(authorOf)} />
+        </Lead>
+      ) : wasOpen && onCombine !== undefined && !keep.isError ? (
+        <Notice kind="success" actions={<NextConflict of={of} />}>
+          The conflict is resolved.
+        </Notice>
       ) : null}
-      {problem}
-    </section>
+      {children}
+      <Problem
+        what="Your choice was not saved"
+        error={keep.error}
+        actions={<Button onClick={keep.reset}>Close</Button>}
+      />
+      {isOpen ? (
+        <>
+          <ul className="conflict-sides" aria-label="Versions in conflict">
+            {versions.map((version) => (
+              <Side
+                key={toHex(version.hash)}
+                of={of}
+                version={version}
+                common={common ?? undefined}
+                author={authorOf(version)}
+              >
+                {mayDecide ? (
+                  <Button isBusy={keep.isPending} onClick={() => keep.mutate(version)}>
+                    <KeepLabel version={version} author={authorOf(version)} />
+                  </Button>
+                ) : null}
+              </Side>
+            ))}
+          </ul>
+          <Problem what="Could not combine the versions" error={combine.error} />
+          <div className="value-actions">
+            {mayDecide && hasText ? (
+              <Button
+                variant="primary"
+                isBusy={isSearching || combine.isPending}
+                onClick={() => combine.mutate()}
+              >
+                Combine…
+              </Button>
+            ) : null}
+            <NextConflict of={of} />
+          </div>
+        </>
+      ) : null}
+    </>
   );
 }
 
-interface ConflictHeadProps {
-  readonly id: string;
-  readonly entryKey: Uint8Array;
-  readonly head: Head;
-  readonly isWinner: boolean;
-  readonly isBusy: boolean;
-  /** Undefined if this node may not write. */
-  readonly onKeep: (() => void) | undefined;
+/** The common version of the same writes never changes, so writes to the store do not reload it. */
+function commonQuery({ id, methods, key, heads }: OpenKey) {
+  const hashes = conditionOf(heads);
+  return {
+    queryKey: ["common-version", id, toHex(key), hashes],
+    queryFn: async ({ signal }: { readonly signal: AbortSignal }) =>
+      (await commonVersion(readHistory(methods, key, { signal }), hashes)) ?? null,
+    staleTime: Number.POSITIVE_INFINITY,
+  };
 }
 
-function ConflictHead({ id, entryKey, head, isWinner, isBusy, onKeep }: ConflictHeadProps): ReactNode {
-  const names = useMemberNames(id);
+function Sentence({ authors }: { readonly authors: readonly Author[] }): ReactNode {
+  const named = authors.length > NAMED_COUNT_MAX ? authors.slice(0, NAMED_COUNT_MAX - 1) : authors;
+  const names = named.map(({ name }) => name);
+  if (named !== authors) names.push(countOf(authors.length - named.length, "other"));
   return (
-    <li className="conflict-head">
-      <div className="conflict-who">
-        <Identity publicKey={head.author} name={names.get(toHex(head.author))} />
-        <Ago ms={hlcToMs(head.timestamp)} />
-        <Hash bytes={head.hash} what="the hash of this write" />
-        {isWinner ? <span className="badge badge-plain">shown for now</span> : null}
+    <>
+      {names.map((name, at) => (
+        <Fragment key={at}>
+          {at === 0 ? "" : at === names.length - 1 ? " and " : ", "}
+          <UserText text={name} />
+        </Fragment>
+      ))}{" "}
+      changed this without seeing each other's change
+    </>
+  );
+}
+
+function KeepLabel({ version, author }: Pick<SideProps, "version" | "author">): ReactNode {
+  if (version.value === undefined) return "Keep it deleted";
+  if (author.isSelf) return "Keep mine";
+  return (
+    <span>
+      Keep <UserText text={author.name} />
+      's
+    </span>
+  );
+}
+
+interface SideProps {
+  readonly of: OpenKey;
+  readonly version: Head;
+  readonly common: Head | undefined;
+  readonly author: Author;
+  readonly children: ReactNode;
+}
+
+function Side({ of, version, common, author, children }: SideProps): ReactNode {
+  return (
+    <li className="conflict-side">
+      <div className="conflict-author">
+        <h3>
+          <UserText text={author.name} />
+        </h3>
+        <span className="muted">
+          <Ago ms={hlcToMs(version.timestamp)} />
+        </span>
+        {version === of.heads[0] ? (
+          <span
+            className="badge badge-plain"
+            title="Apps and the command line get this version until somebody decides"
+          >
+            in use for now
+          </span>
+        ) : null}
       </div>
-      {head.file === undefined ? (
-        <HeadValue head={head} />
-      ) : (
-        <FileValue id={id} entryKey={entryKey} file={head.file} version={head.hash} />
-      )}
-      {onKeep === undefined ? null : (
-        <button type="button" className="button button-primary" disabled={isBusy} onClick={onKeep}>
-          {head.value === undefined ? "Keep it deleted" : "Keep this"}
-        </button>
-      )}
+      <VersionView of={of} version={version} before={common} />
+      <div className="value-actions">
+        {children}
+        {textOf(version) === undefined ? <DownloadButton of={of} version={version} /> : null}
+      </div>
     </li>
-  );
-}
-
-export function HeadValue({ head }: { readonly head: Head }): ReactNode {
-  if (head.value === undefined) return <p className="muted">removed</p>;
-  if (head.file !== undefined) return <p className="mono">{fileText(head.file)}</p>;
-  return (
-    <pre className="head-value" tabIndex={0} aria-label={`Value of ${sizeText(head.value.length)}`}>
-      {writeBytes(head.value, naturalForm(head.value))}
-    </pre>
   );
 }

@@ -42,12 +42,15 @@ export function BytesField(props: BytesFieldProps): ReactNode {
     autoFocus: props.autoFocus,
     readOnly: props.isReadOnly,
     placeholder,
-    value: draft.text,
+    dir: "auto",
+    value: draft.text.replaceAll("\r\n", "\n"),
     "aria-invalid": mistake !== undefined,
     "aria-describedby": mistake === undefined ? undefined : `${id}-mistake`,
     onKeyDown: submit,
   };
-  const change = (text: string): void => onChange({ ...draft, text });
+  // A text area reports every line end as a line feed.
+  const change = (text: string): void =>
+    onChange({ ...draft, text: draft.text.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text });
   return (
     <div className="field bytes-field">
       <div className="bytes-head">

@@ -4,6 +4,7 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { useKept } from "../parts/use-kept.ts";
 import type { BytesDraft } from "./bytes-field.tsx";
+import "../value/value.css";
 
 /** Shows the kept draft of a form that is gone because this node may no longer write. */
 export function UnsavedDraft({ id, draftKey }: Readonly<Record<"id" | "draftKey", string>>): ReactNode {
@@ -23,8 +24,8 @@ export function UnsavedDraft({ id, draftKey }: Readonly<Record<"id" | "draftKey"
         </>
       }
     >
-      This node cannot write here now, so your text is not saved.
-      <pre className="head-value" tabIndex={0} aria-label="Your text">
+      This device cannot write here now, so your text is not saved.
+      <pre className="value-text" dir="auto" role="group" tabIndex={0} aria-label="Your text">
         {draft.text}
       </pre>
     </Notice>

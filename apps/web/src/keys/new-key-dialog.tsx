@@ -10,7 +10,7 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { useKept } from "../parts/use-kept.ts";
 import { readBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
-import { HeadValue } from "../conflict/conflict-view.tsx";
+import { VersionView } from "../value/version-view.tsx";
 import type { Head, InspectReply } from "../value/kv-messages.ts";
 import { conditionOf } from "../value/value-draft.ts";
 
@@ -99,7 +99,7 @@ export function NewKeyDialog({ id, methods, onClose, onCreated }: NewKeyDialogPr
           >
             This key exists already. It is now:
             {existing.map((head) => (
-              <HeadValue key={toHex(head.hash)} head={head} />
+              <VersionView key={toHex(head.hash)} of={{ id, key: key! }} version={head} />
             ))}
           </Notice>
         )}

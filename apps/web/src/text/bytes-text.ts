@@ -11,7 +11,8 @@ export const BYTES_FORMS: readonly BytesForm[] = ["text", "hex", "base64"];
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 // Control characters except line breaks and tabs, and characters that change the direction of text.
-const UNPRINTABLE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/;
+const UNPRINTABLE =
+  /\r(?!\n)|[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/;
 
 /** Returns undefined if the bytes are not printable UTF-8. */
 export function printableText(bytes: Uint8Array): string | undefined {

@@ -1,150 +1,103 @@
-/** Shows a key: its value, its conflict and its earlier values. */
-import { useMutation, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { useState, type ReactNode } from "react";
-import { keys, useMemberNames } from "../data/queries.ts";
-import { queryClient } from "../data/query-client.ts";
+/** Shows a key: its value or its conflict, and its versions. */
+import { useQuery } from "@tanstack/react-query";
+import { useRef, useState, type ReactNode } from "react";
+import { ConflictView } from "../conflict/conflict-view.tsx";
 import type { StoreMethods } from "../data/store-methods.ts";
+import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
+import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
-import { ConfirmButton } from "../parts/confirm-button.tsx";
-import { Icon } from "../parts/icon.tsx";
-import { Identity } from "../parts/identity.tsx";
+import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { Ago } from "../parts/time.tsx";
+import { useKept } from "../parts/use-kept.ts";
+import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
-import { bytesLine, naturalForm, writeBytes } from "../text/bytes-text.ts";
+import { bytesLine, printableText } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
-import { sizeText } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
-import { ConflictView } from "../conflict/conflict-view.tsx";
-import { FileUpload, FileValue } from "./file-value.tsx";
-import { KeyHistory } from "./key-history.tsx";
+import { EditForm } from "./edit-form.tsx";
+import { KeyLead } from "./key-lead.tsx";
 import { keyQuery } from "./key-query.ts";
-import { ValueEditor } from "./value-editor.tsx";
-import { conditionOf } from "./value-draft.ts";
 import type { Head, InspectReply } from "./kv-messages.ts";
+import type { OpenKey } from "./open-key.ts";
+import { conditionOf, valueDraftKey, type ValueDraft } from "./value-draft.ts";
+import { VersionList } from "./version-list.tsx";
+import { VersionView } from "./version-view.tsx";
+import "./value.css";
+
+const POLL_MS = 3_000;
 
 interface KeyDetailProps {
   readonly id: string;
   readonly methods: StoreMethods;
-  readonly entryKey: Uint8Array;
-  readonly onClose: () => void;
-}
-
-function useHeads({ id, methods, entryKey }: KeyDetailProps): UseQueryResult<InspectReply> {
-  return useQuery({
-    queryKey: [...keyQuery(id, entryKey), "heads"],
-    queryFn: ({ signal }) => methods.call<InspectReply>("Inspect", { key: entryKey }, { signal }),
-    refetchInterval: 5_000,
-  });
-}
-
-export function KeyDetail({
-  keyBytes,
-  ...rest
-}: Omit<KeyDetailProps, "entryKey"> & {
   readonly keyBytes: Uint8Array;
-  readonly store?: unknown;
-}): ReactNode {
-  const props = { ...rest, entryKey: keyBytes };
-  const { id, methods, entryKey, onClose } = props;
-  const { data, error, refetch } = useHeads(props);
-  const names = useMemberNames(id);
-  const { mayWrite } = useStoreAccess(id);
-  const heads = data?.heads ?? [];
-  const winner = heads[0];
-  return (
-    <div className="key-detail">
-      <KeyTitle entryKey={entryKey} onClose={onClose} />
-      {data === undefined ? (
-        error === null ? (
-          <Loading what="the key" />
-        ) : null
-      ) : winner === undefined ? (
-        <p className="muted">
-          This key does not exist{data.heads.length === 0 ? ", and never did on this node" : ""}.
-        </p>
-      ) : (
-        <p className="key-facts muted">
-          {winner.value === undefined ? "removed by" : "written by"}{" "}
-          <Identity publicKey={winner.author} name={names.get(toHex(winner.author))} />{" "}
-          <Ago ms={hlcToMs(winner.timestamp)} />
-          {winner.value === undefined ? "" : `, ${sizeText(winner.file?.size ?? winner.value.length)}`}
-        </p>
-      )}
-      <Problem what="The key could not be read" error={error} onRetry={() => void refetch()} />
-      <ConflictView id={id} methods={methods} entryKey={entryKey} heads={heads} onMerge={focusEditor} />
-      {winner?.file === undefined || heads.length > 1 ? null : (
-        <FileValue id={id} entryKey={entryKey} file={winner.file} version={winner.hash} />
-      )}
-      {data === undefined ? null : (
-        <ValueEditor id={id} methods={methods} entryKey={entryKey} heads={heads} />
-      )}
-      {data === undefined || !mayWrite ? null : <FileUpload {...props} heads={heads} />}
-      {winner?.value === undefined || !mayWrite ? null : <RemoveKey {...props} heads={heads} />}
-      <KeyHistory id={id} methods={methods} entryKey={entryKey} heads={data?.heads} />
-    </div>
-  );
-}
-
-/** The editor of a file appears only with the next render. */
-function focusEditor(): void {
-  requestAnimationFrame(() => document.querySelector<HTMLElement>(".value-editor textarea")?.focus());
-}
-
-function KeyTitle({
-  entryKey,
-  onClose,
-}: {
-  readonly entryKey: Uint8Array;
   readonly onClose: () => void;
-}): ReactNode {
-  const [form, setForm] = useState(naturalForm(entryKey));
-  const other = form === "hex" ? "text" : "hex";
-  const canBeOther = writeBytes(entryKey, other) !== undefined;
+}
+
+export function KeyDetail({ id, methods, keyBytes: key, onClose }: KeyDetailProps): ReactNode {
+  const title = useRef<HTMLHeadingElement>(null);
+  const { mayWrite } = useStoreAccess(id);
+  const {
+    data: heads,
+    error,
+    refetch,
+  } = useQuery({
+    queryKey: [...keyQuery(id, key), "heads"],
+    queryFn: async ({ signal }) => (await methods.call<InspectReply>("Inspect", { key }, { signal })).heads,
+    refetchInterval: POLL_MS,
+    // Otherwise each poll would decode and draw the same value again.
+    structuralSharing: (old, now) => (old !== undefined && namesOf(old) === namesOf(now) ? old : now),
+  });
+  const focusTitle = (): void => title.current?.focus();
   return (
-    <header className="key-title">
-      <button
-        type="button"
-        className="button button-quiet button-icon split-back"
-        aria-label="Back to the keys"
-        onClick={onClose}
-      >
-        <Icon name="close" />
-      </button>
-      <h2 className="mono">{writeBytes(entryKey, form) ?? bytesLine(entryKey)}</h2>
-      {canBeOther ? (
-        <button type="button" className="button button-quiet" onClick={() => setForm(other)}>
-          as {other}
-        </button>
-      ) : null}
-      <CopyButton text={writeBytes(entryKey, form) ?? toHex(entryKey)} what="the key" />
-    </header>
+    <div className="value-detail">
+      <header className="value-title">
+        <h2 ref={title} tabIndex={-1}>
+          <UserText text={bytesLine(key, Infinity)} />
+        </h2>
+        <CopyButton text={printableText(key) ?? toHex(key)} what="the key" />
+        <Button variant="quiet" icon="close" aria-label="Back to the keys" onClick={onClose} />
+      </header>
+      <Problem what="Could not read the key" error={error} onRetry={() => void refetch()} />
+      {heads === undefined && error === null ? <Loading what="the key" /> : null}
+      {heads === undefined ? null : (
+        <KeyBody key={toHex(key)} of={{ id, methods, key, heads, mayWrite, focusTitle }} />
+      )}
+    </div>
   );
 }
 
-/** Deletes the key only if it still has the values that the user has seen. */
-function RemoveKey({
-  id,
-  methods,
-  entryKey,
-  heads,
-}: KeyDetailProps & { readonly heads: readonly Head[] }): ReactNode {
-  const remove = useMutation({
-    mutationFn: (seen: readonly Head[]) => methods.call("Delete", { key: entryKey, if: conditionOf(seen) }),
-    onSettled: () => queryClient.invalidateQueries({ queryKey: keys.store(id) }),
-  });
+function namesOf(heads: unknown): string {
+  return conditionOf(heads as readonly Head[]).join();
+}
+
+function KeyBody({ of }: { readonly of: OpenKey }): ReactNode {
+  const { id, key, heads, mayWrite } = of;
+  const draftKey = valueDraftKey(id, toHex(key));
+  const [draft, setDraft] = useKept<ValueDraft | null>(draftKey, null);
+  // A draft from an earlier visit does not take the focus.
+  const [isStartedHere, setIsStartedHere] = useState(false);
+  const start = (next: ValueDraft): void => {
+    setIsStartedHere(true);
+    setDraft(next);
+  };
+  const isEditing = mayWrite && draft !== null;
+  const only = heads.length === 1 ? heads[0] : undefined;
   return (
-    <div className="remove-key">
-      <ConfirmButton
-        question="Delete this key?"
-        verb="Delete"
-        disabled={remove.isPending}
-        onConfirm={() => remove.mutate(heads)}
-      >
-        Delete the key
-      </ConfirmButton>
-      <Problem what="Could not delete the key" error={remove.error} />
-    </div>
+    <>
+      {heads.length === 0 ? <Lead>This key does not exist on this device</Lead> : null}
+      {only === undefined ? null : (
+        <KeyLead
+          of={of}
+          head={only}
+          onEdit={isEditing ? undefined : (text) => start({ text, over: conditionOf(heads) })}
+        />
+      )}
+      <ConflictView of={of} onCombine={isEditing ? undefined : start}>
+        {isEditing ? <EditForm of={of} draft={draft} autoFocus={isStartedHere} /> : null}
+      </ConflictView>
+      {mayWrite ? null : <UnsavedDraft id={id} draftKey={draftKey} />}
+      {isEditing || only?.value === undefined ? null : <VersionView of={of} version={only} />}
+      <VersionList of={of} />
+    </>
   );
 }
