@@ -84,7 +84,8 @@ function previewOf(row: Found, sought: string): ReactNode {
   if (row.keyCount !== undefined)
     return row.hasMoreKeys === true ? `${countText(row.keyCount)}+ keys` : countOf(row.keyCount, "key");
   if (row.deleted === true) return "Deleted";
-  if (row.file !== undefined || row.binary) return `File, ${sizeText(row.file?.size ?? row.size)}`;
+  if (row.file !== undefined) return `File, ${sizeText(row.file.size)}`;
+  if (row.binary) return sizeText(row.size);
   return row.size === 0n ? <i>Empty</i> : <Marked text={excerptLine(row.excerpt, sought)} sought={sought} />;
 }
 

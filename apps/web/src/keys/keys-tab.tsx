@@ -1,190 +1,169 @@
-/** Shows the keys of a store as a list, with details of the selected key. */
+/** The data of a key-value store: its keys, the selected one, and the ways to add more. */
 import { useQuery } from "@tanstack/react-query";
-import { useDeferredValue, useMemo, useState, type FormEvent, type ReactNode } from "react";
-import { keys } from "../data/queries.ts";
+import { useMemo, useState, type ReactNode } from "react";
+import { INLINE_BYTES_MAX } from "@lattice/model/file-ref";
+import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
-import { BytesField } from "../fields/bytes-field.tsx";
-import { Icon } from "../parts/icon.tsx";
+import { Button } from "../parts/button.tsx";
+import { Identity } from "../parts/identity.tsx";
+import { Lead } from "../parts/lead.tsx";
 import { Notice } from "../parts/notice.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { Ago } from "../parts/time.tsx";
 import { useThrottled } from "../parts/use-throttled.ts";
-import { navigate } from "../routing/navigation.tsx";
+import { UserText } from "../parts/user-text.tsx";
+import { navigate, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { ImportDialog } from "../settings/import-dialog.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
-import { readBytes, type BytesForm } from "../text/bytes-text.ts";
 import { fromHex, toHex } from "../text/hex.ts";
-import { countOf, countText } from "../text/numbers.ts";
-import { ConflictList } from "./conflict-list.tsx";
+import { countOf, sizeText } from "../text/numbers.ts";
+import { hlcToMs } from "../text/times.ts";
 import { KeyDetail } from "../value/key-detail.tsx";
-import { KeyList } from "./key-list.tsx";
 import { keyQuery } from "../value/key-query.ts";
+import { EmptyStore } from "./empty-store.tsx";
+import { folderOf } from "./folder.ts";
+import { KeyActions } from "./key-actions.tsx";
+import { KeyBrowser } from "./key-browser.tsx";
+import type { KeySource, SearchReply, StoreKey } from "./key-source.ts";
 import { NewKeyDialog } from "./new-key-dialog.tsx";
-import { conflictsText, useConflicts } from "./use-conflicts.ts";
-import { useKeyWindow } from "./use-key-window.ts";
-import type { CountReply } from "../value/kv-messages.ts";
+import { Thumbnail } from "./thumbnail.tsx";
+import { UploadList } from "./upload-list.tsx";
+import { useFileIntake } from "./use-file-intake.tsx";
+import { useKeyChanges } from "./use-key-changes.ts";
 
-interface Search {
-  readonly text: string;
-  readonly form: BytesForm;
-}
+const COUNTED_CONFLICTS_MAX = 99;
 
-const NO_SEARCH: Search = { text: "", form: "text" };
-const NO_BYTES: Uint8Array = new Uint8Array(0);
-
-export function KeysTab({ id, methods, item }: StoreTabProps): ReactNode {
-  const [search, setSearch] = useKept<Search>(`keys.${id}`, NO_SEARCH);
-  const [isCreating, setIsCreating] = useState(false);
-  const [isForConflicts, setIsForConflicts] = useState(false);
+export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode {
   const { mayWrite } = useStoreAccess(id);
-  const typed = readBytes(search.text, search.form);
-  const prefix = useDeferredValue(typed ?? NO_BYTES);
-  const prefixHex = toHex(prefix);
-  const count = useQuery({
-    queryKey: [...keys.store(id), "count", prefixHex],
-    queryFn: ({ signal }) => methods.call<CountReply>("Count", { prefix }, { signal }),
-    refetchInterval: 3_000,
-  });
-  const conflicts = useConflicts({ id, methods, prefix });
-  const countAgain = useThrottled(() => {
-    for (const what of ["count", "conflicts"])
-      void queryClient.invalidateQueries({ queryKey: [...keys.store(id), what] });
-  });
-  const list = useKeyWindow({
-    methods,
-    prefix,
-    onChange: (key) => {
-      void queryClient.invalidateQueries({ queryKey: keyQuery(id, key) });
-      countAgain();
-    },
-  });
-  const selected = useMemo(() => (item === undefined ? undefined : fromHex(item)), [item]);
-  const select = (key: Uint8Array | undefined): void =>
-    navigate(storePath(id, "data", key === undefined ? undefined : toHex(key)));
+  const names = useMemberNames(id);
+  const [filter] = useParam("filter");
+  const [text] = useParam("q");
+  const prefix = folderOf(useParam("folder")[0]);
+  const [dialog, setDialog] = useState<"new" | "import">();
+  const selected = item === undefined ? undefined : fromHex(item);
+  const select = (key?: Uint8Array): void =>
+    navigate(storePath(id, "data", key && toHex(key)) + location.search);
+  const source = useMemo<KeySource<StoreKey>>(
+    () => ({ search: (request, signal) => methods.call("Search", request, { signal }) }),
+    [methods],
+  );
+  const summary = useSummary({ id, methods });
+  const [version, setVersion] = useState(0);
+  const reload = (): void => {
+    setVersion((count) => count + 1);
+    // Cancelling the calls under way would leave a busy store without any answer.
+    for (const queryKey of [summaryQuery(id), ...(selected === undefined ? [] : [keyQuery(id, selected)])])
+      void queryClient.invalidateQueries({ queryKey }, { cancelRefetch: false });
+  };
+  useKeyChanges(id, methods, useThrottled(reload));
+  const intake = useFileIntake({ id, methods, prefix, isAllowed: mayWrite });
+  const isEmpty = summary?.count === 0n && selected === undefined && filter === "" && text === "";
   return (
-    <div className={selected === undefined ? "split" : "split split-open"}>
-      <section className="split-list" aria-label="Keys">
-        <div className="toolbar">
-          <SearchField search={search} isBad={typed === undefined} onChange={setSearch} />
-          <button
-            type="button"
-            className="button"
-            aria-pressed={isForConflicts}
-            onClick={() => setIsForConflicts(!isForConflicts)}
-          >
-            <Icon name="conflict" /> Conflicts
-            {conflicts.found.length === 0 ? null : (
-              <span className="badge badge-conflict">{conflictsText(conflicts)}</span>
-            )}
-          </button>
-          {mayWrite ? (
-            <button type="button" className="button button-primary" onClick={() => setIsCreating(true)}>
-              <Icon name="plus" /> New key
-            </button>
-          ) : null}
-        </div>
-        <p className="list-note muted" role="status">
-          {count.data === undefined ? "" : countOf(count.data.count, "key")}
-          {search.text === "" ? "" : " with this prefix"}
-          {list.live.kind === "open" ? "" : ` · not live: the node is unreachable`}
-          <JumpForm onJump={list.jumpTo} prefix={prefix} />
-        </p>
-        {isForConflicts ? (
-          <ConflictList conflicts={conflicts} onSelect={select} />
-        ) : (
-          <KeyList
-            list={list}
-            total={count.data === undefined ? undefined : Number(count.data.count)}
-            selected={selected}
-            onSelect={select}
-          />
-        )}
-      </section>
-      <section className="split-detail" aria-label="Selected key">
-        {selected === undefined ? (
-          <div className="empty">
-            <p>Select a key to see its value, author and history.</p>
-          </div>
-        ) : (
-          <KeyDetail
-            key={toHex(selected)}
-            id={id}
-            methods={methods}
-            keyBytes={selected}
-            onClose={() => select(undefined)}
-          />
-        )}
-        {item !== undefined && selected === undefined ? (
-          <Notice kind="problem">
-            The address of this page is invalid: {countText(item.length)} characters that are not hexadecimal.
-          </Notice>
-        ) : null}
-      </section>
-      {isCreating ? (
-        <NewKeyDialog id={id} methods={methods} onClose={() => setIsCreating(false)} onCreated={select} />
+    <div className="keys-tab" {...intake.dropTarget}>
+      <Lead
+        note={
+          filter === "files" &&
+          `Files of up to ${sizeText(INLINE_BYTES_MAX)} count as values and are not listed.`
+        }
+        actions={
+          mayWrite &&
+          !isEmpty && (
+            <>
+              <Button icon="upload" onClick={intake.choose}>
+                Upload
+              </Button>
+              <Button variant="primary" icon="plus" onClick={() => setDialog("new")}>
+                New key
+              </Button>
+            </>
+          )
+        }
+      >
+        <UserText text={store.name || "This store"} clip />
+        {summary && (summary.count === 0n ? " is empty" : ` has ${countOf(summary.count, "key")}`)}
+      </Lead>
+      <UploadList id={id} />
+      {item !== undefined && selected === undefined ? (
+        <Notice kind="problem">This address does not name a key. Choose one from the list.</Notice>
+      ) : null}
+      {isEmpty ? (
+        <EmptyStore
+          store={store}
+          hasDeletedKeys={summary.hasDeletedKeys}
+          onWrite={() => setDialog("new")}
+          onUpload={intake.choose}
+          onImport={() => setDialog("import")}
+        />
+      ) : (
+        <KeyBrowser
+          source={source}
+          version={version}
+          filters={[
+            { name: "conflicts", label: <>Conflicts {conflictBadge(summary?.conflictCount ?? 0)}</> },
+            { name: "files", label: "Files" },
+            { name: "deleted", label: "Deleted" },
+          ]}
+          selected={selected}
+          onSelect={select}
+          picture={(row) => <Thumbnail key={toHex(row.hash)} id={id} methods={methods} row={row} />}
+          meta={({ author, timestamp }) => (
+            <>
+              <Identity publicKey={author} name={names.get(toHex(author))} />
+              <Ago ms={hlcToMs(timestamp)} />
+            </>
+          )}
+          actions={(row, label) => (
+            <KeyActions {...{ id, methods, row, label, mayWrite }} onOpen={select} onChanged={reload} />
+          )}
+        >
+          {selected && (
+            <KeyDetail
+              key={item}
+              store={store}
+              id={id}
+              methods={methods}
+              keyBytes={selected}
+              onClose={() => select()}
+            />
+          )}
+        </KeyBrowser>
+      )}
+      {intake.parts}
+      {dialog === "import" ? <ImportDialog store={store} onClose={() => setDialog(undefined)} /> : null}
+      {dialog === "new" ? (
+        <NewKeyDialog {...{ id, methods, prefix }} onClose={() => setDialog(undefined)} onCreated={select} />
       ) : null}
     </div>
   );
 }
 
-interface SearchFieldProps {
-  readonly search: Search;
-  readonly isBad: boolean;
-  readonly onChange: (search: Search) => void;
-}
-
-function SearchField({ search, isBad, onChange }: SearchFieldProps): ReactNode {
+function conflictBadge(count: number): ReactNode {
+  if (count === 0) return null;
   return (
-    <div className="search">
-      <BytesField
-        label="Keys that start with"
-        isLabelHidden
-        placeholder="Starts with…"
-        draft={search}
-        onChange={onChange}
-        isSearch
-        mistake={isBad ? `this is not ${search.form} yet` : undefined}
-      />
-    </div>
+    <span className="badge badge-warn">
+      {count > COUNTED_CONFLICTS_MAX ? `${COUNTED_CONFLICTS_MAX}+` : count}
+    </span>
   );
 }
 
-/** Jumps to any position in the list. */
-function JumpForm({
-  onJump,
-  prefix,
-}: {
-  readonly onJump: (key: Uint8Array) => void;
-  readonly prefix: Uint8Array;
-}): ReactNode {
-  const [text, setText] = useState<string>();
-  if (text === undefined) {
-    return (
-      <button type="button" className="link-button" onClick={() => setText("")}>
-        go to…
-      </button>
-    );
-  }
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
-    const key = new TextEncoder().encode(text);
-    onJump(key.length === 0 ? NO_BYTES : key);
-    setText(undefined);
-  };
-  return (
-    <form className="jump" onSubmit={onSubmit}>
-      <input
-        type="text"
-        aria-label="Go to the first key from here"
-        placeholder={prefix.length === 0 ? "key" : "full key, with the prefix"}
-        autoFocus
-        value={text}
-        onChange={(event) => setText(event.target.value)}
-        onKeyDown={(event) => event.key === "Escape" && setText(undefined)}
-      />
-      <button type="submit" className="button">
-        Go
-      </button>
-    </form>
-  );
+function summaryQuery(id: string): readonly unknown[] {
+  return [...keys.store(id), "key summary"];
+}
+
+/** The list shows why the node does not answer, so this reports no error. */
+function useSummary({ id, methods }: Pick<StoreTabProps, "id" | "methods">) {
+  return useQuery({
+    queryKey: summaryQuery(id),
+    queryFn: async ({ signal }) => {
+      const countFound = async (only: string, limit: number): Promise<number> =>
+        (await methods.call<SearchReply>("Search", { only, limit }, { signal })).found.length;
+      const [{ count }, conflictCount] = await Promise.all([
+        methods.call<{ count: bigint }>("Count", {}, { signal }),
+        countFound("conflicts", COUNTED_CONFLICTS_MAX + 1),
+      ]);
+      return { count, conflictCount, hasDeletedKeys: count === 0n && (await countFound("deleted", 1)) > 0 };
+    },
+    refetchInterval: 5_000,
+  }).data;
 }

@@ -5,18 +5,24 @@ import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { BytesField, type BytesDraft } from "../fields/bytes-field.tsx";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
+import { toast } from "../parts/toast.ts";
 import { useKept } from "../parts/use-kept.ts";
-import { readBytes } from "../text/bytes-text.ts";
+import { naturalForm, readBytes, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { VersionView } from "../value/version-view.tsx";
-import type { Head, InspectReply } from "../value/kv-messages.ts";
+import type { Head, InspectReply, PutReply } from "../value/kv-messages.ts";
+import { restoreBefore } from "../value/restore.ts";
 import { conditionOf } from "../value/value-draft.ts";
+import { keyLabel } from "./key-label.ts";
 
 interface NewKeyDialogProps {
   readonly id: string;
   readonly methods: StoreMethods;
+  /** The open folder, with which the key starts. */
+  readonly prefix: Uint8Array;
   readonly onClose: () => void;
   readonly onCreated: (key: Uint8Array) => void;
 }
@@ -26,20 +32,27 @@ interface Draft {
   readonly value: BytesDraft;
 }
 
-const START: Draft = { key: { text: "", form: "text" }, value: { text: "", form: "text" } };
-
-/** Creates a key. Overwrites an existing one only after it has shown its versions. */
-export function NewKeyDialog({ id, methods, onClose, onCreated }: NewKeyDialogProps): ReactNode {
-  const [draft, setDraft, forget] = useKept<Draft>(`new-key.${id}`, START);
+/** Creates a key. Replaces an existing one only after it has shown its versions. */
+export function NewKeyDialog({ id, methods, prefix, onClose, onCreated }: NewKeyDialogProps): ReactNode {
+  const form = naturalForm(prefix);
+  const [draft, setDraft, forget] = useKept<Draft>(`new-key.${id}`, {
+    key: { text: writeBytes(prefix, form) ?? "", form },
+    value: { text: "", form: "text" },
+  });
   const [existing, setExisting] = useState<readonly Head[]>([]);
   const key = readBytes(draft.key.text, draft.key.form);
   const value = readBytes(draft.value.text, draft.value.form);
   const put = useMutation({
     mutationFn: async (seen: readonly Head[]) => {
       if (key === undefined || value === undefined)
-        throw new LatticeError("invalid-argument", "this is incomplete");
+        throw new LatticeError("invalid-argument", "correct the marked field");
+      if (key.length === 0) throw new LatticeError("invalid-argument", "give the key a name");
       try {
-        await methods.call("Put", { key, value, if: conditionOf(seen) });
+        const { hash } = await methods.call<PutReply>("Put", { key, value, if: conditionOf(seen) });
+        if (seen.length > 0) {
+          const run = () => restoreBefore({ methods, key, hash });
+          toast({ text: `Replaced ${keyLabel(key)}`, action: { label: "Undo", run } });
+        }
       } catch (error) {
         const isTaken = LatticeError.from(error).code === "conflict";
         setExisting(isTaken ? (await methods.call<InspectReply>("Inspect", { key })).heads : []);
@@ -81,7 +94,10 @@ export function NewKeyDialog({ id, methods, onClose, onCreated }: NewKeyDialogPr
           label="Value"
           rows={5}
           draft={draft.value}
-          onChange={(next) => setDraft({ ...draft, value: next })}
+          onChange={(next) => {
+            setDraft({ ...draft, value: next });
+            put.reset();
+          }}
           mistake={value === undefined ? `not ${draft.value.form}` : undefined}
           isReadOnly={put.isPending}
           onSubmit={() => write([])}
@@ -89,31 +105,18 @@ export function NewKeyDialog({ id, methods, onClose, onCreated }: NewKeyDialogPr
         {existing.length === 0 ? (
           <Problem what="Could not create the key" error={put.error} />
         ) : (
-          <Notice
-            kind="problem"
-            actions={
-              <button type="button" className="button" onClick={() => write(existing)}>
-                Overwrite it
-              </button>
-            }
-          >
-            This key exists already. It is now:
+          <Notice kind="problem" actions={<Button onClick={() => write(existing)}>Replace it</Button>}>
+            This key already exists. Its value is:
             {existing.map((head) => (
               <VersionView key={toHex(head.hash)} of={{ id, key: key! }} version={head} />
             ))}
           </Notice>
         )}
         <div className="form-end">
-          <button type="button" className="button" onClick={onClose}>
-            Cancel
-          </button>
-          <button
-            type="submit"
-            className="button button-primary"
-            disabled={put.isPending || key === undefined || key.length === 0 || value === undefined}
-          >
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" variant="primary" isBusy={put.isPending}>
             {put.isPending ? "Writing…" : "Write"}
-          </button>
+          </Button>
         </div>
       </form>
     </Dialog>
