@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { daemon } from "@lattice/proto";
 import { describe, expect, it } from "vitest";
-import { clusterLines, clusterSummary } from "../src/cluster/cluster-lines.ts";
+import { clusterHealth } from "../src/cluster/cluster-health.ts";
+import { clusterLines } from "../src/cluster/cluster-lines.ts";
 
 const { ClusterMember_Role: Role } = daemon;
 
@@ -70,28 +71,51 @@ describe("the members of a cluster", () => {
   });
 });
 
-describe("a cluster", () => {
-  const summaryOf = (...members: daemon.ClusterMember[]) => clusterSummary(clusterLines(members)[0]!);
+describe("the health of a cluster", () => {
+  const MEMBERS: Readonly<Record<string, (name: string) => daemon.ClusterMember>> = {
+    L: (name) => member(name, { role: Role.LEADER }),
+    f: (name) => member(name),
+    x: (name) => away(name),
+    "?": (name) => member(name, { role: Role.LEADERLESS }),
+    o: (name) => member(name, { role: Role.LEADER, term: 2n }),
+    l: (name) => member(name, { role: Role.LEARNER, learner: true }),
+    y: (name) => away(name, { learner: true }),
+    "!": (name) => member(name, { errors: ["alarm:NOSPACE"] }),
+    U: () => member("", { role: Role.LEADER }),
+  };
 
-  it("is summarized by its leader and by how many members answer", () => {
-    expect(summaryOf(member("n1", { role: Role.LEADER }), member("n2"), away("n3"))).toEqual({
-      text: "n1 leads in term 3; 2 of 3 members answer.",
-      isHealthy: true,
-    });
-    expect(summaryOf(member("n1", { role: Role.LEADER })).text).toContain("1 of 1 member answers");
+  it.each([
+    ["L", "good", "Healthy. With one member, it survives no failure"],
+    ["Lf", "good", "Healthy. With 2 members, it survives no failure"],
+    ["Lff", "good", "Healthy. With 3 members, it survives one failure"],
+    ["Lfff", "good", "Healthy. With 4 members, it survives one failure"],
+    ["Lffff", "good", "Healthy. With 5 members, it survives 2 failures"],
+    ["Lll", "good", "Healthy. With one voting member, it survives no failure"],
+    ["Lfx", "warning", "n3 does not answer. The cluster works, but survives no further failure"],
+    ["Lfff?", "warning", "n5 has lost the leader. The cluster works, and survives one more failure"],
+    ["Lfo", "warning", "n3 has lost the leader. The cluster works, but survives no further failure"],
+    ["Lffy", "warning", "n4 does not answer. The cluster works, and survives one more failure"],
+    ["Lffx?", "warning", "2 members are missing. The cluster works, but survives no further failure"],
+    ["Lxxl", "problem", "Only 1 of 3 voting members works. Writes need 2"],
+    ["xff", "warning", "The leader does not answer this node"],
+    ["xx?", "problem", "There is no leader, so writes fail"],
+    ["o??", "problem", "There is no leader, so writes fail"],
+    ["xxx", "problem", "No member answers"],
+    ["Lf!", "problem", "n3 reports a problem"],
+    ["U", "plain", "The cluster has a leader, but does not list its members"],
+  ])("of the members %s is %s: %s", (states, tone, text) => {
+    const members = Array.from(states, (state, at) => MEMBERS[state]!(`n${at + 1}`));
+    expect(clusterHealth(clusterLines(members)[0]!)).toMatchObject({ tone, text });
   });
 
-  it("has the leader with the highest term, or none if that member is away", () => {
-    const old = member("n1", { role: Role.LEADER, term: 2n });
-    expect(summaryOf(old, member("n2", { role: Role.LEADER })).text).toContain("n2 leads");
-    expect(summaryOf(old, member("n2"))).toMatchObject({ isHealthy: false });
-    expect(summaryOf(away("n1"), away("n2"), member("n3", { role: Role.LEADERLESS })).text).toMatch(
-      /^There is no leader: 1 of 3 members answer. A majority/,
-    );
-  });
-
-  it("that is unknown because its member does not answer is listed separately", () => {
-    const clusters = clusterLines([member("n1"), away("", { clusterId: 0n, id: 0n, endpoint: "h:1" })]);
-    expect(clusters.map(({ id }) => id)).toEqual(["", "cafe"]);
+  it("is not changed by an endpoint of an unknown cluster", () => {
+    const clusters = clusterLines([
+      away("", { clusterId: 0n, id: 0n, endpoint: "h:1" }),
+      MEMBERS["L"]!("n1"),
+    ]);
+    expect(clusters.map((cluster) => [cluster.id, clusterHealth(cluster).tone])).toEqual([
+      ["cafe", "good"],
+      ["", "problem"],
+    ]);
   });
 });

@@ -29,10 +29,11 @@ export interface Behind {
   readonly applied: bigint;
 }
 
+/** Endpoints of no known cluster come last. */
 export function clusterLines(members: readonly daemon.ClusterMember[]): readonly ClusterLines[] {
   const byCluster = Map.groupBy(members, ({ clusterId }) => clusterId);
   return [...byCluster]
-    .toSorted(([one], [other]) => (one < other ? -1 : 1))
+    .toSorted(([one], [other]) => (one !== 0n && (other === 0n || one < other) ? -1 : 1))
     .map(([id, its]) => ({ id: id === 0n ? "" : idText(id), members: memberLines(its) }));
 }
 
@@ -60,7 +61,7 @@ function highest(numbers: readonly bigint[]): bigint {
   return numbers.reduce((high, each) => (each > high ? each : high), 0n);
 }
 
-function isAway({ away }: daemon.ClusterMember): boolean {
+export function isAway({ away }: daemon.ClusterMember): boolean {
   return away !== "";
 }
 
@@ -89,20 +90,4 @@ function roleText(member: daemon.ClusterMember): string {
 /** Formats the id as on the command line. */
 export function idText(id: bigint): string {
   return id.toString(16);
-}
-
-/** Describes the leader and the number of reachable members. `isHealthy` is false without a leader. */
-export function clusterSummary({ members }: ClusterLines): {
-  readonly text: string;
-  readonly isHealthy: boolean;
-} {
-  const there = members.filter(({ member }) => !isAway(member)).length;
-  const answering = `${there} of ${members.length} ${members.length === 1 ? "member answers" : "members answer"}`;
-  // A disconnected member may still consider itself the leader of an older term.
-  const leader = members.find(({ member, behind }) => isLeader(member) && behind?.terms === 0n);
-  if (leader !== undefined) {
-    return { text: `${leader.title} leads in term ${leader.member.term}; ${answering}.`, isHealthy: true };
-  }
-  const text = `There is no leader: ${answering}. A majority must be running and connected.`;
-  return { text, isHealthy: false };
 }

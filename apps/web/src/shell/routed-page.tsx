@@ -26,7 +26,7 @@ export function RoutedPage({ route }: { readonly route: Route }): ReactNode {
     case "events":
       return <EventsPage />;
     case "cluster":
-      return <ClusterPage />;
+      return <ClusterPage view={route.view} />;
     case "store":
       return <StorePage key={route.store} route={route} />;
     case "nowhere":

@@ -37,7 +37,7 @@ export function memberReports(answers: readonly MemberAnswer[]): daemon.ClusterM
       const own = answers.filter((answer) => isOf(answer, clusterId, member));
       for (const answer of own) listed.add(answer);
       const best = own.find(({ status }) => status !== undefined) ?? own[0];
-      return reportOf({ clusterId, id: member.id, name: member.name }, best ?? unasked(member));
+      return reportOf({ ...member, clusterId }, best ?? unasked(member));
     }),
   );
   const others = answers.filter((answer) => !listed.has(answer) && (answer.isNamed || answer.away === ""));
@@ -79,10 +79,11 @@ interface Listed {
   readonly clusterId?: bigint;
   readonly id?: bigint;
   readonly name?: string;
+  readonly isLearner?: boolean;
 }
 
 function reportOf(
-  { clusterId, id, name = "" }: Listed,
+  { clusterId, id, name = "", isLearner }: Listed,
   { endpoint, status, known, away }: Pick<MemberAnswer, "endpoint" | "status" | "known" | "away">,
 ): daemon.ClusterMember {
   return daemon.ClusterMember.create({
@@ -91,6 +92,7 @@ function reportOf(
     name,
     endpoint,
     away,
+    learner: isLearner ?? status?.isLearner ?? false,
     ...(status === undefined ? {} : figuresOf(status)),
   });
 }

@@ -592,6 +592,12 @@ export interface ClusterMember {
      * @generated from protobuf field: string away = 13
      */
     away: string;
+    /**
+     * It does not vote. Unlike the role, this is also known if it does not answer.
+     *
+     * @generated from protobuf field: bool learner = 14
+     */
+    learner: boolean;
 }
 /**
  * @generated from protobuf enum lattice.daemon.v1.ClusterMember.Role
@@ -3732,7 +3738,8 @@ class ClusterMember$Type extends MessageType<ClusterMember> {
             { no: 10, name: "disk_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 11, name: "used_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 12, name: "errors", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 13, name: "away", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 13, name: "away", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 14, name: "learner", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

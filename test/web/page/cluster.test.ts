@@ -1,0 +1,124 @@
+/** Each test continues from the previous one. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Locator } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { lattice, TestCluster } from "../../../packages/testkit/src/clusters/index.ts";
+import { LATTICE } from "../../e2e/daemon.ts";
+import { expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens } from "./screens.ts";
+
+const VALUES = {
+  "config/limits": '{"requests":500,"burst":50,"region":"Zürich"}',
+  "config/motd": "Maintenance on Sunday",
+  "feature-flags": '{"newCheckout":true}',
+};
+
+describeOnScreens("the page of a cluster", (screen) => {
+  const node = new WebNode();
+  let directory = "";
+  let cluster: TestCluster;
+  let single: TestCluster;
+  const run = (on: TestCluster, ...words: string[]): Promise<string> =>
+    node.node.answer("cluster", ...words, "--endpoints", on.addresses.join());
+  const heading = (name: string | RegExp): Locator => screen.page.getByRole("heading", { name });
+  const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
+  const cardOf = (name: string): Locator => screen.page.getByRole("listitem").filter({ has: heading(name) });
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), "lattice-web-cluster-"));
+    const start = (size: number): Promise<TestCluster> =>
+      TestCluster.start({ program: lattice(LATTICE), size, directory: join(directory, String(size)) });
+    [cluster, single] = await Promise.all([start(3), start(1)]);
+    const [lease] = /\b[0-9a-f]{6,}\b/.exec(await run(cluster, "lease", "grant", "3000"))!;
+    await Promise.all([
+      ...Object.entries(VALUES).map(([key, value]) => run(cluster, "put", key, value)),
+      run(cluster, "put", "scheduler", "worker-2", "--lease", lease),
+      run(single, "put", "alone", "yes"),
+    ]);
+  });
+
+  afterAll(async () => {
+    await Promise.all([cluster?.end(), single?.end()]);
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  it("says how to configure a cluster if the node knows none", async () => {
+    await screen.open(node.node, "/cluster");
+    await expectShown(screen.page.getByText("--endpoints HOST:PORT,…"));
+    await screen.check();
+  });
+
+  it("says that the cluster is healthy, and shows its keys with their leases", async () => {
+    await node.stop();
+    await node.start("--endpoints", cluster.addresses[0]!);
+    await expectShown(heading("Healthy. With 3 members, it survives one failure"));
+    await expectShown(screen.page.getByRole("listitem").filter({ hasText: /config\/.*2 keys/ }));
+    await expectShown(screen.page.getByRole("listitem").filter({ hasText: /scheduler.*4\d min left/ }));
+    await screen.use(button("scheduler"));
+    await expectShown(screen.page.getByRole("definition").filter({ hasText: /^4\d min left$/ }));
+    await screen.check("doc-cluster");
+    await run(cluster, "del", "scheduler");
+    await expectShown(screen.page.getByText("This key does not exist."));
+    await screen.use(button("Back to the keys"));
+  });
+
+  it("finds a value, and follows its changes", async () => {
+    await screen.type(screen.page.getByRole("searchbox"), "ZÜRICH");
+    await expectShown(screen.page.getByText("1 result"));
+    await screen.check("cluster-search");
+    await screen.use(button("config/limits"));
+    const detail = screen.page.getByRole("region", { name: "Selected key" });
+    await expectShown(detail.getByText("burst"));
+    await run(cluster, "put", "config/limits", "none in Zürich");
+    await expectShown(detail.getByText("none in Zürich"));
+  });
+
+  it("shows all members with the figures of the command line", async () => {
+    await screen.use(screen.page.getByRole("link", { name: "Members" }));
+    const { name: leader } = await cluster.leader();
+    const told = await run(cluster, "status", "--json");
+    const members = told.split("\n").flatMap((line) => JSON.parse(line) as MemberStatus | MemberStatus[]);
+    expect(members).toHaveLength(3);
+    for (const { name, term, index } of members) {
+      await expectShown(cardOf(name).getByText(name === leader ? "leader" : "follower", { exact: true }));
+      const figures = async () => (await cardOf(name).getByRole("definition").allInnerTexts()).map(Number);
+      await expectSoon(async () => (await figures())[0]).toBe(term);
+      await expectSoon(async () => (await figures())[2]).toBeGreaterThanOrEqual(index);
+    }
+  });
+
+  it("shows a member that has failed, and still the keys", async () => {
+    const killed = cluster.members[0]!;
+    await killed.end("SIGKILL");
+    await expectShown(heading("n1 does not answer. The cluster works, but survives no further failure"));
+    await expectShown(cardOf("n1").getByText(`no member answers at ${killed.address}`));
+    await screen.check("cluster-members");
+    await screen.use(screen.page.getByRole("link", { name: "Data" }));
+    await expectShown(button("feature-flags"));
+    killed.start();
+    await expectShown(heading("Healthy. With 3 members"));
+  });
+
+  it("shows several clusters, and marks one without a leader", async () => {
+    await node.stop();
+    await node.start("--endpoints", `${cluster.addresses[0]},${single.addresses[0]}`);
+    for (const member of cluster.members.slice(1)) await member.end("SIGKILL");
+    const clusters = screen.page.getByRole("navigation", { name: "Clusters" });
+    await screen.use(clusters.getByRole("link", { name: single.addresses[0]! }));
+    await expectShown(heading("Healthy. With one member, it survives no failure"));
+    await expectShown(button("alone"));
+    await screen.use(clusters.getByRole("link", { name: "Needs attention" }));
+    await expectShown(heading("There is no leader, so writes fail"));
+    await expectShown(button("feature-flags"));
+    await screen.check("cluster-several");
+  });
+});
+
+interface MemberStatus {
+  readonly name: string;
+  readonly term: number;
+  readonly index: number;
+}
