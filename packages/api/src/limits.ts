@@ -10,3 +10,17 @@ export const CONFLICT_COUNT_MAX = 100;
 export const CONFLICT_PAGES_MAX = 10;
 /** A connected member that lags counts as syncing, until it has made no progress for this long. */
 export const SYNC_STALL_MS = 30_000;
+/** The bounds of one call of `Activity`. */
+export const ACTIVITY = {
+  /** Listed writes: by default, and at most. */
+  writeCount: 50,
+  writeCountMax: 1_000,
+  /** A page ends with the write that reaches this number of changes. */
+  changeCountMax: 1_000,
+  /** The changes that are listed of one write. */
+  batchChangeCount: 10,
+  subjectBytesMax: 4_096,
+  /** A page ends when it has read this much of the logs, however little has matched. */
+  readCountMax: 5_000,
+  readBytesMax: 16 << 20,
+};

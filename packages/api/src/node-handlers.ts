@@ -13,7 +13,7 @@ const NEEDS_ONE_STORE = new Set(
   [
     ["resolve", "describe", "call", "subscribe", "pipeline"],
     ["history", "log", "floating", "tips", "intention", "forks", "digest", "explain"],
-    ["listPeers", "putChunk", "putFile", "readFile", "listFiles"],
+    ["listPeers", "putChunk", "putFile", "readFile", "listFiles", "holders"],
   ].flat(),
 );
 

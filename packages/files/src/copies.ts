@@ -66,6 +66,11 @@ export class Copies {
       .filter((key) => key !== undefined);
   }
 
+  /** Whether all of a file is on this node. */
+  isHere(file: FileRef): Promise<boolean> {
+    return this.#options.blobs.isComplete(file);
+  }
+
   /** The files that the state refers to, and that are complete here. */
   async here(): Promise<FileRef[]> {
     const { host, blobs } = this.#options;

@@ -10,7 +10,7 @@ export type { BlockOf } from "./gate/block.ts";
 export type { ExportContent } from "./history/export-content.ts";
 export type { Feed, Greeting } from "./history/feed.ts";
 export type { Mark, SharedHistory } from "./history/history.ts";
-export type { HistoryRecord, LocalHistory } from "./history/local-history.ts";
+export type { HistoryRecord, HistoryStep, LocalHistory } from "./history/local-history.ts";
 export { lostLog } from "./log/lost-log.ts";
 export { decodePayload } from "./state/payload.ts";
 export { MissingType } from "./state/missing-type.ts";

@@ -5,7 +5,7 @@ import { compareHeads } from "./registers/head.ts";
 import { isConflicted, type Register } from "./registers/read-registers.ts";
 import { openRegisters } from "./registers/register-tables.ts";
 import { bytesKey, isFileRef, type IntentionId } from "@lattice/model";
-import { Refusal, type AppliedOp, type Op, type StateTx } from "@lattice/store";
+import { Refusal, type AppliedOp, type Effect, type Op, type StateTx } from "@lattice/store";
 import type { KvOp, KvWrite } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./limits.ts";
 
@@ -88,6 +88,13 @@ function writesByKey(
 /** Without this, redated writes of one author to one key would conflict with each other. */
 export function replaceIds({ writes }: KvOp, newIdOf: (id: Uint8Array) => Uint8Array): KvOp {
   return { writes: writes.map((write) => ({ ...write, supersedes: write.supersedes.map(newIdOf) })) };
+}
+
+export function describeOp({ writes }: KvOp): Effect[] {
+  return latestWrites(writes).map(({ key, value, supersedes }) => ({
+    action: value === undefined ? "deleted" : supersedes.length === 0 ? "added" : "changed",
+    subject: key,
+  }));
 }
 
 export function namesFile({ writes }: KvOp): boolean {

@@ -14,7 +14,7 @@ import { KvOp, KvOp1 } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { deletePrefix } from "./delete-prefix.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
-import { applyCutOp, applyOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
+import { applyCutOp, applyOp, describeOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
 import { recreate } from "./recreate.ts";
@@ -49,4 +49,5 @@ export const kvstore = defineStore({
   queries: { get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
   streams: { watch },
   explain,
+  describe: describeOp,
 });

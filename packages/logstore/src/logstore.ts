@@ -20,6 +20,7 @@ export const logstore = defineStore({
   apply: applyAppend,
   undo: undoAppend,
   recreate,
+  describe: ({ content }) => [{ action: "appended", subject: content }],
   commands: { append },
   queries: { read, count },
   streams: { follow },

@@ -23,6 +23,7 @@ import {
   type UnaryReply,
   type UnaryRequest,
 } from "./methods.ts";
+import type { Effect } from "./effect.ts";
 import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
@@ -137,6 +138,11 @@ export interface StoreDefinition<Client, Payload extends object, Event> {
    * if operations cannot conflict.
    */
   readonly explain?: (context: QueryContext<Payload>, subject: Uint8Array) => Contest;
+  /**
+   * Says what an operation does, for lists of activity: one effect for each thing that it changes. Without it, every
+   * operation shows as "made a change".
+   */
+  readonly describe?: (payload: Payload) => readonly Effect[];
 }
 
 type Undo<Payload> = (
@@ -190,6 +196,7 @@ export interface StoreType<Client = unknown> {
   /** Methods by camelCase name, such as `put`. */
   readonly methods: ReadonlyMap<string, StoreMethod>;
   readonly explain?: ((context: QueryContext<any>, subject: Uint8Array) => Contest) | undefined;
+  readonly describe?: ((payload: any) => readonly Effect[]) | undefined;
   readonly client?: Client;
 }
 
@@ -267,6 +274,7 @@ export function defineStore<Client, Payload extends object, Event>(
     undo: definition.undo,
     methods,
     explain: definition.explain,
+    describe: definition.describe,
   };
   return Object.assign(defined, { [BRAND]: tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT });
 }

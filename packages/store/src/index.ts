@@ -26,6 +26,7 @@ export {
   type StoreMethod,
   type StoreType,
 } from "./define-store.ts";
+export type { Effect } from "./effect.ts";
 export type { FileUse } from "./file-use.ts";
 export { allTables, type StoreIndexes } from "./indexes.ts";
 export { interleave } from "./interleave.ts";

@@ -3,6 +3,7 @@ import { didYouMean } from "@lattice/model";
 import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type FlagValues } from "../line/flags.ts";
 import { CommandArguments, lineFlagsOf, usageOf, type Command, type Positional } from "./command.ts";
+import { activityCommand } from "./activity.ts";
 import { clusterCommands } from "./cluster.ts";
 import { debugCommands } from "./debug.ts";
 import { doctorCommand } from "./doctor.ts";
@@ -28,6 +29,7 @@ export const COMMANDS: readonly Command[] = [
   ...lifecycleCommands,
   ...transferCommands,
   explainCommand,
+  activityCommand,
   ...receiptCommands,
   filesCommand,
   ...peerCommands,

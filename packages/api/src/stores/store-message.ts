@@ -9,12 +9,13 @@ import {
   type Intention,
   type IntentionId,
 } from "@lattice/model";
-import { decodeOps, describePoison, PoisonReason, type Store } from "@lattice/kernel";
+import { decodeOps, describePoison, type Store } from "@lattice/kernel";
 import { blockReason, decodePayload, type HistoryRecord } from "@lattice/kernel/internal";
 import type { Entry, Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
-import { describeVoid, isLevel, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
+import { describeVoid, isLevel, LEVEL_BASE, roleName } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
+import { isCut, writeText } from "../activity/describe-write.ts";
 
 const NONE = new Uint8Array(0);
 
@@ -57,6 +58,7 @@ export function toIntentionInfo(
     condition: [...intention.condition],
     kind: intention.ops.length === 0 ? "merge" : (ops?.oneofKind ?? "undecodable"),
     summary: summaryOf(store, ops),
+    text: writeText(node, store, intention),
     witnessSeq: BigInt(witnessed?.ordinal ?? 0),
     witnessedMs: BigInt(witnessed?.wallMs ?? 0),
     note: noteOf(store, intention.id) || waitOf(store, intention),
@@ -64,10 +66,6 @@ export function toIntentionInfo(
     bodyBytes: intention.body.length,
     payload: ops?.oneofKind === "app" ? ops.app.payload : NONE,
   };
-}
-
-function isCut({ system, state }: Store, id: IntentionId): boolean {
-  return system.voidReason(id) === VoidReason.cut || state?.poisonReason(id) === PoisonReason.cut;
 }
 
 /** Returns why the intention has no effect; empty if it has one. */

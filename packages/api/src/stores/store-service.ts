@@ -18,6 +18,8 @@ import { conditionOf, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
 import { Role, roleName } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
+import { listActivity } from "../activity/list-activity.ts";
+import { listHolders } from "../activity/list-holders.ts";
 import { backupHandlers } from "../files/backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { fileHandlers } from "../files/file-handlers.ts";
@@ -105,8 +107,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       };
     },
     upgrade: async ({ store, dryRun }) => upgradeStore(node, node.open(store), dryRun),
-    activity: () => Promise.reject(new LatticeError("unimplemented", "this node lists no activity")),
-    holders: () => Promise.reject(new LatticeError("unimplemented", "this node lists no holders")),
+    activity: (request, { signal }) => listActivity(node, request, signal),
+    holders: (request, { signal }) => listHolders(node, request, signal),
     history: async (request, { signal }) => pageOfLog(node, request, { reverse: true, signal }),
     log: async (request, { signal }) => pageOfLog(node, request, { reverse: false, signal }),
     floating: async (request) => pageOfFloating(node, request),

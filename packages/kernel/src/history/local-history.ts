@@ -4,7 +4,9 @@
  * It answers this node's own user, and compares the log with receipts. Writes leave the node only through `export`.
  */
 import {
+  concatBytes,
   equalBytes,
+  ID_BYTES,
   LatticeError,
   readSeqBe,
   u64be,
@@ -31,6 +33,14 @@ export interface HistoryRecord {
   readonly wallMs: number;
   /** Counts the writes in the order of their arrival, from 1. It is only shown to people: no method takes it. */
   readonly ordinal: number;
+}
+
+/** A write on a walk backwards through the log. */
+export interface HistoryStep extends HistoryRecord {
+  /** The cursor that continues after it. */
+  readonly next: Uint8Array;
+  /** It has arrived after the end of the range. The walk returns it anyway, so that each step takes little time. */
+  readonly isLater: boolean;
 }
 
 export interface HistorySummary {
@@ -126,6 +136,38 @@ export class LocalHistory {
     }
   }
 
+  /** Names the writes that are on disk now. It is valid only for this copy of the log, and until one of them is redated. */
+  position(): Uint8Array {
+    return this.#positionAt(Math.min(this.#ports.commits.durableWseq, this.#log.head.wseq));
+  }
+
+  hasPosition(position: Uint8Array): boolean {
+    if (position.length !== 16) return false;
+    const wseq = readSeqBe(position);
+    return wseq <= this.#log.head.wseq && equalBytes(position, this.#positionAt(wseq));
+  }
+
+  /**
+   * Returns the next write of a walk backwards from `until`; undefined at the end. An empty cursor starts the walk. It goes by time,
+   * or with `since` by arrival, down to that position. An empty `since` is the start of the log. Both must pass `hasPosition`.
+   */
+  stepBack(
+    { since, until }: { since: Uint8Array | undefined; until: Uint8Array },
+    cursor: Uint8Array,
+  ): HistoryStep | undefined {
+    const log = this.#log;
+    const end = readSeqBe(until);
+    if (since !== undefined) {
+      const wseq = cursor.length === 0 ? end : Math.min(end, positionOf(cursor) - 1);
+      if (wseq <= (since.length === 0 ? 0 : readSeqBe(since))) return undefined;
+      return { ...toRecord(log.at(wseq)), next: u64be(wseq), isLater: false };
+    }
+    if (cursor.length !== 0 && cursor.length !== ID_BYTES) throw invalidCursor();
+    const [id] = log.idsBackwards(cursor.length === 0 ? undefined : cursor);
+    const found = id && log.get(id);
+    return found && { ...toRecord(found), next: found.intention.id, isLater: found.wseq > end };
+  }
+
   /** Finds ids that start with `prefix`, or whose hash does. Works in steps, because no index is sorted by hash. */
   async search(prefix: Uint8Array, signal?: AbortSignal): Promise<IntentionId[]> {
     const pacer = this.#ports.store.pacer(signal);
@@ -166,6 +208,10 @@ export class LocalHistory {
     await Promise.all([this.#unsent.releaseAll(), this.#unsent.noteExported()]);
     return content;
   }
+
+  #positionAt(wseq: number): Uint8Array {
+    return concatBytes(u64be(wseq), this.#log.chainHashAt(wseq).subarray(0, 8));
+  }
 }
 
 function toRecord({ intention, wallMs, wseq }: Witnessed): HistoryRecord {
@@ -175,7 +221,11 @@ function toRecord({ intention, wallMs, wseq }: Witnessed): HistoryRecord {
 function positionOf(cursor: Uint8Array): number {
   const wseq = cursor.length === 8 ? readSeqBe(cursor) : 0;
   if (wseq > 0 && Number.isSafeInteger(wseq)) return wseq;
-  throw new LatticeError("invalid-argument", "invalid cursor; pass `next` of the previous page");
+  throw invalidCursor();
+}
+
+function invalidCursor(): LatticeError {
+  return new LatticeError("invalid-argument", "invalid cursor; pass `next` of the previous page");
 }
 
 function nextStep(log: WitnessLog, after?: IntentionId): Witnessed[] {

@@ -141,9 +141,10 @@ export class WitnessLog {
     for (const [key] of this.#table("index").range(range)) yield key as IntentionId;
   }
 
-  /** Yields all ids in descending order, so the latest comes first. */
-  *idsBackwards(): Iterable<IntentionId> {
-    for (const [key] of this.#table("index").range({ reverse: true })) yield key as IntentionId;
+  /** Yields all ids in descending order, so the latest comes first. With `before`, it yields only lower ones. */
+  *idsBackwards(before?: Uint8Array): Iterable<IntentionId> {
+    for (const [key] of this.#table("index").range({ reverse: true, ...(before && { lt: before }) }))
+      yield key as IntentionId;
   }
 
   /** Returns at most `limit` ids that start with `prefix`, or whose hash does. */

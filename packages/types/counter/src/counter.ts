@@ -31,6 +31,9 @@ export const counter = defineStore({
   payload: CounterOp,
   tables: ["totals", "additions"],
   tracksSeen: true,
+  describe: ({ name, change }) => [
+    { action: change.oneofKind === "add" ? `added ${change.add} to` : "reset", subject: name },
+  ],
   apply(tx, op): string[] {
     const { name, change } = op.payload;
     if (!isName(name)) throw new Refusal(NAME_RULE);

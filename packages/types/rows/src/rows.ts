@@ -41,6 +41,11 @@ export const rows: StoreType<RowsClient> = defineStore({
   replaceIds,
   beforeRecreate: loadEditing,
   recreate,
+  describe: (op) =>
+    op.rows.map(({ table, id, isDeleted, birth }) => ({
+      action: isDeleted ? "deleted" : birth === undefined ? "changed" : "added",
+      subject: `${table}/${id}`,
+    })),
   commands: {
     insert,
     update,

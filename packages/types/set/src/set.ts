@@ -29,6 +29,12 @@ export const set = defineStore({
   payload: SetOp,
   tables: [TABLE],
   tracksSeen: true,
+  describe: ({ kind, name }) => [
+    {
+      action: kind === SetOp_Kind.ADD ? "added to" : kind === SetOp_Kind.REMOVE ? "removed from" : "cleared",
+      subject: name,
+    },
+  ],
   apply(tx, { id, payload, hasSeen }): Touched[] {
     const problem = problemOf(payload);
     if (problem !== undefined) throw new Refusal(problem);

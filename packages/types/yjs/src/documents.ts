@@ -22,6 +22,9 @@ export const documents: StoreType<DocumentsClient> = defineStore({
   apply,
   applyCut,
   recreate,
+  describe: ({ name, snapshot }) => [
+    { action: snapshot === undefined ? "edited" : "compacted", subject: name },
+  ],
   commands: {
     async append(context, { name, text, field }) {
       await push(context, name, insertion(openDocument(context, name).parsed, { field, text }));

@@ -9,8 +9,17 @@
  * on either: it goes through `Handover`.
  */
 import type { Files, StoreFiles } from "@lattice/files";
-import type { Store } from "@lattice/kernel";
-import { LatticeError, reasonOf, type Clock, type FileRef, type PubKey, type Reason } from "@lattice/model";
+import type { Store, Tip } from "@lattice/kernel";
+import {
+  bytesKey,
+  LatticeError,
+  reasonOf,
+  type Clock,
+  type FileRef,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import type { Member } from "@lattice/systemstore";
 import type { Copy, Holdings, StoreHoldings } from "../receipts/holdings.ts";
 import { childrenOf } from "../../stores/child-stores.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -116,6 +125,18 @@ export class Custody {
     return holders;
   }
 
+  /** Splits the present members by whether they are known to hold a write, and also the content of its file. */
+  async holdersOf(store: Store, write: Tip, file?: FileRef): Promise<{ have: Member[]; lack: Member[] }> {
+    const { holdings } = this.#options;
+    const withFile = file && (await this.#contentHolders(store, file));
+    holdings.poll(store);
+    const holders = new Set(holdings.holdersOf(store, write).map(bytesKey));
+    const { have = [], lack = [] } = Object.groupBy(store.roster.members(), ({ key }) =>
+      holders.has(bytesKey(key)) && withFile?.has(bytesKey(key)) !== false ? "have" : "lack",
+    );
+    return { have, lack };
+  }
+
   /** See `HolderChanges.listen`. */
   listen(store: Store, listener: HolderListener): () => void {
     return this.#options.holderChanges.listen(store, listener);
@@ -141,6 +162,15 @@ export class Custody {
       return { ...part, ...(await new CopyWait(part.store, wish, this.#options).run()) };
     });
     return await Promise.all(waiting);
+  }
+
+  /** By `bytesKey`, this node included. Asks first, because members fetch and drop content without telling everybody. */
+  async #contentHolders(store: Store, file: FileRef): Promise<Set<string>> {
+    const files = await this.#filesOf(store);
+    if (files === undefined) return new Set();
+    await files.copies.survey([file]);
+    const own = (await files.copies.isHere(file)) ? [store.author] : [];
+    return new Set([...own, ...files.copies.holdersOf(file)].map(bytesKey));
   }
 
   /** A directory of files that cannot be read must not hide the rest of a report. */

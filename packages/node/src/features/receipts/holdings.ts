@@ -125,6 +125,12 @@ export class Holdings {
     });
   }
 
+  /** The members that are known to have a write on disk, this node included. */
+  holdersOf(store: Store, write: Tip): PubKey[] {
+    const others = this.#heardFrom(store).filter((key) => this.#confirms(store, key, [write]));
+    return store.history.local.isOnDisk(write.id) ? [store.author, ...others] : others;
+  }
+
   /** See `StoreHoldings`. */
   unconfirmedCount(store: Store): number {
     const receipts = this.#heardFrom(store).flatMap((key) => this.#receipt(store, key) ?? []);

@@ -2051,6 +2051,12 @@ export interface IntentionInfo {
      * @generated from protobuf field: bool cut = 15
      */
     cut: boolean;
+    /**
+     * What it does, as in `Change`. Empty for a write that only the engine needs, such as a merge.
+     *
+     * @generated from protobuf field: string text = 16
+     */
+    text: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.TipsReply
@@ -4554,7 +4560,8 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
             { no: 12, name: "note", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 13, name: "body_bytes", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 14, name: "payload", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 15, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 15, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 16, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }

@@ -1,0 +1,154 @@
+/** Says in words what a write does. The store's type describes its own operations. */
+import { decodeOps, PoisonReason, type Store } from "@lattice/kernel";
+import { decodePayload } from "@lattice/kernel/internal";
+import {
+  cutText,
+  equalBytes,
+  storeIdOf,
+  toHex,
+  utf8,
+  type Hash,
+  type Intention,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { binaryExcess, type weaver } from "@lattice/proto";
+import type { Effect } from "@lattice/store";
+import { isLevel, roleName, VoidReason } from "@lattice/systemstore";
+import { memberLabel } from "../members/find-member.ts";
+
+export interface Description {
+  readonly kind: "data" | "members" | "store";
+  /** At least one. */
+  readonly effects: readonly Effect[];
+  /** The whole sentence without its author, if the one effect has no subject. */
+  readonly text?: string;
+}
+
+const TEXT_CHARS_MAX = 200;
+const STATUS_VERBS = ["unarchived", "archived", "destroyed"];
+const UNKNOWN_CHANGE = sentence("data", "made", "a change");
+const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** Returns undefined for a write that only the engine needs, such as a merge. */
+export function describeWrite(node: Node, store: Store, intention: Intention): Description | undefined {
+  const op = decodeOps(intention)?.op;
+  switch (op?.oneofKind) {
+    case "genesis":
+      return sentence("store", "created", "the store");
+    case "system":
+      return describeSystemOp(op.system, { node, store, author: intention.author });
+    case "app":
+      return isLevel(op.app.schema) ? undefined : describeAppOp(store, op.app);
+    default:
+      return undefined;
+  }
+}
+
+/** Such as "deleted customers/1003". */
+export function effectText({ action, subject }: Effect): string {
+  const text = `${action} ${subjectText(subject)}`.trimEnd();
+  return cutText(text, TEXT_CHARS_MAX, () => 1);
+}
+
+/** One sentence for a whole write, such as "deleted a, and 2 more". Empty for a write of the engine. */
+export function writeText(node: Node, store: Store, intention: Intention): string {
+  const described = describeWrite(node, store, intention);
+  if (described === undefined) return "";
+  const { kind, effects, text = effectText(effects[0]!) } = described;
+  if (kind === "data" && store.gate.find("archived") !== undefined) return UNKNOWN_CHANGE.text!;
+  return effects.length > 1 ? `${text}, and ${(effects.length - 1).toLocaleString("en")} more` : text;
+}
+
+export function subjectBytes({ subject }: Effect): Uint8Array {
+  return typeof subject === "string" ? utf8(subject) : subject;
+}
+
+export function isCut({ system, state }: Store, id: IntentionId): boolean {
+  return system.voidReason(id) === VoidReason.cut || state?.poisonReason(id) === PoisonReason.cut;
+}
+
+function describeAppOp({ type }: Store, app: weaver.AppOp): Description {
+  if (type.describe === undefined || app.schema > type.schema) return UNKNOWN_CHANGE;
+  if (binaryExcess(type.payload, app.payload) !== undefined) return UNKNOWN_CHANGE;
+  const payload = decodePayload(type, app);
+  try {
+    const effects = payload === undefined ? [] : type.describe(payload);
+    return effects.length === 0 ? UNKNOWN_CHANGE : { kind: "data", effects };
+  } catch {
+    // Nothing has checked a cut operation, and one that the type cannot describe must not hide all others.
+    return UNKNOWN_CHANGE;
+  }
+}
+
+function describeSystemOp(
+  { op }: weaver.SystemOp,
+  { node, store, author }: { node: Node; store: Store; author: PubKey },
+): Description | undefined {
+  const nameOf = (member: Uint8Array, given = ""): string => {
+    const key = member as PubKey;
+    return memberLabel({ key, name: node.membersOf(store).memberName(key) || given });
+  };
+  switch (op.oneofKind) {
+    case "invite":
+      return sentence("members", "invited", `a new ${roleName(op.invite.role)}`);
+    case "uninvite":
+      return sentence("members", "withdrew", "an invite");
+    case "admit": {
+      const { member, name, role, secretHash } = op.admit;
+      // The creator admits itself to record its name.
+      if (equalBytes(member, author)) return undefined;
+      return secretHash.length > 0
+        ? sentence("members", "admitted", `${nameOf(member, name)} as ${roleName(role)}`)
+        : sentence("members", "gave", `${nameOf(member, name)} the role ${roleName(role)}`);
+    }
+    case "redeem":
+      return sentence("members", "admitted", `${nameOf(op.redeem.member, op.redeem.name)} as reader`);
+    case "revoke":
+      return op.revoke.role > 0
+        ? sentence("members", "lowered", `${nameOf(op.revoke.member)} to ${roleName(op.revoke.role)}`)
+        : sentence("members", "removed", nameOf(op.revoke.member));
+    case "stepDown":
+      if (!equalBytes(op.stepDown.member, author))
+        return sentence("members", "noted", `that ${nameOf(op.stepDown.member)} has left`);
+      return op.stepDown.role > 0
+        ? sentence("members", "stepped down", `to ${roleName(op.stepDown.role)}`)
+        : sentence("members", "left", "the store");
+    case "setMemberName":
+      return sentence("members", "took", `the name "${op.setMemberName.name}"`);
+    case "setName":
+      return sentence("store", "named", `the store "${op.setName.name}"`);
+    case "childAdd":
+      return sentence("store", "added", `the child store "${op.childAdd.alias}"`);
+    case "setStatus": {
+      const { status, genesisHash } = op.setStatus;
+      return sentence("store", STATUS_VERBS[status] ?? "changed", storeText(node, store, genesisHash));
+    }
+    case "setSchema":
+    case "cut":
+    case undefined:
+      return undefined;
+  }
+}
+
+function storeText(node: Node, store: Store, genesisHash: Uint8Array): string {
+  if (equalBytes(storeIdOf(genesisHash as Hash), store.id)) return "the store";
+  const entry = node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
+  const name = entry ? node.storeName(entry) : store.system.child(genesisHash as Hash)?.alias;
+  return name ? `the child store "${name}"` : "a child store";
+}
+
+function sentence(kind: Description["kind"], action: string, rest: string): Description {
+  return { kind, effects: [{ action, subject: "" }], text: effectText({ action, subject: rest }) };
+}
+
+function subjectText(subject: Uint8Array | string): string {
+  if (typeof subject === "string") return subject;
+  try {
+    return DECODER.decode(subject);
+  } catch {
+    // The bytes are not text.
+    return `0x${toHex(subject.subarray(0, TEXT_CHARS_MAX))}`;
+  }
+}

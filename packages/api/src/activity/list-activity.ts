@@ -1,0 +1,220 @@
+/**
+ * Implements `StoreService.Activity`. It reads the logs backwards and stores nothing.
+ *
+ * The first page fixes the end of each log, and the cursor carries these ends along. So all pages show one set of writes, and
+ * `position` is exactly the end of that set.
+ */
+import type { Store } from "@lattice/kernel";
+import type { HistoryStep } from "@lattice/kernel/internal";
+import { bytesKey, compareBytes, equalBytes, hlcToMs, LatticeError, type Intention } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { ACTIVITY } from "../limits.ts";
+import { findMember } from "../members/find-member.ts";
+import { decodeBookmark, encodeBookmark, Use, type Place } from "./bookmark.ts";
+import { describeWrite, effectText, isCut, subjectBytes } from "./describe-write.ts";
+
+const NONE = new Uint8Array(0);
+
+/** The part of one store's log that is left to read. */
+interface Source {
+  readonly store: Store;
+  readonly storeName: string;
+  readonly range: { readonly since: Uint8Array | undefined; readonly until: Uint8Array };
+  cursor: Uint8Array;
+  /** The write at the cursor; undefined at the end. */
+  step: HistoryStep | undefined;
+}
+
+export async function listActivity(
+  node: Node,
+  request: daemon.ActivityRequest,
+  signal: AbortSignal,
+): Promise<daemon.ActivityReply> {
+  const stores = await storesOf(node, request.store, signal);
+  const author = authorOf(node, stores, request.member);
+  const since = sinceOf(request, stores);
+  const places =
+    request.cursor.length > 0 ? decodeBookmark(request.cursor, "cursor").places : firstPlaces(stores, since);
+  const sources = await openSources(node, { places, stores, since, signal });
+  const changes = await readChanges(node, [...sources.values()], { request, author, signal });
+  // Other work has run meanwhile.
+  for (const source of sources.values()) assertReadable(source);
+  const rest = places.map((place) => {
+    const source = sources.get(bytesKey(place.storeId));
+    return { ...place, cursor: source?.step && source.cursor };
+  });
+  return {
+    changes,
+    next: rest.some(({ cursor }) => cursor) ? encodeBookmark({ use: Use.cursor, places: rest }) : NONE,
+    position: encodeBookmark({
+      use: request.store === "" ? Use.allStores : Use.oneStore,
+      places: places.map(({ storeId, position }) => ({ storeId, position })),
+    }),
+  };
+}
+
+/** One store that cannot be read is an error. A list of all stores leaves it out. */
+async function storesOf(node: Node, text: string, signal: AbortSignal): Promise<Store[]> {
+  if (text === "")
+    return node.entries().flatMap(({ store }) => (store && !store.gate.check("stale-read") ? [store] : []));
+  const store = node.open(text);
+  await store.state?.readComplete(() => undefined, { signal });
+  store.gate.assert("stale-read");
+  return [store];
+}
+
+function authorOf(node: Node, stores: readonly Store[], word: string): Uint8Array | undefined {
+  if (word === "") return undefined;
+  const systems = new Set(stores.map((store) => node.membersOf(store)));
+  const members = [...systems].flatMap((system) => [...system.members(), ...system.formerMembers()]);
+  const distinct = new Map(members.map((member) => [bytesKey(member.key), member]));
+  // A member can have another name in each store.
+  for (const member of members) if (member.name === word) distinct.set(bytesKey(member.key), member);
+  return findMember(word, [...distinct.values()], "list the changes by").key;
+}
+
+/** The places of the request's position, by store. */
+function sinceOf(request: daemon.ActivityRequest, stores: readonly Store[]): Map<string, Place> | undefined {
+  if (request.since.length === 0) return undefined;
+  const { use, places } = decodeBookmark(request.since, "position");
+  const isOfOneStore = request.store !== "";
+  const kept = places.filter(({ storeId }) => !isOfOneStore || equalBytes(storeId, stores[0]!.id));
+  if (use === Use.oneStore && (!isOfOneStore || kept.length === 0))
+    throw new LatticeError(
+      "invalid-argument",
+      "the position belongs to another list; use it for its own store",
+    );
+  return new Map(kept.map((place) => [bytesKey(place.storeId), place]));
+}
+
+/** A store that cannot be read now keeps its old position, so that a later call lists what it got meanwhile. */
+function firstPlaces(stores: readonly Store[], since: ReadonlyMap<string, Place> | undefined): Place[] {
+  const places = new Map<string, Place>();
+  for (const [key, { storeId, position }] of since ?? []) places.set(key, { storeId, position });
+  for (const { id, history } of stores)
+    places.set(bytesKey(id), { storeId: id, position: history.local.position(), cursor: NONE });
+  return [...places.values()];
+}
+
+async function openSources(
+  node: Node,
+  options: {
+    places: readonly Place[];
+    stores: readonly Store[];
+    since: ReadonlyMap<string, Place> | undefined;
+    signal: AbortSignal;
+  },
+): Promise<Map<string, Source>> {
+  const { places, stores, since, signal } = options;
+  const byId = new Map(stores.map((store) => [bytesKey(store.id), store]));
+  const pacer = stores[0]?.pacer(signal);
+  const sources = new Map<string, Source>();
+  for (const { storeId, position, cursor } of places) {
+    if (cursor === undefined) continue;
+    const key = bytesKey(storeId);
+    const store = byId.get(key);
+    if (store === undefined) throw staleCursor();
+    await pacer!.pause();
+    // All writes of a store that the position does not know have arrived since.
+    const range = { since: since && (since.get(key)?.position ?? NONE), until: position };
+    const source = { store, storeName: node.storeName(node.entryOf(store)), range, cursor, step: undefined };
+    assertReadable(source);
+    sources.set(key, { ...source, step: store.history.local.stepBack(range, cursor) });
+  }
+  return sources;
+}
+
+function assertReadable({ store, storeName, range: { since, until } }: Source): void {
+  store.gate.assert("stale-read");
+  const { local } = store.history;
+  if (since !== undefined && since.length > 0 && !local.hasPosition(since))
+    throw new LatticeError(
+      "failed-precondition",
+      `the position is no longer valid for ${storeName}: it is from another node, or writes were restored or redated; ` +
+        "list the changes again without it",
+    );
+  if (!local.hasPosition(until)) throw staleCursor();
+}
+
+function staleCursor(): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    "the cursor is no longer valid; start again with the first page",
+  );
+}
+
+/** Advances the sources until the page is full, or the call has read its share. */
+async function readChanges(
+  node: Node,
+  sources: readonly Source[],
+  options: { request: daemon.ActivityRequest; author: Uint8Array | undefined; signal: AbortSignal },
+): Promise<daemon.Change[]> {
+  const { request, author, signal } = options;
+  const isByArrival = request.since.length > 0;
+  const pacer = sources[0]?.store.pacer(signal);
+  const changes: daemon.Change[] = [];
+  let writesLeft = Math.min(request.limit || ACTIVITY.writeCount, ACTIVITY.writeCountMax);
+  let bytesLeft = ACTIVITY.readBytesMax;
+  for (let count = 0; count < ACTIVITY.readCountMax && writesLeft > 0 && bytesLeft > 0; count++) {
+    const source = latestOf(sources, isByArrival);
+    if (source === undefined) break;
+    await pacer!.pause();
+    const { intention, next, isLater } = source.step!;
+    const isTooOld = hlcToMs(intention.timestamp) < request.sinceMs;
+    if (!isLater && !isTooOld && (author === undefined || equalBytes(author, intention.author))) {
+      const found = changesOf(node, source, { intention, prefix: request.prefix });
+      changes.push(...found);
+      if (found.length > 0) writesLeft--;
+    }
+    bytesLeft -= intention.body.length;
+    source.cursor = next;
+    source.step =
+      isTooOld && !isByArrival ? undefined : source.store.history.local.stepBack(source.range, next);
+    if (changes.length >= ACTIVITY.changeCountMax) break;
+  }
+  return changes;
+}
+
+function latestOf(sources: readonly Source[], isByArrival: boolean): Source | undefined {
+  const isAfter = (a: HistoryStep, b: HistoryStep): boolean =>
+    isByArrival ? a.wallMs > b.wallMs : compareBytes(a.intention.id, b.intention.id) > 0;
+  let latest: Source | undefined;
+  for (const source of sources)
+    if (source.step !== undefined && (latest === undefined || isAfter(source.step, latest.step!)))
+      latest = source;
+  return latest;
+}
+
+function changesOf(
+  node: Node,
+  { store, storeName }: Source,
+  { intention, prefix }: { intention: Intention; prefix: Uint8Array },
+): daemon.Change[] {
+  const described = describeWrite(node, store, intention);
+  if (described === undefined) return [];
+  const { id, author, hash, timestamp } = intention;
+  const matching =
+    prefix.length === 0
+      ? described.effects
+      : described.effects.filter((each) => equalBytes(subjectBytes(each).subarray(0, prefix.length), prefix));
+  if (matching.length === 0) return [];
+  const cut = isCut(store, id);
+  // A write that every node refuses has changed nothing.
+  if (!cut && (store.system.voidReason(id) || store.state?.poisonReason(id))) return [];
+  const listed = matching.slice(0, ACTIVITY.batchChangeCount);
+  return listed.map((effect, at) => ({
+    storeId: store.id,
+    storeName,
+    author,
+    authorName: node.membersOf(store).memberName(author),
+    timeMs: BigInt(hlcToMs(timestamp)),
+    kind: described.kind,
+    action: effect.action,
+    subject: subjectBytes(effect).slice(0, ACTIVITY.subjectBytesMax),
+    text: described.text ?? effectText(effect),
+    hash,
+    cut,
+    moreCount: at === listed.length - 1 ? matching.length - listed.length : 0,
+  }));
+}

@@ -1,0 +1,40 @@
+/** Implements `StoreService.Holders`. `Custody` judges; this finds the write and names the members. */
+import type { Store } from "@lattice/kernel";
+import { concatBytes, equalBytes, idHash, isFileRef, LatticeError, u64be } from "@lattice/model";
+import type { Intention, IntentionId } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { memberLabel } from "../members/find-member.ts";
+
+const HASH_BYTES = 32;
+
+export async function listHolders(
+  node: Node,
+  request: daemon.HoldersRequest,
+  signal: AbortSignal,
+): Promise<daemon.HoldersReply> {
+  const store = node.open(request.store);
+  const { file } = request;
+  if (file !== undefined && !isFileRef(file)) throw new LatticeError("invalid-argument", "invalid file");
+  const { have, lack } = await node.custody.holdersOf(store, await findWrite(store, request, signal), file);
+  return { have: have.map(memberLabel), lack: lack.map(memberLabel) };
+}
+
+async function findWrite(
+  { history: { local } }: Store,
+  { hash, timestamp }: daemon.HoldersRequest,
+  signal: AbortSignal,
+): Promise<Intention> {
+  if (hash.length !== HASH_BYTES)
+    throw new LatticeError(
+      "invalid-argument",
+      `the hash of a write has ${HASH_BYTES} bytes, not ${hash.length}`,
+    );
+  const id =
+    timestamp > 0n
+      ? (concatBytes(u64be(timestamp), hash) as IntentionId)
+      : (await local.search(hash, signal)).find((each) => equalBytes(idHash(each), hash));
+  const record = id && local.get(id);
+  if (record === undefined) throw new LatticeError("not-found", "this node has no write with this hash");
+  return record.intention;
+}
