@@ -21,7 +21,7 @@ const THEME = EditorView.theme({
   },
   ".cm-line, .cm-deletedChunk": { padding: "0 var(--space-3)" },
   ".cm-specialChar": { color: "var(--bad)" },
-  "&.cm-merge-b .cm-changedLine, &.cm-merge-b .cm-inlineChangedLine": {
+  "&.cm-merge-b .cm-changedLine": {
     background: "none",
     boxShadow: "inset 3px 0 var(--good)",
   },
@@ -108,7 +108,6 @@ export function mountDiff(host: HTMLElement, options: CodeOptions & { readonly b
       original: options.before,
       mergeControls: false,
       gutter: false,
-      allowInlineDiffs: true,
       collapseUnchanged: { margin: 4, minSize: 12 },
       diffConfig: { scanLimit: 5_000, timeout: 200 },
     }),
