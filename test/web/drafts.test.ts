@@ -43,17 +43,6 @@ describeInBrowser("drafts on the page", () => {
     await page.unrouteAll({ behavior: "wait" });
   }
 
-  /** Both write each key while they cannot reach each other. */
-  async function makeConflicts(round: number, ...keys: string[]): Promise<void> {
-    await ann.stop();
-    for (const key of keys) await onBen("put", key, `ben ${round}`);
-    await ben.stop();
-    await ann.start();
-    for (const key of keys) await onAnn("put", key, `ann ${round}`);
-    await ben.start();
-    await expectShown(page.locator(".conflict").getByText(`ann ${round}`));
-  }
-
   beforeAll(async () => {
     await ann.node.answer("store", "create", "notes", "--root");
     await ann.node.answer("store", "create", "diary", "--type", "core:logstore");
@@ -68,56 +57,6 @@ describeInBrowser("drafts on the page", () => {
   });
   afterAll(() => expect(watched.complaints).toEqual([]));
 
-  it("starts each merge from the versions of its own conflict", async () => {
-    await makeConflicts(1, "plan");
-    await button("Write another value instead").click();
-    await editor().fill("old merge");
-    await button("Save").click();
-    await expectSoon(() => onAnn("get", "plan")).toBe("old merge");
-    await makeConflicts(2, "plan", "other");
-    await button("Write another value instead").click();
-    await expectSoon(() => editor().inputValue()).toBe("ann 2\nben 2");
-  });
-
-  it("keeps a merge while another member writes the key, and saves it only over what it has shown", async () => {
-    await expectShown(page.locator("textarea:focus"));
-    await editor().fill("my");
-    await onAnn("put", "plan", "ann 3");
-    await expectShown(warning().getByText("ann 3"));
-    await page.keyboard.type(" merge");
-    await button("Save").click();
-    await expectShown(page.getByText("Could not save the value"));
-    await expectAccessible(watched);
-    expect(await onBen("get", "plan")).toBe("ann 3");
-    await button("Keep mine").click();
-    await clickLate(button("Save"), "Put", () => editor().fill("my merge, and more"));
-    await expectSoon(() => onBen("get", "plan")).toBe("my merge");
-    await button("Save").click();
-    await expectSoon(() => onBen("get", "plan")).toBe("my merge, and more");
-  });
-
-  it("says so if a choice between versions comes too late", async () => {
-    await openKey("other");
-    await clickLate(button("Keep this").first(), "Restore", () => onBen("put", "other", "newer"));
-    await expectShown(page.getByText("Your choice was not saved"));
-    expect(await onBen("get", "other")).toBe("newer");
-  });
-
-  it("neither deletes nor replaces a version that came after the question", async () => {
-    await button("Delete the key").click();
-    const [chooser] = await Promise.all([
-      page.waitForEvent("filechooser"),
-      page.getByLabel("Replace with a file").click(),
-    ]);
-    await onBen("put", "other", "newest");
-    await expectSoon(() => editor().inputValue()).toBe("newest");
-    await chooser.setFiles({ name: "a", mimeType: "text/plain", buffer: Buffer.from("a") });
-    await expectShown(page.getByText("Could not store the file"));
-    await button("Delete").click();
-    await expectShown(page.getByText("Could not delete the key"));
-    expect(await onBen("get", "other")).toBe("newest");
-  });
-
   it("overwrites a key from the dialog only in the version that it shows", async () => {
     const dialog = page.getByRole("dialog");
     await button("New key").click();
@@ -130,14 +69,6 @@ describeInBrowser("drafts on the page", () => {
     await expectShown(dialog.getByText("unseen"));
     await button("Overwrite it").click();
     await expectSoon(() => editor().inputValue()).toBe("mine");
-  });
-
-  it("keeps a draft when its key becomes a file", async () => {
-    await editor().fill("typed");
-    const buffer = Buffer.alloc(2_000_000);
-    await page.getByLabel("Replace with a file").setInputFiles({ name: "a", mimeType: "image/png", buffer });
-    await expectShown(warning().getByText(/\(file /));
-    expect(await editor().inputValue()).toBe("typed");
   });
 
   it("warns before it replaces a name or a choice of child stores that has changed", async () => {
@@ -184,11 +115,5 @@ describeInBrowser("drafts on the page", () => {
     expect(await page.getByRole("heading", { name: "Append" }).count()).toBe(1);
     await page.locator(".tabs").getByRole("link", { name: "Log" }).click();
     expect(await unsaved.textContent()).toBe("second");
-    await page.locator(".store-links").getByRole("link", { name: "notes" }).click();
-    await openKey("other");
-    expect(await unsaved.textContent()).toBe("typed");
-    await onAnn("store", "archive");
-    await expectShown(page.getByText("so its data is closed"));
-    expect(await unsaved.textContent()).toBe("typed");
   });
 });

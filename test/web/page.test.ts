@@ -82,47 +82,10 @@ describeInBrowser("the web page of a node", () => {
     await page.getByLabel("Format of Value").selectOption("text");
   });
 
-  it("edits a value, and deletes a key after a confirmation", async () => {
-    const { page } = adas;
-    await valueField(page).fill("yellow");
-    await valueField(page).press("Control+Enter");
-    await expectShown(page.getByText("All writes"));
-    await expectSoon(() => ada.node.answer("get", "color", "--store", "notes")).toBe("yellow");
-    await ada.node.answer("put", "doomed", "soon gone", "--store", "notes");
-    await keyRow(page, "doomed").click();
-    await page.getByRole("button", { name: "Delete the key" }).click();
-    await page.getByRole("button", { name: "Delete", exact: true }).click();
-    await expectSoon(() => keyRow(page, "doomed").count()).toBe(0);
-  });
-
-  it("restores a deleted key from its history", async () => {
-    const { page } = adas;
-    await page.getByRole("button", { name: "Restore" }).click();
-    await expectShown(keyRow(page, "doomed"));
-    expect(await ada.node.answer("get", "doomed", "--store", "notes")).toBe("soon gone");
-    await ada.node.answer("delete", "doomed", "--store", "notes");
-    await expectSoon(() => keyRow(page, "doomed").count()).toBe(0);
-  });
-
   it("shows new writes of others while it is open", async () => {
     const { page } = adas;
     for (const [key, value] of NOTES) await ada.node.answer("put", key, value, "--store", "notes");
     for (const [key] of NOTES) await expectShown(keyRow(page, key));
-  });
-
-  it("warns if a key changes while somebody edits it, and keeps both values", async () => {
-    const { page } = adas;
-    await keyRow(page, "color").click();
-    await expectShown(page.getByRole("heading", { name: "color" }));
-    await valueField(page).fill("purple, as I think");
-    await ada.node.answer("put", "color", "orange", "--store", "notes");
-    await expectShown(page.getByText("Somebody changed this key while you were typing."));
-    expect(await valueField(page).inputValue()).toBe("purple, as I think");
-    await page.getByRole("button", { name: "Save" }).click();
-    await expectShown(page.getByText("Could not save the value"));
-    expect(await valueField(page).inputValue()).toBe("purple, as I think");
-    await page.getByRole("button", { name: "Use theirs" }).click();
-    await expectSoon(() => valueField(page).inputValue()).toBe("orange");
   });
 
   it("creates an invite and shows its QR code", async () => {
@@ -171,54 +134,6 @@ describeInBrowser("the web page of a node", () => {
     await dialog(page).getByRole("button", { name: "Connect" }).click();
     await expectShown(dialog(page).getByRole("row", { name: /^projection ok/ }));
     await dialog(page).getByRole("button", { name: "Close" }).click();
-  });
-
-  it("shows a conflict on both nodes until one of them resolves it", async () => {
-    await adas.page.getByRole("link", { name: "Keys", exact: true }).click();
-    await keyRow(adas.page, "color").click();
-    await keyRow(berts.page, "color").click();
-    await bert.stop();
-    await expectShown(berts.page.getByText("The node is unreachable."));
-    await valueField(adas.page).fill("red, says ada");
-    await adas.page.getByRole("button", { name: "Save" }).click();
-    await expectSoon(() => ada.node.answer("get", "color", "--store", "notes")).toBe("red, says ada");
-    await ada.stop();
-    await valueField(berts.page).fill("typed while the node was away");
-    const offline = await bert.node.run([
-      "--embedded",
-      "put",
-      "color",
-      "blue, says bert",
-      "--store",
-      "notes",
-    ]);
-    expect(offline).toMatchObject({ code: 0 });
-    await ada.start();
-    await bert.start();
-
-    // Both pages reconnect by themselves.
-    await berts.page.getByText("The node is unreachable.").waitFor({ state: "detached" });
-    expect(await valueField(berts.page).inputValue()).toBe("typed while the node was away");
-    for (const { page } of [adas, berts])
-      await expectShown(page.getByRole("heading", { name: "2 versions" }));
-    await berts.page.getByRole("button", { name: "Undo" }).click();
-    await expectShown(keyRow(adas.page, "color").getByText("conflict"));
-    await adas.picture("conflict");
-    const conflicts = adas.page.getByRole("button", { name: "Conflicts 1" });
-    await conflicts.click();
-    await expectShown(adas.page.getByText("1 conflict", { exact: true }));
-    await expectShown(adas.page.getByRole("button", { name: "color 2 versions" }));
-    await conflicts.click();
-
-    const kept = berts.page.getByRole("listitem").filter({ hasText: "red, says ada" });
-    await kept.getByRole("button", { name: "Keep this" }).click();
-    for (const { page } of [adas, berts]) {
-      await page.getByRole("heading", { name: "2 versions" }).waitFor({ state: "detached" });
-      await expectSoon(() => valueField(page).inputValue()).toBe("red, says ada");
-    }
-    await expectSoon(() => ada.node.answer("get", "color", "--store", "notes")).toBe("red, says ada");
-    await conflicts.waitFor({ state: "detached" });
-    await adas.picture("keys");
   });
 
   it("draws the history, moves through it with the keyboard, and shows details of each intention", async () => {

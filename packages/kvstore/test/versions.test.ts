@@ -21,6 +21,15 @@ describe("a version", () => {
     expect(writes.map(({ value }) => text(value))).toEqual(["one", undefined, "two", "one"]);
   });
 
+  it("names the writes that it replaced, on request", async () => {
+    const { alice } = await inConflict("k");
+    const { heads } = await alice.methods.inspect({ key });
+    await put(alice, "k", "both");
+    const [asked] = (await alice.methods.history({ key, supersedes: true })).writes;
+    expect(new Set(asked!.supersedes.map(toHex))).toEqual(new Set(heads.map(({ hash }) => toHex(hash))));
+    expect((await alice.methods.history({ key })).writes[0]!.supersedes).toEqual([]);
+  });
+
   it("that has lost a conflict can be read, and restoring it ends the conflict", async () => {
     const { alice } = await inConflict("k");
     const version = toHex((await alice.methods.inspect({ key })).heads[1]!.hash);

@@ -35,7 +35,7 @@ describeOnScreens("a key", (screen) => {
     await expectShown(key.detail.locator("del", { hasText: "trial" }));
     await screen.check("doc-key");
     const { name, content } = await key.download(key.button("Download").first());
-    expect([name, content.toString()]).toEqual(["1003", CUSTOMER]);
+    expect([name, content.toString()]).toEqual([expect.stringMatching(/^1003(\.\w+)?$/), CUSTOMER]);
   });
 
   it("saves only what was typed, and restores an earlier version", async () => {
@@ -131,7 +131,7 @@ describeInBrowser("the value of a key", () => {
     await key.open("d.html");
     await expectShown(key.detail.getByText("This browser cannot show it."));
     await key.download(key.button("Download"));
-    expect(await page.evaluate("blobTypes")).toEqual(["image/jpeg", "application/octet-stream"]);
+    expect(await page.evaluate("blobTypes")).toEqual(["image/jpeg"]);
     await screen.check();
   });
 

@@ -5,7 +5,7 @@ import { mergeLines } from "./merge-lines.ts";
 
 const NAMED_COUNT_MAX = 5;
 
-export interface Combination {
+interface Combination {
   readonly text: string;
   /** Says what the user should check. */
   readonly note: string;

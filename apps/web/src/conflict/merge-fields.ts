@@ -4,7 +4,7 @@ import { depthStep, formatJson, jsonTokens } from "../value/json-text.ts";
 /** An object by the JSON of its field names, or the JSON of any other value. */
 type Json = Map<string, Json> | string;
 
-export interface MergedFields {
+interface MergedFields {
   readonly text: string;
   /** The paths of fields that changed in different ways. Each has the first of its changes. */
   readonly clashes: readonly string[];

@@ -4,7 +4,7 @@ import { diff } from "@codemirror/merge";
 /** Each distinct line becomes one character for the diff, below the surrogates. */
 const LINE_COUNT_MAX = 0xd800;
 
-export interface MergedLines {
+interface MergedLines {
   readonly text: string;
   /** Whether the same lines changed in different ways. The text then has each version of them, in order. */
   readonly hasClash: boolean;

@@ -118,14 +118,7 @@ export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode 
           )}
         >
           {selected && (
-            <KeyDetail
-              key={item}
-              store={store}
-              id={id}
-              methods={methods}
-              keyBytes={selected}
-              onClose={() => select()}
-            />
+            <KeyDetail key={item} id={id} methods={methods} keyBytes={selected} onClose={() => select()} />
           )}
         </KeyBrowser>
       )}

@@ -6,19 +6,6 @@ export interface FileRef {
   readonly hash: Uint8Array;
 }
 
-export interface Entry {
-  readonly file?: FileRef | undefined;
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly conflicted: boolean;
-}
-
-export interface ListReply {
-  readonly entries: readonly Entry[];
-  /** `cursor` of the next page; empty on the last one. */
-  readonly next: Uint8Array;
-}
-
 /** A write of a key: a current or an earlier one. */
 export interface Head {
   readonly hash: Uint8Array;
@@ -48,12 +35,8 @@ export interface HistoryReply {
   readonly next: Uint8Array;
 }
 
-export interface CountReply {
-  readonly count: bigint;
-}
-
 /** A key whose heads differ. */
-export interface Conflict {
+interface Conflict {
   readonly key: Uint8Array;
   readonly heads: number;
   /** Whether all heads are deletions. */
@@ -65,16 +48,4 @@ export interface ConflictsReply {
   readonly next: Uint8Array;
   /** Whether the page has ended before its limit. */
   readonly partial: boolean;
-}
-
-export const WATCH = { PUT: 1, DELETE: 2, READY: 3, GAP: 4 } as const;
-
-export interface WatchEvent {
-  readonly kind: number;
-  readonly file?: FileRef | undefined;
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly conflicted: boolean;
-  /** Empty in events for keys that existed at the start. */
-  readonly resume: Uint8Array;
 }

@@ -44,7 +44,8 @@ export function ReplaceDialog({
           <strong>
             <UserText text={bytesLine(key, 120)} />
           </strong>{" "}
-          ({sizeText(seen[0]?.file?.size ?? seen[0]?.value?.length ?? 0)}) for all members. You can undo this.
+          ({sizeText(seen[0]?.file?.size ?? seen[0]?.value?.length ?? 0)}) for all members. You can undo this
+          {seen[0]?.file === undefined ? "" : " for seven days"}.
         </p>
         <div className="field">
           <label htmlFor={inputId}>File</label>

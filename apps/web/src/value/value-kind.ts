@@ -21,7 +21,7 @@ const FILES = [
 /** Control characters except tabs, line ends, form feeds and the escapes of colored logs. */
 const NOT_TEXT = /[\u0000-\u0008\u000b\u000e-\u001a\u001c-\u001f]/;
 
-export type ValueKind =
+type ValueKind =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "image"; readonly label: string; readonly type: (typeof IMAGES)[number][1] }
   | { readonly kind: "binary"; readonly label: string };
