@@ -1,8 +1,9 @@
 /** The command that lists who changed what. */
 import { fromHex, toHex } from "@lattice/model";
-import type { daemon } from "@lattice/proto";
+import { daemon } from "@lattice/proto";
 import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
+import { toJson } from "../fields/json.ts";
 import { bytesOfWord } from "../fields/value.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
@@ -55,10 +56,14 @@ async function listActivity(context: Context, args: CommandArguments): Promise<v
     changes.push(...page.changes);
   } while (page.next.length > 0 && (limit === 0 || changes.length < limit));
   const { activityLines } = await import("../print/activity.ts");
-  output.show("ActivityReply", { ...page, changes }, () => activityLines(changes, output.paint));
+  // The position is hex in JSON too, so that a script can pass it to `--since`.
+  const position = toHex(page.position);
+  if (output.json)
+    output.document({ ...(toJson(daemon.ActivityReply, { ...page, changes }) as object), position });
+  else output.lines(activityLines(changes, output.paint));
   if (changes.length === 0) output.note("no changes");
   if (page.next.length > 0) output.noteMore(`showing the latest ${changes.length}; --all shows all`);
-  if (isComplete || output.verbose) output.note(`to continue from here: --since ${toHex(page.position)}`);
+  if (isComplete || output.verbose) output.note(`to continue from here: --since ${position}`);
 }
 
 function sinceOf(text: string | undefined): { since: Uint8Array } | { sinceMs: bigint } {

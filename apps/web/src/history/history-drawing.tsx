@@ -2,13 +2,13 @@ import { useEffect, useEffectEvent, useRef, type KeyboardEvent, type ReactNode }
 import { HUE_COUNT } from "../parts/author-colour.ts";
 import { Icon } from "../parts/icon.tsx";
 import { useTheme } from "../parts/theme.ts";
-import { shortHex } from "../text/hex.ts";
 import { hlcToMs, timeText } from "../text/times.ts";
 import { Drawing } from "./drawing.ts";
 import type { HistoryLayout } from "./layout.ts";
 import type { Palette } from "./painter.ts";
+import { writeSentence } from "./write-sentence.ts";
 
-export interface HistoryViewProps {
+interface HistoryDrawingProps {
   readonly layout: HistoryLayout;
   /** Index of the selected intention; -1 if none. */
   readonly selected: number;
@@ -18,7 +18,12 @@ export interface HistoryViewProps {
 
 const ZOOM_STEP = 1.6;
 
-export function HistoryDrawing({ layout, selected, onSelect, onOlderWanted }: HistoryViewProps): ReactNode {
+export function HistoryDrawing({
+  layout,
+  selected,
+  onSelect,
+  onOlderWanted,
+}: HistoryDrawingProps): ReactNode {
   const canvas = useRef<HTMLCanvasElement>(null);
   const drawing = useRef<Drawing>(undefined);
   const theme = useTheme();
@@ -55,7 +60,7 @@ export function HistoryDrawing({ layout, selected, onSelect, onOlderWanted }: Hi
         <div className="drawing-tools" role="group" aria-label="Zoom">
           <ToolButton label="Larger" icon="plus" onPress={() => drawing.current?.zoom(ZOOM_STEP)} />
           <ToolButton label="Smaller" icon="minus" onPress={() => drawing.current?.zoom(1 / ZOOM_STEP)} />
-          <ToolButton label="Show all" icon="fit" onPress={() => drawing.current?.fit()} />
+          <ToolButton label="Fit to the view" icon="fit" onPress={() => drawing.current?.fit()} />
           <ToolButton label="Go to the latest" icon="toEnd" onPress={() => drawing.current?.toEnd()} />
         </div>
       </div>
@@ -88,13 +93,13 @@ function Legend(): ReactNode {
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <circle cx="8" cy="8" r="5" />
         </svg>
-        write
+        data
       </li>
       <li>
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <rect x="3.5" y="3.5" width="9" height="9" />
         </svg>
-        system operation
+        members and settings
       </li>
       <li>
         <svg viewBox="0 0 16 16" aria-hidden="true">
@@ -106,7 +111,7 @@ function Legend(): ReactNode {
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d="M8 1.5 14.5 8 8 14.5 1.5 8Z" />
         </svg>
-        first intention
+        first change
       </li>
       <li>
         <svg viewBox="0 0 16 16" aria-hidden="true">
@@ -121,8 +126,7 @@ function Legend(): ReactNode {
 function tellIntention({ intentions }: HistoryLayout, index: number): string {
   const intention = intentions[index];
   if (intention === undefined) return "";
-  const who = intention.authorName || shortHex(intention.author);
-  return `${shortHex(intention.id)}, ${intention.kind}, by ${who}, number ${intention.seq}, ${timeText(hlcToMs(intention.timestamp))}: ${intention.summary}`;
+  return `${writeSentence(intention)}, ${timeText(hlcToMs(intention.timestamp))}`;
 }
 
 function readPalette(element: Element): Palette {

@@ -1,19 +1,20 @@
-/** Shows all details of an intention, with links to its parents and children. */
+/** Shows an intention as a sentence, with links to its parents and children. Its raw form is under Advanced. */
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { Hash } from "../parts/hash.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { Identity } from "../parts/identity.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
+import { UserText } from "../parts/user-text.tsx";
 import { naturalForm, writeBytes } from "../text/bytes-text.ts";
-import { fromHex, shortHex, toHex } from "../text/hex.ts";
+import { toHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
 import { hlcToMs } from "../text/times.ts";
 import { parentsOf, type HistoryLayout } from "./layout.ts";
+import { writeSentence } from "./write-sentence.ts";
 
 export interface IntentionDetailProps {
   readonly id: string;
@@ -37,11 +38,12 @@ export function IntentionDetail({
     staleTime: 10_000,
   });
   const index = layout.indexById.get(intentionId) ?? -1;
+  const shown = data ?? layout.intentions[index];
   return (
-    <aside className="detail" aria-label="Selected intention">
+    <aside className="detail" aria-label="Selected change">
       <header className="detail-head">
         <h2>
-          <code>{shortHex(fromHex(intentionId) ?? new Uint8Array(0))}</code>
+          <UserText text={shown === undefined ? "Change" : writeSentence(shown)} />
         </h2>
         <button
           type="button"
@@ -52,16 +54,29 @@ export function IntentionDetail({
           <Icon name="close" />
         </button>
       </header>
-      <Problem what="This intention could not be read" error={error} onRetry={() => void refetch()} />
-      {data === undefined ? null : <Facts intention={data} />}
+      <Problem what="This change could not be read" error={error} onRetry={() => void refetch()} />
+      {shown === undefined ? null : (
+        <p className="muted">
+          <Time ms={hlcToMs(shown.timestamp)} />
+        </p>
+      )}
+      {shown === undefined || shown.note === "" ? null : (
+        <Notice kind="warning">
+          {shown.cut ? "No effect: " : ""}
+          {shownText(shown.note)}
+        </Notice>
+      )}
       <Links
         title="Follows"
-        ids={data === undefined ? [] : parentsOf(data)}
+        ids={shown === undefined ? [] : parentsOf(shown)}
         layout={layout}
         onSelect={onSelect}
       />
-      <Links title="Children" ids={childrenOf(layout, index)} layout={layout} onSelect={onSelect} />
-      {data === undefined || data.payload.length === 0 ? null : <Payload bytes={data.payload} />}
+      <Links title="Followed by" ids={childrenOf(layout, index)} layout={layout} onSelect={onSelect} />
+      <details className="detail-advanced">
+        <summary>Advanced</summary>
+        {data === undefined ? null : <Facts intention={data} />}
+      </details>
     </aside>
   );
 }
@@ -70,19 +85,7 @@ function Facts({ intention }: { readonly intention: daemon.IntentionInfo }): Rea
   return (
     <>
       <p className="detail-summary break">{shownText(intention.summary || intention.kind)}</p>
-      {intention.note === "" ? null : (
-        <Notice kind="warning">
-          {intention.cut ? "Cut, so it has no effect: " : ""}
-          {shownText(intention.note)}
-        </Notice>
-      )}
       <dl className="facts">
-        <div>
-          <dt>Author</dt>
-          <dd>
-            <Identity publicKey={intention.author} name={intention.authorName} />
-          </dd>
-        </div>
         <div>
           <dt>Sequence number</dt>
           <dd>{countText(intention.seq)}</dd>
@@ -94,12 +97,6 @@ function Facts({ intention }: { readonly intention: daemon.IntentionInfo }): Rea
         <div>
           <dt>Size</dt>
           <dd>{sizeText(intention.bodyBytes)}</dd>
-        </div>
-        <div className="fact-wide">
-          <dt>Written</dt>
-          <dd>
-            <Time ms={hlcToMs(intention.timestamp)} />
-          </dd>
         </div>
         <div className="fact-wide">
           <dt>Accepted here</dt>
@@ -120,6 +117,7 @@ function Facts({ intention }: { readonly intention: daemon.IntentionInfo }): Rea
           </dd>
         </div>
       </dl>
+      {intention.payload.length === 0 ? null : <Payload bytes={intention.payload} />}
     </>
   );
 }
@@ -143,13 +141,10 @@ function Links({ title, ids, layout, onSelect }: LinksProps): ReactNode {
           return (
             <li key={linked}>
               {index === undefined || intention === undefined ? (
-                <span className="muted">
-                  <code>{shortHex(fromHex(linked) ?? new Uint8Array(0))}</code> not read yet
-                </span>
+                <span className="muted">an older change</span>
               ) : (
                 <button type="button" className="link-button" onClick={() => onSelect(index)}>
-                  <code>{shortHex(intention.id)}</code>{" "}
-                  <Identity publicKey={intention.author} name={intention.authorName} />
+                  <UserText text={writeSentence(intention)} clip />
                 </button>
               )}
             </li>
@@ -170,11 +165,8 @@ function childrenOf({ intentions, edgeChild, edgeParent }: HistoryLayout, index:
 
 function Payload({ bytes }: { readonly bytes: Uint8Array }): ReactNode {
   return (
-    <details className="payload">
-      <summary>Payload, {sizeText(bytes.length)}</summary>
-      <pre tabIndex={0} aria-label="The payload">
-        {writeBytes(bytes, naturalForm(bytes))}
-      </pre>
-    </details>
+    <pre className="payload" role="group" tabIndex={0} aria-label="The payload">
+      {writeBytes(bytes, naturalForm(bytes))}
+    </pre>
   );
 }

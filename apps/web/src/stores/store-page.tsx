@@ -19,7 +19,7 @@ import { StoreHead } from "./store-head.tsx";
 
 const ClosedData = lazyView(() => import("./closed-data.tsx"), "ClosedData");
 
-const HistoryTab = lazyView(() => import("../history/history-tab.tsx"), "HistoryTab");
+const ActivityTab = lazyView(() => import("../activity/activity-tab.tsx"), "ActivityTab");
 
 const MembersTab = lazyView(() => import("../peers/members-tab.tsx"), "MembersTab");
 
@@ -111,14 +111,14 @@ function OpenView({
   route,
   onAction,
 }: OpenStoreProps & { readonly onAction: (action: StoreAction) => void }): ReactNode {
-  const { store: id, view, item } = route;
+  const { store: id, view } = route;
   switch (view) {
     case "data":
     case "methods":
       return <TypeView store={store} route={route} />;
     case "activity":
     case "history":
-      return <HistoryTab id={id} item={item} />;
+      return <ActivityTab store={store} route={route} />;
     case "members":
       return <MembersTab id={id} store={store} />;
     case "state":

@@ -1,0 +1,51 @@
+/** The latest changes in all stores, for the home page. */
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { lattice } from "../connection/lattice.ts";
+import { useStores } from "../data/queries.ts";
+import { Problem } from "../parts/notice.tsx";
+import { Ago } from "../parts/time.tsx";
+import { UserText } from "../parts/user-text.tsx";
+import { Link } from "../routing/navigation.tsx";
+import { storePath } from "../routing/route.ts";
+import { toHex } from "../text/hex.ts";
+import { changeName, ChangeSentence } from "./change-sentence.tsx";
+import { oneLinePerWrite } from "./one-line-per-write.ts";
+
+const WRITE_COUNT = 8;
+const POLL_MS = 3_000;
+
+export function RecentChanges(): ReactNode {
+  const { data: stores = [] } = useStores();
+  const { data: changes = [], error } = useQuery({
+    queryKey: ["stores", "recent changes"],
+    queryFn: async ({ signal }) =>
+      oneLinePerWrite((await lattice.store.activity({ limit: WRITE_COUNT }, { signal })).changes),
+    refetchInterval: POLL_MS,
+  });
+  if (changes.length === 0 && error === null) return null;
+  const types = new Map(stores.map(({ id, type }) => [toHex(id), type]));
+  return (
+    <section className="stack" aria-labelledby="recent-changes">
+      <div className="section-head">
+        <h2 id="recent-changes">Recent changes</h2>
+      </div>
+      {changes.length === 0 ? <Problem what="The changes could not be read" error={error} /> : null}
+      <ul className="rows">
+        {changes.map((change) => (
+          <li className="row" key={changeName(change)}>
+            <span className="row-main">
+              <ChangeSentence change={change} type={types.get(toHex(change.storeId))} />
+            </span>
+            <span className="row-meta change-place">
+              <Link to={storePath(toHex(change.storeId), "activity")}>
+                <UserText text={change.storeName} clip />
+              </Link>
+              <Ago ms={Number(change.timeMs)} isPast />
+            </span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
