@@ -6,7 +6,6 @@ import { problemText } from "../src/connection/call-problem.ts";
 import { linkCodeIn } from "../src/connection/session.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
-import { ratesOf, shownSpan, withSample } from "../src/overview/activity.ts";
 import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
 import { storeTitle, storeTree } from "../src/stores/store-tree.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
@@ -98,21 +97,6 @@ describe("the end of a log", () => {
     );
     expect(run).toHaveLength(RUN_COUNT_MAX);
     expect(places(run)[0]).toBe(5);
-  });
-});
-
-describe("activity", () => {
-  it("is shown up to the last sample, or up to now if there is none", () => {
-    expect(shownSpan(1_000, 9_000_000)).toEqual([700, 1_000]);
-    for (const none of [null, 0, NaN]) expect(shownSpan(none, 9_000_000)).toEqual([8_700, 9_000]);
-  });
-
-  it("is the growth between two samples, per second", () => {
-    let samples = withSample([], { timeMs: 1000, intentionCount: 10 });
-    samples = withSample(samples, { timeMs: 3000, intentionCount: 30 });
-    expect(ratesOf(samples)).toEqual({ times: [3], perSecond: [10] });
-    expect(withSample(samples, { timeMs: 3000, intentionCount: 99 })).toBe(samples);
-    expect(withSample(samples, { timeMs: 4000, intentionCount: 5 })).toHaveLength(1);
   });
 });
 

@@ -13,15 +13,15 @@ const KINDS: Readonly<Record<daemon.NodeEvent_Kind, EventKind>> = {
   [Kind.UNSPECIFIED]: { label: "other", tone: "plain" },
   [Kind.STORE_OPENED]: { label: "store opened", tone: "good" },
   [Kind.STORE_FAILED]: { label: "store failed", tone: "bad" },
-  [Kind.PEER_CONNECTED]: { label: "peer connected", tone: "good" },
-  [Kind.PEER_DISCONNECTED]: { label: "peer disconnected", tone: "plain" },
+  [Kind.PEER_CONNECTED]: { label: "connected", tone: "good" },
+  [Kind.PEER_DISCONNECTED]: { label: "disconnected", tone: "plain" },
   [Kind.SYNCED]: { label: "synced", tone: "plain" },
-  [Kind.FORK]: { label: "fork", tone: "bad" },
+  [Kind.FORK]: { label: "identity used twice", tone: "bad" },
   [Kind.MEMBER_JOINED]: { label: "member joined", tone: "good" },
   [Kind.DISK_FULL]: { label: "disk full", tone: "bad" },
   [Kind.DISK_RECOVERED]: { label: "disk recovered", tone: "good" },
-  [Kind.PROJECTION_PAUSED]: { label: "projection paused", tone: "bad" },
-  [Kind.GAP]: { label: "gap", tone: "bad" },
+  [Kind.PROJECTION_PAUSED]: { label: "store paused", tone: "bad" },
+  [Kind.GAP]: { label: "events skipped", tone: "bad" },
 };
 
 /** Also works for unknown kinds of newer nodes. */

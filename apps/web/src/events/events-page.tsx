@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { Lead } from "../parts/lead.tsx";
 import { Empty } from "../parts/loading.tsx";
 import { PageHead } from "../parts/page-head.tsx";
 import { SelectField } from "../parts/select-field.tsx";
@@ -17,15 +18,15 @@ export function EventsPage(): ReactNode {
   const shown = chosen === ALL ? events : events.filter(({ event }) => String(event.kind) === chosen);
   return (
     <div className="page">
-      <PageHead title="Events" note="Events on this node since you opened this page." />
+      <PageHead title="Events" />
+      <Lead note="Connections, syncs and errors of this device. Changes to data are under Activity in each store.">
+        {countOf(events.length, "event")} since you opened this page
+      </Lead>
       <div className="toolbar">
         <SelectField label="Kind" value={chosen} options={kindOptions()} onChange={setChosen} />
-        <p className="muted toolbar-note" role="status">
-          {countOf(shown.length, "event")}
-        </p>
       </div>
       {shown.length === 0 ? (
-        <Empty>No events yet. Connections, syncs and errors appear here.</Empty>
+        <Empty>{chosen === ALL ? "New events appear here." : "No events of this kind yet."}</Empty>
       ) : (
         <EventList events={shown} />
       )}

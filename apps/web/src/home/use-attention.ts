@@ -1,15 +1,32 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
+import { toHex } from "../text/hex.ts";
 
 const POLL_MS = 2_000;
+/** The title of a hidden tab still shows the count. */
+const HIDDEN_POLL_MS = 30_000;
+/** With this prefix, `reloadStores` reloads it too. */
+export const ATTENTION_KEY = ["store", "", "attention"];
 
-/** What is not in sync or needs attention. After a failed call, `data` is old and promises nothing. */
-export function useAttention(): UseQueryResult<daemon.AttentionReply> {
+export interface Attention extends daemon.AttentionReply {
+  /** The concerns that need a person. */
+  readonly needs: readonly daemon.Concern[];
+  /** The same, by store id in hex. */
+  readonly needsByStore: ReadonlyMap<string, readonly daemon.Concern[]>;
+}
+
+/** What is not in sync or needs attention. The data can be old, so a view that promises something uses `useFreshAttention`. */
+export function useAttention({ isEnabled = true } = {}): UseQueryResult<Attention> {
   return useQuery({
-    // With this prefix, `reloadStores` reloads it too.
-    queryKey: ["store", "", "attention"],
-    queryFn: ({ signal }) => lattice.node.attention({}, { signal }),
-    refetchInterval: POLL_MS,
+    queryKey: ATTENTION_KEY,
+    queryFn: async ({ signal }) => {
+      const reply = await lattice.node.attention({}, { signal });
+      const needs = reply.concerns.filter(({ verdict }) => verdict === "problem" || verdict === "warning");
+      return { ...reply, needs, needsByStore: Map.groupBy(needs, ({ storeId }) => toHex(storeId)) };
+    },
+    enabled: isEnabled,
+    refetchInterval: () => (document.hidden ? HIDDEN_POLL_MS : POLL_MS),
+    refetchIntervalInBackground: true,
   });
 }

@@ -1,4 +1,5 @@
 import { useEffect, type ReactNode } from "react";
+import { useAttention } from "../home/use-attention.ts";
 
 export interface PageHeadProps {
   readonly title: string;
@@ -20,8 +21,11 @@ export function PageHead({ title, note, children }: PageHeadProps): ReactNode {
   );
 }
 
-export function usePageTitle(title: string): void {
+/** The title begins with the number of things that need the user. A page that is not signed in asks the node nothing. */
+export function usePageTitle(title: string, { isSignedIn = true } = {}): void {
+  const { data } = useAttention({ isEnabled: isSignedIn });
+  const count = isSignedIn ? (data?.needs.length ?? 0) : 0;
   useEffect(() => {
-    document.title = `${title} · Lattice`;
-  }, [title]);
+    document.title = `${count === 0 ? "" : `(${count}) `}${title} · Lattice`;
+  }, [title, count]);
 }

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { lazyView } from "../parts/lazy-view.ts";
 import { Empty } from "../parts/loading.tsx";
 import { PageHead } from "../parts/page-head.tsx";
-import { OverviewPage } from "../overview/overview-page.tsx";
+import { HomePage } from "../home/home-page.tsx";
 import { Link } from "../routing/navigation.tsx";
 import type { Route } from "../routing/route.ts";
 
@@ -18,7 +18,7 @@ const StoresPage = lazyView(() => import("../stores/stores-page.tsx"), "StoresPa
 export function RoutedPage({ route }: { readonly route: Route }): ReactNode {
   switch (route.page) {
     case "home":
-      return <OverviewPage />;
+      return <HomePage />;
     case "stores":
       return <StoresPage />;
     case "devices":

@@ -10,7 +10,7 @@ export function SignIn(): ReactNode {
   const [token, setToken] = useState("");
   const [error, setError] = useState<unknown>();
   const [isBusy, setIsBusy] = useState(false);
-  usePageTitle("Sign in");
+  usePageTitle("Sign in", { isSignedIn: false });
   const submit = async (): Promise<void> => {
     const code = linkCodeIn(token);
     if (code !== undefined) {

@@ -3,6 +3,7 @@ import type { FormEvent, ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStores, useStoreTypes } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { SelectField } from "../parts/select-field.tsx";
@@ -11,7 +12,8 @@ import { useKept } from "../parts/use-kept.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
-import { accessOf } from "./store-access.ts";
+import { accessOf, isClosed } from "./store-access.ts";
+import { kindOf } from "./store-kinds.ts";
 import { useStoreStatuses } from "./store-statuses.ts";
 import { storeTitle, storeTree } from "./store-tree.ts";
 
@@ -31,8 +33,9 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
   const { data: types = [] } = useStoreTypes();
   const { data: stores = [] } = useStores();
   const [draft, setDraft, forget] = useKept<Draft>(`create.${parent}`, { name: "", type: "", parent });
+  const name = draft.name.trim();
   const create = useMutation({
-    mutationFn: () => lattice.store.create(draft),
+    mutationFn: () => lattice.store.create({ ...draft, name }),
     onSuccess: async (store) => {
       forget();
       await queryClient.invalidateQueries({ queryKey: keys.stores });
@@ -40,50 +43,76 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
       navigate(storePath(toHex(store.id)));
     },
   });
+  const change = (part: Partial<Draft>): void => {
+    setDraft({ ...draft, ...part });
+    if (create.isError) create.reset();
+  };
+  const isTaken =
+    name !== "" &&
+    !create.isPending &&
+    !create.isSuccess &&
+    stores.some(
+      (store) =>
+        store.name === name && toHex(store.parentId) === draft.parent && store.status !== "destroyed",
+    );
+  const type = draft.type || (types[0]?.type ?? "");
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
-    create.mutate();
+    if (!isTaken && !create.isPending) create.mutate();
   };
-  const statuses = useStoreStatuses(stores);
-  const parents = storeTree(stores).filter(
-    ({ id }) => id === draft.parent || accessOf(statuses.get(id)).mayArrange,
-  );
+  const statuses = useStoreStatuses(stores.filter(({ parentId }) => parentId.length === 0));
+  // A child store has the roles of its root, which comes before it.
+  let mayArrange = false;
+  const parents = storeTree(stores).filter(({ store, id, depth }) => {
+    if (depth === 0) mayArrange = accessOf(statuses.get(id)).mayArrange;
+    return id === draft.parent || (mayArrange && !isClosed(store) && store.problem === "");
+  });
   return (
     <Dialog title="Create a store" onClose={onClose}>
       <form onSubmit={onSubmit}>
         <TextField
           label="Name"
           value={draft.name}
-          onChange={(name) => setDraft({ ...draft, name })}
-          help="Optional. It helps people and the command line find the store."
+          onChange={(text) => change({ name: text })}
+          help="Every member sees this name."
+          mistake={
+            isTaken
+              ? `You already have a store named “${name}”${draft.parent === "" ? "" : " there"}. Choose another name.`
+              : undefined
+          }
         />
         <SelectField
-          label="Type"
-          value={draft.type === "" ? (types[0]?.type ?? "") : draft.type}
-          options={types.map(({ type }) => ({ value: type, label: type }))}
-          onChange={(type) => setDraft({ ...draft, type })}
+          label="What it holds"
+          value={type}
+          options={types.map((each) => ({ value: each.type, label: kindOf(each.type).name }))}
+          onChange={(chosen) => change({ type: chosen })}
+          help={type === "" ? undefined : kindOf(type).use}
         />
-        <SelectField
-          label="Below"
-          value={draft.parent}
-          options={[
-            { value: "", label: "none: a root store with its own members" },
-            ...parents.map(({ store, id, depth }) => ({
-              value: id,
-              label: `${"\u2003".repeat(depth)}${storeTitle(store)}`,
-            })),
-          ]}
-          onChange={(below) => setDraft({ ...draft, parent: below })}
-          help="A child store has the same members as its root."
-        />
+        {parents.length === 0 ? null : (
+          <SelectField
+            label="Inside"
+            value={draft.parent}
+            options={[
+              { value: "", label: "No other store" },
+              ...parents.map(({ store, id, depth }) => ({
+                value: id,
+                label: `${"\u2003".repeat(depth)}${storeTitle(store)}`,
+              })),
+            ]}
+            onChange={(below) => change({ parent: below })}
+            help={
+              draft.parent === ""
+                ? "It gets its own members. At first, that is only you."
+                : "It has the same members as the store that it is in."
+            }
+          />
+        )}
         <Problem what="Could not create the store" error={create.error} />
         <div className="form-end">
-          <button type="button" className="button" onClick={onClose}>
-            Cancel
-          </button>
-          <button type="submit" className="button button-primary" disabled={create.isPending}>
+          <Button onClick={onClose}>Cancel</Button>
+          <Button type="submit" variant="primary" isBusy={create.isPending}>
             {create.isPending ? "Creating…" : "Create"}
-          </button>
+          </Button>
         </div>
       </form>
     </Dialog>

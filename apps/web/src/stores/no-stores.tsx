@@ -1,27 +1,56 @@
+/** The three ways to get a first store. */
+import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { Icon } from "../parts/icon.tsx";
-import { Empty } from "../parts/loading.tsx";
+import { reloadStores } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { navigate } from "../routing/navigation.tsx";
+import { storePath } from "../routing/route.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
+import "./stores.css";
 
-/** Shows how to start on a new node. */
-export function NoStores(): ReactNode {
+/** `before` runs ahead of each way, and calls `begin` if it may go on. */
+export function NoStores({
+  before = (begin) => begin(),
+}: {
+  readonly before?: (begin: () => void) => void;
+}): ReactNode {
   const openDialog = useOpenDialog();
+  const example = useMutation({
+    mutationFn: async () => (await import("../home/create-example.ts")).createExample(),
+    onSuccess: async (id) => {
+      await reloadStores();
+      navigate(storePath(id));
+    },
+  });
   return (
-    <Empty>
-      <h2>No stores yet</h2>
-      <p>A store is data that several nodes share. Create one, or join one that you were invited to.</p>
-      <p className="empty-actions">
-        <button
-          type="button"
-          className="button button-primary"
-          onClick={() => openDialog({ kind: "create" })}
-        >
-          <Icon name="plus" /> Create a store
-        </button>
-        <button type="button" className="button" onClick={() => openDialog({ kind: "join" })}>
-          <Icon name="join" /> Join with an invite
-        </button>
-      </p>
-    </Empty>
+    <>
+      <div className="beginnings">
+        <div className="card">
+          <h3>Start with your own data</h3>
+          <p className="muted">
+            A store holds keys and files. Every member has a copy, which also works offline.
+          </p>
+          <Button variant="primary" icon="plus" onClick={() => before(() => openDialog({ kind: "create" }))}>
+            Create a store
+          </Button>
+        </div>
+        <div className="card">
+          <h3>Got an invite?</h3>
+          <p className="muted">Paste it, and this device gets its own copy of that store.</p>
+          <Button icon="join" onClick={() => before(() => openDialog({ kind: "join" }))}>
+            Join with an invite
+          </Button>
+        </div>
+        <div className="card">
+          <h3>Just looking?</h3>
+          <p className="muted">Try a small store with notes, JSON and a picture. It stays on this device.</p>
+          <Button icon="folder" isBusy={example.isPending} onClick={() => before(() => example.mutate())}>
+            Look at an example
+          </Button>
+        </div>
+      </div>
+      <Problem what="Could not create the example" error={example.error} />
+    </>
   );
 }

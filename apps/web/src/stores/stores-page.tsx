@@ -1,33 +1,46 @@
 import type { ReactNode } from "react";
 import { useStores } from "../data/queries.ts";
-import { Icon } from "../parts/icon.tsx";
+import { useFreshAttention } from "../home/use-fresh-attention.ts";
+import { Button } from "../parts/button.tsx";
+import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { PageHead } from "../parts/page-head.tsx";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
+import { countOf } from "../text/numbers.ts";
 import { NoStores } from "./no-stores.tsx";
-import { StoreTable } from "./store-table.tsx";
+import { StoreList } from "./store-list.tsx";
 
 export function StoresPage(): ReactNode {
   const { data: stores, error, refetch } = useStores();
+  const fresh = useFreshAttention();
   const openDialog = useOpenDialog();
+  const actions = (
+    <>
+      <Button icon="join" onClick={() => openDialog({ kind: "join" })}>
+        Join
+      </Button>
+      <Button variant="primary" icon="plus" onClick={() => openDialog({ kind: "create" })}>
+        Create
+      </Button>
+    </>
+  );
   return (
     <div className="page">
-      <PageHead title="Stores">
-        <button type="button" className="button" onClick={() => openDialog({ kind: "join" })}>
-          <Icon name="join" /> Join
-        </button>
-        <button
-          type="button"
-          className="button button-primary"
-          onClick={() => openDialog({ kind: "create" })}
-        >
-          <Icon name="plus" /> Create
-        </button>
-      </PageHead>
+      <PageHead title="Stores" />
       {stores === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
       {stores === undefined && error === null ? <Loading what="the stores" /> : null}
-      {stores === undefined ? null : stores.length === 0 ? <NoStores /> : <StoreTable stores={stores} />}
+      {stores === undefined ? null : stores.length === 0 ? (
+        <>
+          <Lead>This device has no stores yet</Lead>
+          <NoStores />
+        </>
+      ) : (
+        <>
+          <Lead actions={actions}>This device has {countOf(stores.length, "store")}</Lead>
+          <StoreList stores={stores} fresh={fresh} />
+        </>
+      )}
     </div>
   );
 }

@@ -1,0 +1,84 @@
+/** Answers "are we in sync?". This is the first paint on a slow line, so it loads everything else later. */
+import { Suspense, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { useNodeStatus, useStores } from "../data/queries.ts";
+import { lazyView } from "../parts/lazy-view.ts";
+import { Loading } from "../parts/loading.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { PageHead } from "../parts/page-head.tsx";
+import { Link } from "../routing/navigation.tsx";
+import { StoreList } from "../stores/store-list.tsx";
+import { countText } from "../text/numbers.ts";
+import { shownText } from "../text/shown-text.ts";
+import { ConcernList } from "./concern-list.tsx";
+import { FirstVisit } from "./first-visit.tsx";
+import { SyncLead } from "./sync-lead.tsx";
+import { ThisDevice } from "./this-device.tsx";
+import { useAttention } from "./use-attention.ts";
+import { useFreshAttention } from "./use-fresh-attention.ts";
+import "./home.css";
+
+const RecentChanges = lazyView(() => import("../activity/recent-changes.tsx"), "RecentChanges");
+
+const STORE_COUNT_MAX = 8;
+
+export function HomePage(): ReactNode {
+  const { data: status } = useNodeStatus();
+  const { data: stores, error, refetch } = useStores();
+  // It starts beside the other two calls, which saves a round trip.
+  const { data: attention } = useAttention();
+  if (stores === undefined && error !== null)
+    return (
+      <div className="page">
+        <Problem error={error} onRetry={() => void refetch()} />
+      </div>
+    );
+  if (status === undefined || stores === undefined) return <Loading what="your stores" />;
+  return (
+    <div className="page home">
+      <PageHead title={shownText(status.name) || (stores.length === 0 ? "Welcome to Lattice" : "Home")} />
+      {stores.length === 0 ? (
+        <>
+          <ConcernList concerns={attention?.needs ?? []} stores={stores} label="What needs you" />
+          <FirstVisit status={status} />
+        </>
+      ) : (
+        <Summary stores={stores} />
+      )}
+      <ThisDevice status={status} offersName={stores.length > 0} />
+    </div>
+  );
+}
+
+function Summary({ stores }: { readonly stores: readonly daemon.Store[] }): ReactNode {
+  const fresh = useFreshAttention();
+  const { concerns = [], needs = [] } = fresh.attention ?? {};
+  // The list of stores says which ones exist only here.
+  const notes = concerns.filter(({ verdict, kind }) => verdict === "note" && kind !== "alone");
+  return (
+    <>
+      <section className="stack" aria-label="Sync" data-focus-home tabIndex={-1}>
+        <SyncLead {...fresh} stores={stores} />
+        <ConcernList concerns={needs} stores={stores} label="What needs you" />
+        {notes.length === 0 ? null : (
+          <details>
+            <summary>Good to know ({countText(notes.length)})</summary>
+            <ConcernList concerns={notes} stores={stores} label="Good to know" />
+          </details>
+        )}
+      </section>
+      <section className="stack" aria-labelledby="home-stores">
+        <div className="section-head">
+          <h2 id="home-stores">Stores</h2>
+          {stores.length > STORE_COUNT_MAX ? (
+            <Link to="/stores">All {countText(stores.length)} stores</Link>
+          ) : null}
+        </div>
+        <StoreList stores={stores} fresh={fresh} countMax={STORE_COUNT_MAX} />
+      </section>
+      <Suspense>
+        <RecentChanges />
+      </Suspense>
+    </>
+  );
+}

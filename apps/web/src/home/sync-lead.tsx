@@ -1,0 +1,66 @@
+/** The sentence that answers "are we in sync?". It is green only on the node's fresh word. */
+import type { ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { Lead, type LeadProps } from "../parts/lead.tsx";
+import { countOf } from "../text/numbers.ts";
+import { toHex } from "../text/hex.ts";
+import { concernText } from "./concern-text.ts";
+import type { FreshAttention } from "./use-fresh-attention.ts";
+
+type SyncLeadProps = FreshAttention & { readonly stores: readonly daemon.Store[] };
+
+export function SyncLead(props: SyncLeadProps): ReactNode {
+  return <Lead {...answerOf(props)} />;
+}
+
+function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
+  if (state === "silent")
+    return {
+      tone: "warning",
+      children: "Sync status is unknown",
+      note: "This device does not answer. What you see may be out of date.",
+    };
+  const needs = attention?.needs ?? [];
+  if (needs.length > 0)
+    return {
+      tone: needs[0]!.verdict === "problem" ? "problem" : "warning",
+      children: countOf(needs.length, "thing needs you", "things need you"),
+    };
+  if (attention === undefined || state === "checking")
+    return { children: "Checking…", note: "Asking this device what the members have." };
+  const { concerns, inSync, inSyncRoots } = attention;
+  const syncing = concerns.find(({ verdict }) => verdict === "syncing");
+  if (syncing !== undefined) return { children: "Syncing…", note: <bdi>{concernText(syncing.text)}</bdi> };
+  const offlineCount = new Set(
+    concerns.filter(({ kind }) => kind === "member-offline").map(({ peer }) => toHex(peer)),
+  ).size;
+  const offline =
+    offlineCount === 0
+      ? ""
+      : ` ${countOf(offlineCount, "member is", "members are")} offline, and may have newer changes.`;
+  if (inSync)
+    return {
+      tone: "good",
+      children: "Everything is in sync",
+      note: `Every member has all changes of this device.${offline}`,
+    };
+  const rootCount = stores.filter(
+    ({ parentId, status }) => parentId.length === 0 && status !== "destroyed",
+  ).length;
+  const aloneCount = concerns.filter(({ kind }) => kind === "alone").length;
+  if (aloneCount > 0 && aloneCount === rootCount)
+    return {
+      children: "Your data exists only on this device",
+      note: "For a second copy, invite another device or download a backup.",
+    };
+  if (aloneCount > 0 && aloneCount + inSyncRoots.length === rootCount)
+    return {
+      tone: "good",
+      children: "Your shared stores are in sync",
+      note: `${countOf(aloneCount, "other store exists", "other stores exist")} only on this device.${offline}`,
+    };
+  return {
+    children: "Nothing needs you",
+    note: rootCount === 0 ? "" : "Not every member has everything. See “Good to know”.",
+  };
+}
