@@ -23,7 +23,7 @@ async function searchAll(on: KvReplica, request: Partial<SearchRequest>) {
 
 async function fill(on: KvReplica, count: number, write: (at: string) => object): Promise<void> {
   const writes = Array.from({ length: count }, (_, at) => write(String(at).padStart(5, "0")));
-  await on.methods.batch({ writes: writes as never });
+  await on.methods.batch({ writes });
 }
 
 function fileOf(name: string) {

@@ -97,11 +97,12 @@ test("a cluster without stores says how to get one", async () => {
   }
 });
 
-test("the advice of a store type names the flag, as on a node", async () => {
+test("a search and the advice of a store type are the same as on a node", async () => {
   const cluster = await ClusterUnderTest.make("n1");
   await cluster.begin("n1", ["--initial", cluster.initial("n1"), "--store", "notes=core:kvstore"]);
   // The member creates its stores once it has a leader.
   await vi.waitFor(() => cluster.answer("store", "notes", "put", "color", "blue"), { timeout: 30_000 });
+  expect((await cluster.run("store", "notes", "search", "BLU")).out).toBe("color  blue\n");
   const { err } = await cluster.run("store", "notes", "delete-prefix", "col");
   expect(err).toMatch(/^error: this would delete 1 key .*: --yes continues\n$/);
 });

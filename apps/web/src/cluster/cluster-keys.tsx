@@ -84,7 +84,6 @@ function ClusterKeyDetail({
     refetchInterval: KEY_POLL_MS,
   });
   // A new array would draw an image again at every poll.
-  // oxlint-disable-next-line react-hooks/exhaustive-deps
   const value = useMemo(() => data?.value, [data?.modRevision]);
   const isGone = error instanceof LatticeError && error.code === "not-found";
   const name = bytesLine(key, Infinity);

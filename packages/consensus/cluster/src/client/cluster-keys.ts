@@ -59,7 +59,7 @@ class KeySearch {
   /** A cursor is the first key to read. */
   async run(): Promise<daemon.SearchClusterReply> {
     const { prefix, cursor } = this.#request;
-    let from: Uint8Array | undefined = [ZERO, prefix, cursor].toSorted(compareBytes).at(-1)!;
+    let from: Uint8Array | undefined = [ZERO, prefix, cursor].toSorted(compareBytes).at(-1);
     for (let count = 0; from !== undefined && count < SEARCH_BATCHES_MAX && !this.#isFull; count++)
       from =
         this.#end !== undefined && compareBytes(from, this.#end) >= 0 ? undefined : await this.#step(from);
