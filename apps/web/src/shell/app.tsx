@@ -5,6 +5,7 @@ import { isSignedOut } from "../connection/call-problem.ts";
 import { keys, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { useEventStream } from "../events/event-feed.ts";
+import { AttentionBadge } from "../home/attention-badge.tsx";
 import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
@@ -24,6 +25,7 @@ const CreateStoreDialog = lazyView(() => import("../stores/create-store-dialog.t
 const JoinDialog = lazyView(() => import("../peers/join-dialog.tsx"), "JoinDialog");
 const InviteDialog = lazyView(() => import("../peers/invite-dialog.tsx"), "InviteDialog");
 const HelpDialog = lazyView(() => import("./help-dialog.tsx"), "HelpDialog");
+const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "ImportDialog");
 const Palette = lazyView(() => import("./palette.tsx"), "Palette");
 
 export function App(): ReactNode {
@@ -129,6 +131,7 @@ function PhoneBar({
         <Icon name={isNavOpen ? "close" : "menu"} />
       </button>
       <strong className="clip">{shownText(status?.name ?? "") || "Lattice"}</strong>
+      <AttentionBadge />
       <Button
         variant="quiet"
         icon="search"
@@ -155,6 +158,8 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
       return <InviteDialog id={dialog.store} title="this store" onClose={onClose} />;
     case "help":
       return <HelpDialog shortcuts={shortcuts} onClose={onClose} />;
+    case "restore":
+      return <ImportDialog onClose={onClose} />;
     case "palette":
       return <Palette shortcuts={shortcuts} onClose={onClose} />;
     case undefined:
@@ -172,6 +177,7 @@ function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortc
     { keys: "g c", what: "cluster", run: () => navigate("/cluster") },
     { keys: "c", what: "create a store", run: () => openDialog({ kind: "create" }) },
     { keys: "j", what: "join a store", run: () => openDialog({ kind: "join" }) },
+    { keys: "r", what: "restore a backup", run: () => openDialog({ kind: "restore" }) },
     { keys: "[", what: "previous tab", run: () => stepTab(-1) },
     { keys: "]", what: "next tab", run: () => stepTab(1) },
     {

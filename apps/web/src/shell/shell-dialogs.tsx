@@ -5,6 +5,7 @@ export type ShellDialog =
   | { readonly kind: "create"; readonly parent?: string }
   | { readonly kind: "join" }
   | { readonly kind: "invite"; readonly store: string }
+  | { readonly kind: "restore" }
   | { readonly kind: "help" }
   | { readonly kind: "palette" };
 

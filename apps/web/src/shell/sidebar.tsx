@@ -2,8 +2,10 @@ import type { ReactNode } from "react";
 import { shownText } from "../text/shown-text.ts";
 import type { daemon } from "@lattice/proto";
 import { useNodeStatus, useStores } from "../data/queries.ts";
+import { AttentionBadge } from "../home/attention-badge.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { toggleTheme, useTheme } from "../parts/theme.ts";
+import { UserText } from "../parts/user-text.tsx";
 import { Link, useRoute } from "../routing/navigation.tsx";
 import { storePath, type Route } from "../routing/route.ts";
 import { storeTitle, storeTree } from "../stores/store-tree.ts";
@@ -38,6 +40,7 @@ export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode 
               <Link to={path} onClick={onMove} aria-current={route.page === page ? "page" : undefined}>
                 <Icon name={icon} />
                 <span>{label}</span>
+                {page === "home" && <AttentionBadge />}
               </Link>
             </li>
           ))}
@@ -86,7 +89,7 @@ function NodeMark({
         </strong>
         <span className="node-state">
           <span className={isAway ? "lamp lamp-off" : "lamp lamp-on"} aria-hidden="true" />
-          {isAway ? "away" : "running"}
+          {isAway ? "unreachable" : "running"}
         </span>
       </div>
     </div>
@@ -106,16 +109,10 @@ function StoreLinks({ route, onMove }: { readonly route: Route; readonly onMove:
               onClick={onMove}
               className={`indent-${Math.min(depth, 5)}`}
               aria-current={open === id ? "page" : undefined}
-              title={`${store.type} ${id}`}
             >
-              <span className="store-link-name">{storeTitle(store)}</span>
+              <UserText text={storeTitle(store)} clip />
               {store.status === "" ? null : <span className="badge badge-plain">{store.status}</span>}
-              {store.problem === "" ? null : (
-                <span className="store-problem" title={store.problem}>
-                  <Icon name="warning" />
-                  <span className="hidden-text">has a problem</span>
-                </span>
-              )}
+              <AttentionBadge store={id} />
             </Link>
           </li>
         ))}

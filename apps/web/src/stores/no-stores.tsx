@@ -1,4 +1,4 @@
-/** The three ways to get a first store. */
+/** The ways to get a first store. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { reloadStores } from "../data/queries.ts";
@@ -50,6 +50,12 @@ export function NoStores({
           </Button>
         </div>
       </div>
+      <p className="muted">
+        Lost a disk?{" "}
+        <button type="button" className="link-button" onClick={() => openDialog({ kind: "restore" })}>
+          Restore a backup
+        </button>
+      </p>
       <Problem what="Could not create the example" error={example.error} />
     </>
   );
