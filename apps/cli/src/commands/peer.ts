@@ -97,6 +97,10 @@ export const peerCommands: readonly Command[] = [
         ? "; it works only within this network, unless you forward a port and use --announce"
         : "";
       output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
+      if (reply.reach === "machine")
+        output.warn(
+          "only this machine can reach this node; connect it to a network, restart the node with --listen 0.0.0.0, and invite again",
+        );
     },
   },
   {

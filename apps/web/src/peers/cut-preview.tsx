@@ -4,8 +4,10 @@ import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
 import { CheckField } from "../parts/check-field.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
+import { UserText } from "../parts/user-text.tsx";
 import { shortHex, toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
@@ -23,24 +25,25 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
   const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
   return (
     <div className="stack">
-      <h3>Writes of {name}</h3>
+      <h3>What happens to its changes</h3>
       <CutTable cuts={reply.cuts} />
       <p className="field-help">
-        Kept writes count as before. All others, and all later ones,{" "}
+        Kept changes count as before. All others, and all later ones,{" "}
         {stillWrites ? `count only with the role ${reply.roleTo}` : "have no effect"}.
       </p>
       <MissingWrites cuts={reply.cuts} />
       <Admitted {...props} />
       {reply.uncutChildren.length === 0 ? null : (
         <Notice kind="warning">
-          This node cannot cut writes in these child stores: {shownText(reply.uncutChildren.join(", "))}.
-          Writes of {name} count there until an admin that has them is online.
+          This device cannot discard changes in these child stores:{" "}
+          {shownText(reply.uncutChildren.join(", "))}. Changes of <UserText text={name} /> count there until
+          an admin that has them is online.
         </Notice>
       )}
       {reply.openInviteCount === 0 || reply.roleTo !== "" ? null : (
         <Notice kind="warning">
-          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that {name} may have
-          seen.
+          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that{" "}
+          <UserText text={name} /> may have seen.
         </Notice>
       )}
       <Fence reply={reply} />
@@ -50,12 +53,12 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
 
 function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): ReactNode {
   return (
-    <div className="table-scroll" tabIndex={0} role="region" aria-label="Writes by store">
+    <div className="table-scroll" tabIndex={0} role="region" aria-label="Changes by store">
       <table className="table cut-table">
         <thead>
           <tr>
             <th scope="col">Store</th>
-            {["Kept", "Cut", "On other members", "Only on the member"].map((title) => (
+            {["Kept", "Discarded", "On other members", "Only on the member"].map((title) => (
               <th key={title} scope="col" className="number">
                 {title}
               </th>
@@ -65,7 +68,9 @@ function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): Reac
         <tbody>
           {cuts.map((cut) => (
             <tr key={toHex(cut.storeId)}>
-              <th scope="row">{shownText(cut.name) || shortHex(cut.storeId)}</th>
+              <th scope="row">
+                <UserText text={cut.name || shortHex(cut.storeId)} />
+              </th>
               {[cut.keptCount, cut.cutCount, cut.elsewhereCount, cut.onlyMemberCount].map((count, at) => (
                 <td key={at} className="number">
                   {countText(count)}
@@ -88,14 +93,14 @@ function MissingWrites({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }):
   if (behind.length === 0) return null;
   const count = behind.reduce((sum, cut) => sum + cut.elsewhereCount + cut.onlyMemberCount, 0n);
   const button = (
-    <button type="button" className="button" disabled={sync.isPending} onClick={() => sync.mutate()}>
+    <Button isBusy={sync.isPending} onClick={() => sync.mutate()}>
       {sync.isPending ? "Syncing…" : "Sync now"}
-    </button>
+    </Button>
   );
   return (
     <>
       <Notice kind="warning" actions={button}>
-        This node lacks {countOf(count, "write")}. It can keep only those that it has, so sync first.
+        This device lacks {countOf(count, "change")}. It can keep only those that it has, so sync first.
       </Notice>
       <Problem what="Could not sync" error={sync.error} />
     </>
@@ -108,7 +113,7 @@ function Admitted({ reply, keepAdmitted, onKeepAdmitted }: CutPreviewProps): Rea
   if (reply.admitted.length === 0) return null;
   return (
     <>
-      <h3>Members that {memberName(reply)} admitted</h3>
+      <h3>Members that it admitted</h3>
       {staying.length === 0 ? null : <p>These keep their role: {memberNames(staying)}.</p>}
       {losing.length === 0 ? null : (
         <CheckField isChecked={keepAdmitted} onChange={onKeepAdmitted}>
@@ -139,7 +144,7 @@ function Fence({ reply: { raisesFence, outdated } }: { readonly reply: daemon.Ro
         </p>
       )}
       {outdated.length === 0 ? null : (
-        <p>A paused node shows old values, and still syncs with removed members.</p>
+        <p>A paused device shows old values, and still syncs with removed members.</p>
       )}
     </Notice>
   );

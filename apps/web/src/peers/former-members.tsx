@@ -3,13 +3,14 @@ import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useFormerMembers } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { SelectField } from "../parts/select-field.tsx";
 import { Ago } from "../parts/time.tsx";
+import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { toHex } from "../text/hex.ts";
-import { shownText } from "../text/shown-text.ts";
 import { memberName } from "./member-name.ts";
 import { rolesUpTo } from "./roles.ts";
 
@@ -20,43 +21,24 @@ export function FormerMembers({ id }: { readonly id: string }): ReactNode {
   if (former.length === 0 && chosen === undefined) return null;
   return (
     <>
-      <div className="section-head">
-        <h2>Former members</h2>
-      </div>
-      <div className="table-scroll" tabIndex={0} role="region" aria-label="Former members">
-        <table className="table members">
-          <thead>
-            <tr>
-              <th scope="col">Member</th>
-              <th scope="col">Reason</th>
-              <th scope="col">Since</th>
-              <th scope="col">
-                <span className="hidden-text">Actions</span>
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {former.map((member) => (
-              <tr key={toHex(member.peer)}>
-                <th scope="row">
-                  <Identity publicKey={member.peer} name={member.name} />
-                </th>
-                <td>{shownText(reasonText(member))}</td>
-                <td>
-                  <Ago ms={Number(member.sinceMs)} isPast />
-                </td>
-                <td className="row-actions">
-                  {isAdmin ? (
-                    <button type="button" className="button" onClick={() => setChosen(member)}>
-                      Readmit
-                    </button>
-                  ) : null}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      {former.length === 0 ? null : <h2 className="members-head">Former members</h2>}
+      <ul className="rows" aria-label="Former members">
+        {former.map((member) => (
+          <li key={toHex(member.peer)} className="row">
+            <span className="row-main">
+              <Identity publicKey={member.peer} name={member.name} />
+            </span>
+            <span className="row-meta">
+              <Reason member={member} /> <Ago ms={Number(member.sinceMs)} isPast />
+            </span>
+            {isAdmin ? (
+              <span className="row-actions">
+                <Button onClick={() => setChosen(member)}>Readmit</Button>
+              </span>
+            ) : null}
+          </li>
+        ))}
+      </ul>
       {chosen === undefined ? null : (
         <ReadmitDialog id={id} member={chosen} onClose={() => setChosen(undefined)} />
       )}
@@ -64,9 +46,15 @@ export function FormerMembers({ id }: { readonly id: string }): ReactNode {
   );
 }
 
-function reasonText({ reason, by }: daemon.FormerMember): string {
-  if (reason === "cut") return `admitted by ${by}, whose role was revoked`;
-  return by === "" ? reason : `${reason} by ${by}`;
+function Reason({ member: { reason, by } }: { readonly member: daemon.FormerMember }): ReactNode {
+  if (by === "") return reason;
+  const name = <UserText text={by} clip />;
+  if (reason === "cut") return <>lost its role with {name}, who admitted it</>;
+  return (
+    <>
+      {reason} by {name}
+    </>
+  );
 }
 
 interface ReadmitDialogProps {
@@ -92,7 +80,7 @@ function ReadmitDialog({ id, member, onClose }: ReadmitDialogProps): ReactNode {
         value={role}
         options={[{ value: "", label: "the role that it had" }, ...rolesUpTo(access.role)]}
         onChange={setRole}
-        help="Its new writes count again. Those that were cut stay without effect."
+        help="Its new changes count again. Those that were discarded stay so."
       />
     </ConfirmDialog>
   );

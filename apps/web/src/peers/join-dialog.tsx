@@ -5,6 +5,7 @@ import { isCancelled } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { useKept } from "../parts/use-kept.ts";
@@ -12,15 +13,9 @@ import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
+import { sentence } from "../text/sentence.ts";
 
 const { JoinProgress_Stage: Stage } = daemon;
-
-const STEPS: readonly { readonly stage: daemon.JoinProgress_Stage; readonly label: string }[] = [
-  { stage: Stage.CONNECTING, label: "Connecting to a member" },
-  { stage: Stage.ADMITTED, label: "Admitted as a member" },
-  { stage: Stage.SYNCING, label: "Fetching data" },
-  { stage: Stage.DONE, label: "Joined" },
-];
 
 export function JoinDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
   const [token, setToken, forget] = useKept("join.token", "");
@@ -31,7 +26,7 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
   useEffect(() => () => calling.current?.abort(), []);
   const open = ({ store }: daemon.JoinProgress): void => {
     onClose();
-    if (store !== undefined) navigate(storePath(toHex(store.id)));
+    if (store !== undefined) navigate(storePath(toHex(store.id), "data"));
   };
   const isDone = progress?.stage === Stage.DONE;
   const join = async (): Promise<void> => {
@@ -55,6 +50,11 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
       setIsJoining(false);
     }
   };
+  const change = (text: string): void => {
+    setToken(text);
+    setError(undefined);
+    setProgress(undefined);
+  };
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
     if (isDone) open(progress);
@@ -72,45 +72,38 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
             spellCheck={false}
             placeholder="lattice1…"
             value={token}
-            onChange={(event) => setToken(event.target.value)}
+            readOnly={isJoining || isDone}
+            onChange={(event) => change(event.target.value)}
           />
-          <p className="field-help">A member creates it under Members of the store.</p>
+          <p className="field-help">To get one, ask an admin of the store to choose Invite under Members.</p>
         </div>
-        {progress === undefined ? null : <JoinSteps progress={progress} />}
+        {isJoining ? <Notice kind="note">{progressText(progress)}</Notice> : null}
+        {isDone && !isJoining ? <Notice kind="success">You have joined the store.</Notice> : null}
         {progress?.warnings.map((text) => (
           <Notice key={text} kind="warning">
-            {text}
+            {sentence(text)}
           </Notice>
         ))}
         <Problem what="Could not join the store" error={error} />
         <div className="form-end">
-          <button type="button" className="button" onClick={onClose}>
-            Cancel
-          </button>
-          <button
+          <Button onClick={onClose}>Cancel</Button>
+          <Button
             type="submit"
-            className="button button-primary"
-            disabled={isJoining || (!isDone && token.trim() === "")}
+            variant="primary"
+            isBusy={isJoining}
+            disabled={!isDone && token.trim() === ""}
           >
             {isJoining ? "Joining…" : isDone ? "Open the store" : "Join"}
-          </button>
+          </Button>
         </div>
       </form>
     </Dialog>
   );
 }
 
-function JoinSteps({ progress }: { readonly progress: daemon.JoinProgress }): ReactNode {
-  return (
-    <Notice kind="note">
-      <ol className="plain-list">
-        {STEPS.filter(({ stage }) => stage <= progress.stage).map(({ stage, label }) => (
-          <li key={stage}>
-            {label}
-            {stage === Stage.SYNCING ? `: ${countOf(progress.intentionCount, "intention")}` : ""}
-          </li>
-        ))}
-      </ol>
-    </Notice>
-  );
+function progressText(progress: daemon.JoinProgress | undefined): string {
+  if (progress === undefined || progress.stage <= Stage.CONNECTING)
+    return "Looking for the device that invited you…";
+  if (progress.stage === Stage.ADMITTED) return "You are a member. Fetching the data…";
+  return `Fetching the data: ${countOf(progress.intentionCount, "change")} so far…`;
 }

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
@@ -20,28 +21,30 @@ export function LinkDialog({
     gcTime: 0,
   });
   return (
-    <Dialog title="Link for members" onClose={onClose}>
-      <div className="field">
-        <label htmlFor="store-link">Link</label>
-        <textarea
-          id="store-link"
-          className="mono"
-          rows={5}
-          readOnly
-          value={data?.link ?? ""}
-          onFocus={(event) => event.target.select()}
-        />
-        <p className="field-help">
-          A member that has lost its disk imports its identity and joins with this link. It admits nobody
-          else.
-        </p>
-      </div>
-      <Problem what="Could not create the link" error={error} onRetry={() => void refetch()} />
-      <div className="form-end">
-        {data === undefined ? null : <CopyButton text={data.link} what="the link" withText />}
-        <button type="button" className="button button-primary" onClick={onClose}>
-          Done
-        </button>
+    <Dialog title="Link for returning members" onClose={onClose}>
+      <div className="stack">
+        <div className="field">
+          <label htmlFor="store-link">Link</label>
+          <textarea
+            id="store-link"
+            className="mono"
+            rows={5}
+            readOnly
+            value={data?.link ?? ""}
+            onFocus={(event) => event.target.select()}
+          />
+          <p className="field-help">
+            A member that has lost its disk imports its identity and joins with this link. It admits nobody
+            else.
+          </p>
+        </div>
+        <Problem what="Could not create the link" error={error} onRetry={() => void refetch()} />
+        <div className="form-end">
+          {data === undefined ? null : <CopyButton text={data.link} what="the link" withText />}
+          <Button variant="primary" onClick={onClose}>
+            Done
+          </Button>
+        </div>
       </div>
     </Dialog>
   );

@@ -10,6 +10,8 @@ import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { SelectField } from "../parts/select-field.tsx";
 import { TextField } from "../parts/text-field.tsx";
+import { toast } from "../parts/toast.ts";
+import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { toHex } from "../text/hex.ts";
 import { CutPreview } from "./cut-preview.tsx";
@@ -62,18 +64,24 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
   });
   const isPreviewed = preview.isSuccess && !preview.isPlaceholderData;
   const name = memberName(peer);
+  const confirm = async (): Promise<void> => {
+    await send(false);
+    await reloadStores();
+    toast({ text: isRevocation ? `Removed ${name}.` : `Changed the role of ${name} to ${role}.` });
+  };
   return (
     <ConfirmDialog
-      title={isRevocation ? `Revoke ${name}` : `Change the role of ${peer.self ? "this node" : name}`}
-      verb={isRevocation ? "Revoke" : "Change the role"}
+      title={isRevocation ? `Remove ${name}` : `Change the role of ${peer.self ? "this device" : name}`}
+      verb={isRevocation ? "Remove" : "Change the role"}
       isDangerous={isLower}
       isReady={role !== peer.role && (!hasCut || isPreviewed)}
-      onConfirm={() => send(false).then(reloadStores)}
+      onConfirm={confirm}
       onClose={onClose}
     >
       {isRevocation ? (
         <p>
-          {name} stops syncing this store and all stores with the same root. It keeps the data that it has.
+          <UserText text={name} /> stops syncing this store and all stores with the same root. It keeps the
+          data that it has.
         </p>
       ) : (
         <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />
@@ -113,10 +121,10 @@ function AtRisk({ name, texts, force, onForce }: AtRiskProps): ReactNode {
   return (
     <>
       <Notice kind="warning">
-        Only {name} may hold {shownText(texts.join(", "))}. This node fetches that first.
+        Only <UserText text={name} /> may hold {shownText(texts.join(", "))}. This device fetches that first.
       </Notice>
       <CheckField isChecked={force} onChange={onForce}>
-        Revoke at once, even if the team loses that
+        Remove at once, even if the team loses that
       </CheckField>
     </>
   );
@@ -132,16 +140,16 @@ function SinceField({ since, onChange }: SinceFieldProps): ReactNode {
   return (
     <>
       <CheckField isChecked={since !== undefined} onChange={(isOn) => onChange(isOn ? "" : undefined)}>
-        Also cut earlier writes, for example after a theft
+        Also discard earlier changes, for example after a theft
       </CheckField>
       {since === undefined ? null : (
         <TextField
-          label="Cut writes since"
+          label="Discard changes since"
           type="datetime-local"
           step={1}
           value={since}
           onChange={onChange}
-          help="In your local time. An author can backdate its writes, so check the history afterwards."
+          help="In your local time. An author can backdate its changes, so check Activity afterwards."
           mistake={
             since !== "" && msOf(since) === undefined ? "enter a time in the past, after 1970" : undefined
           }

@@ -1,95 +1,116 @@
-/** Tries to sync with a member and shows each step, as `peer why` does. */
-import { useMutation, useQuery } from "@tanstack/react-query";
-import { useState, type FormEvent, type ReactNode } from "react";
-import type { daemon } from "@lattice/proto";
+/** Tries to sync with a member, and says what prevents it and what to do. */
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useState, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
+import { reloadStores, useFormerMembers, usePeers } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { Notice, Problem } from "../parts/notice.tsx";
-import { TextField } from "../parts/text-field.tsx";
+import { Lead } from "../parts/lead.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { Ago } from "../parts/time.tsx";
+import { UserText } from "../parts/user-text.tsx";
 import { toHex } from "../text/hex.ts";
-
-const BADGES: Readonly<Record<string, string>> = { ok: "good", warning: "conflict", problem: "bad" };
+import { sentence } from "../text/sentence.ts";
+import { conclude } from "./conclusion.ts";
+import { ConnectForm } from "./connect-form.tsx";
+import { memberName } from "./member-name.ts";
+import type { Standing } from "./standing.ts";
+import { WhyDetails } from "./why-details.tsx";
 
 interface WhyDialogProps {
   readonly id: string;
-  readonly peer: daemon.Peer;
+  /** Key in hex. */
+  readonly member: string;
+  readonly standings: readonly Standing[];
   readonly onClose: () => void;
 }
 
-export function WhyDialog({ id, peer, onClose }: WhyDialogProps): ReactNode {
-  const member = toHex(peer.peer);
-  const { data, error, isFetching, refetch } = useQuery({
-    queryKey: ["why", id, member],
-    queryFn: ({ signal }) => lattice.store.why({ store: id, member }, { signal }),
-    gcTime: 0,
-  });
-  const ownFaults =
-    data?.steps
-      .filter(({ verdict }) => verdict !== "ok")
-      .map((step) => ({ ...step, check: `${step.check} here` })) ?? [];
+export function WhyDialog({ id, member, standings, onClose }: WhyDialogProps): ReactNode {
+  const standing = standings.find(({ peer }) => toHex(peer.peer) === member);
   return (
-    <Dialog title={`Sync with ${peer.name || member.slice(0, 8)}`} onClose={onClose} wide>
-      <div className="stack">
-        {isFetching ? (
-          <p className="loading" role="status">
-            Trying to sync…
-          </p>
-        ) : (
-          <table className="table why">
-            <tbody>
-              {[...(data?.members[0]?.steps ?? []), ...ownFaults].map((step) => (
-                <StepRow key={step.check} step={step} />
-              ))}
-            </tbody>
-          </table>
-        )}
-        <Problem error={error} onRetry={() => void refetch()} />
-        <ConnectForm onConnected={() => void refetch()} />
+    <Dialog title="Check the sync" onClose={onClose} wide>
+      <div className="stack why">
+        {standing === undefined ? <Nobody id={id} member={member} /> : <Check id={id} standing={standing} />}
       </div>
     </Dialog>
   );
 }
 
-function StepRow({ step }: { readonly step: daemon.WhyStep }): ReactNode {
+/** The address may name this device, or somebody who has been removed since. */
+function Nobody({ id, member }: { readonly id: string; readonly member: string }): ReactNode {
+  const former = useFormerMembers(id).find(({ peer }) => toHex(peer) === member);
+  const isSelf = usePeers(id).data?.some(({ peer, self }) => self && toHex(peer) === member);
+  if (isSelf === true) return <Lead note="Choose another member to check.">That member is this device</Lead>;
+  if (former === undefined) return <Lead>This store has no such member</Lead>;
   return (
-    <tr>
-      <th scope="row">{step.check}</th>
-      <td>
-        <span className={`badge badge-${BADGES[step.verdict]}`}>{step.verdict}</span>
-      </td>
-      <td>
-        {step.text}
-        {step.details.map((line) => (
-          <code key={line}>{line}</code>
-        ))}
-        {step.remedy === "" ? null : <strong>→ {step.remedy}</strong>}
-      </td>
-    </tr>
+    <Lead tone="warning" note="It does not sync until an admin readmits it under Former members.">
+      <UserText text={memberName(former)} clip /> is no longer a member
+    </Lead>
   );
 }
 
-function ConnectForm({ onConnected }: { readonly onConnected: () => void }): ReactNode {
-  const [address, setAddress] = useState("");
-  const connect = useMutation({
-    mutationFn: () => lattice.node.connectPeer({ address }),
-    onSuccess: onConnected,
+function Check({ id, standing }: { readonly id: string; readonly standing: Standing }): ReactNode {
+  const { peer } = standing;
+  const member = toHex(peer.peer);
+  const { data, error, isFetching, isPlaceholderData, refetch } = useQuery({
+    // The check runs again when the member comes or goes.
+    queryKey: ["why", id, member, peer.live],
+    queryFn: async ({ signal }) => {
+      const reply = await lattice.store.why({ store: id, member }, { signal });
+      const { byAuthor } = await lattice.store.receipts(
+        { store: id, member: peer.peer, refresh: true },
+        { signal },
+      );
+      await reloadStores();
+      return { reply, authors: byAuthor?.authors ?? [] };
+    },
+    placeholderData: keepPreviousData,
+    gcTime: 0,
   });
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
-    connect.mutate();
-  };
+  const { tone, text, step } = conclude(standing, isPlaceholderData || error ? undefined : data?.reply);
+  const again = (
+    <Button icon="sync" isBusy={isFetching} onClick={() => void refetch()}>
+      {isFetching ? "Checking…" : "Check again"}
+    </Button>
+  );
   return (
-    <form onSubmit={onSubmit}>
-      <TextField label="Another address" placeholder="HOST:PORT" value={address} onChange={setAddress} />
-      <Problem error={connect.error} />
-      {connect.data?.member === false ? (
-        <Notice kind="warning">The node at this address is not a member.</Notice>
-      ) : null}
-      <div className="form-end">
-        <button type="submit" className="button" disabled={connect.isPending || address.trim() === ""}>
-          {connect.isPending ? "Connecting…" : "Connect"}
-        </button>
+    <>
+      <div role="status">
+        <Lead tone={tone} actions={again} note={step && sentence(step.text)}>
+          <UserText text={memberName(peer)} clip /> {text}
+        </Lead>
       </div>
-    </form>
+      {step?.remedy ? (
+        <p className="why-remedy">
+          <strong>What to do</strong> {sentence(step.remedy)}
+        </p>
+      ) : null}
+      {peer.live || peer.seenMs === 0n ? null : (
+        <p className="muted">
+          It was last seen <Ago ms={Number(peer.seenMs)} isPast />, and {standing.text}. The devices sync by
+          themselves when they connect.
+        </p>
+      )}
+      <Problem what="Could not check" error={error} />
+      <div>
+        <Fold title="Connect to another address">
+          <ConnectForm peer={peer} onConnected={() => void refetch()} />
+        </Fold>
+        <Fold title="Advanced">
+          <WhyDetails peer={peer} reply={data?.reply} authors={data?.authors ?? []} />
+        </Fold>
+      </div>
+    </>
+  );
+}
+
+/** Has no content until it is opened, because a dialog would try to focus a hidden field. */
+function Fold({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
+  const [wasOpened, setWasOpened] = useState(false);
+  return (
+    <details onToggle={() => setWasOpened(true)}>
+      <summary>{title}</summary>
+      {wasOpened ? children : null}
+    </details>
   );
 }

@@ -155,7 +155,7 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
     case "join":
       return <JoinDialog onClose={onClose} />;
     case "invite":
-      return <InviteDialog id={dialog.store} title="this store" onClose={onClose} />;
+      return <InviteDialog id={dialog.store} onClose={onClose} />;
     case "help":
       return <HelpDialog shortcuts={shortcuts} onClose={onClose} />;
     case "restore":

@@ -120,7 +120,7 @@ function OpenView({
     case "history":
       return <ActivityTab store={store} route={route} />;
     case "members":
-      return <MembersTab id={id} store={store} />;
+      return <MembersTab id={id} store={store} item={item} />;
     case "state":
       return <StateTab id={id} />;
     case "settings":

@@ -1,15 +1,40 @@
-/** What users of the page can do about advice. Other advice keeps its neutral words. */
+/**
+ * What users of the page can do about advice. The words replace a part of the node's sentence, so they keep its
+ * grammar. Other advice keeps its neutral words, which name no command.
+ */
 import type { Wording } from "@lattice/model/errors";
 
 export const PAGE_WORDING: Wording = {
   force: "select the checkbox to continue anyway",
   "list-stores": "the page Stores",
+  "show-history": "the tab Activity",
+
   "list-members": "see the tab Members",
-  "change-role": "change its role in the tab Members",
-  "name-owner": "first make another member an owner in the tab Members",
-  export: "download a backup in the tab Settings",
+  "list-invites": "see the open invites under Members",
+  invite: "invite another under Members",
+  "make-link": 'send the "Link for returning members" from its tab Members',
+  "change-role": "change its role under Members",
+  "name-owner": "first make another member an owner under Members",
+  readmit: "readmit it under Members",
+  "readmit-to-sync": "readmit it under Members",
+  "readmit-or-revoke": "readmit or remove it under Members",
+  leave: "leave the store under Members",
+  "diagnose-sync": "check the sync under Members",
+
+  export: "download a backup under Settings",
   "choose-export": "a backup that Lattice has written",
-  upgrade: "upgrade the store in the tab Settings",
+  import: "import a backup under Settings",
+  upgrade: "upgrade the store under Settings",
+  unarchive: (store) => `unarchive ${store === "" ? "it" : `"${store}"`} under Settings`,
+  destroy: "destroy the store under Settings",
+  "delete-store": "delete this copy under Settings",
+  "end-root": "leave it under Members, or destroy it under Settings,",
+  "choose-children": "choose its child stores under Settings",
+  "fetch-children": "fetch the missing stores under Settings",
+  "list-files": "the files under Settings",
+  "free-files": "by freeing the space of files under Settings",
+  verify: "verify the store under Settings, Advanced",
+  rebuild: "rebuild the store under Settings, Advanced",
   // The page has no control for this.
   "accept-ahead": 'accept the dates with "lattice store export FILE --accept-ahead"',
 };

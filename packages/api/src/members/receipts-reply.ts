@@ -1,5 +1,14 @@
 /** Puts into words who holds what of a store and those below it. The command line and the page show these texts as they are. */
-import { advice, bytesKey, counted, durationText, joinReasons, reason, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  counted,
+  durationText,
+  equalBytes,
+  joinReasons,
+  reason,
+  type Reason,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { CustodyReport, MemberHolding, Node, PartReport } from "@lattice/node";
 import { daemon } from "@lattice/proto";
@@ -11,7 +20,7 @@ const NAMED_STORE_COUNT_MAX = 3;
 export async function receiptsReply(
   node: Node,
   store: Store,
-  { awayMs = 0 } = {},
+  { awayMs = 0, member: chosen }: { awayMs?: number; member?: Uint8Array } = {},
 ): Promise<WithReasons<daemon.ReceiptsReply>> {
   // Members end their sessions with a node that has left, so their receipts say nothing about today.
   if (node.departures.stateOf(store)?.kind === "left" && node.departures.isHandedOver(store))
@@ -22,6 +31,8 @@ export async function receiptsReply(
   const members = report.holdings.members.map((member) =>
     toMemberReceipt(member, { children, nowMs: node.nowMs }),
   );
+  const isUncounted =
+    report.closed.length > 0 || report.parts.some(({ filesProblem }) => filesProblem !== "");
   return {
     summary: joinReasons([writesText(report, members), ...filesTexts(report), ...closedTexts(report)], "; "),
     onlyHereFileCount: report.onlyHereFileCount,
@@ -34,6 +45,23 @@ export async function receiptsReply(
       name: names.memberName(author),
       seq: BigInt(seq),
       id,
+    })),
+    ...(isUncounted && { uncounted: true }),
+    ...(chosen !== undefined && chosen.length > 0 && { byAuthor: authorCounts(node, store, chosen) }),
+  };
+}
+
+function authorCounts(node: Node, store: Store, member: Uint8Array): daemon.AuthorCounts {
+  const names = node.membersOf(store);
+  const seqs = node.holdings.confirmed(store).find((each) => equalBytes(each.member, member))?.seqs ?? [];
+  const confirmed = new Map(seqs.map(({ author, seq }) => [bytesKey(author), seq]));
+  const written = store.history.local.tips().filter(({ seq }) => seq > 0);
+  return {
+    authors: [...Map.groupBy(written, ({ author }) => bytesKey(author))].map(([key, tips]) => ({
+      author: tips[0]!.author,
+      name: names.memberName(tips[0]!.author),
+      seq: BigInt(Math.max(...tips.map(({ seq }) => seq))),
+      confirmedSeq: BigInt(confirmed.get(key) ?? 0),
     })),
   };
 }

@@ -34,6 +34,8 @@ import { upgradeStore } from "./upgrade-store.ts";
 import { verifyFamily } from "./verify-store.ts";
 import { waitForMembers } from "../members/wait-for-members.ts";
 
+const REACH_NAMES = { machine: "machine", private: "network", public: "internet" } as const;
+
 const PAGE_COUNT = 100;
 const PAGE_COUNT_MAX = 1000;
 const CANDIDATES_MAX = 8;
@@ -157,11 +159,11 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     explain: async ({ store, subject }) => explain(node, node.open(store), subject),
     why: (request, { signal }) => why(node, request, signal),
     listPeers: async ({ store, ...paging }) => listPeers(node, node.open(store), paging),
-    receipts: async ({ store, awayMs, refresh, brief }) => {
+    receipts: async ({ store, awayMs, refresh, brief, member }) => {
       if (refresh) await node.custody.refresh(node.open(store));
       await node.whenSwitched(store);
       if (brief) return daemon.ReceiptsReply.create();
-      return await receiptsReply(node, node.open(store), { awayMs: Number(awayMs) });
+      return await receiptsReply(node, node.open(store), { awayMs: Number(awayMs), member });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
@@ -171,7 +173,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         token: made.token,
         expiresMs: BigInt(made.expiresMs),
         invite: made.secretHash,
-        local: made.isLocal,
+        local: made.scope === "private",
+        ...(made.scope && { reach: REACH_NAMES[made.scope] }),
       };
     },
     link: async ({ store }) => ({ link: node.link(node.open(store)) }),

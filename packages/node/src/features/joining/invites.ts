@@ -21,7 +21,7 @@ import {
   sha256,
   toHex,
 } from "@lattice/model";
-import { scopeOf } from "@lattice/net";
+import { scopeOf, SCOPES, type Scope } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import { blockReason, assertAdmin } from "@lattice/kernel/internal";
@@ -53,8 +53,8 @@ export interface MadeInvite {
   readonly token: string;
   readonly secretHash: Hash;
   readonly expiresMs: number;
-  /** The token has private addresses, but no public one. */
-  readonly isLocal: boolean;
+  /** The widest scope of the addresses in the token. Undefined if it has none. */
+  readonly scope: Scope | undefined;
   /** The other members in the token, as far as they fit. Each admits the newcomer once it has the invite, or only relays. */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
 }
@@ -89,7 +89,6 @@ export async function createInvite(
   };
   await store.submitSystem({ oneofKind: "invite", invite: row });
   const contacts = await ports.contacts({ membersAdmit });
-  const scopes = [contacts, ...(contacts.helpers ?? [])].flatMap(({ addresses }) => addresses.map(scopeOf));
   const token = encodeInviteToken({
     genesisHash: store.genesisHash,
     inviter: store.author,
@@ -104,8 +103,8 @@ export async function createInvite(
     addresses,
     canAdmit: admits || (membersAdmit && store.roster.can(peer, "write")),
   }));
-  const isLocal = scopes.includes("private") && !scopes.includes("public");
-  return { token, secretHash, expiresMs, isLocal, helpers };
+  const scopes = [contacts, ...helpers].flatMap(({ addresses }) => addresses.map(scopeOf));
+  return { token, secretHash, expiresMs, scope: SCOPES.find((each) => scopes.includes(each)), helpers };
 }
 
 function assertMayInvite(store: Store, role: Role): void {

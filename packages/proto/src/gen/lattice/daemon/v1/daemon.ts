@@ -2913,6 +2913,12 @@ export interface ReceiptsRequest {
      * @generated from protobuf field: bool brief = 4
      */
     brief: boolean;
+    /**
+     * The key of a member, to fill `by_author` for it.
+     *
+     * @generated from protobuf field: bytes member = 5
+     */
+    member: Uint8Array;
 }
 /**
  * Covers the store and all stores below it, except for the stable frontier.
@@ -2962,6 +2968,50 @@ export interface ReceiptsReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.ChildCopies children = 7
      */
     children: ChildCopies[];
+    /**
+     * Set if some files or child stores cannot be counted, so they may exist only on this node.
+     *
+     * @generated from protobuf field: optional bool uncounted = 8
+     */
+    uncounted?: boolean;
+    /**
+     * Only if the request names a member. It leaves out the child stores.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.AuthorCounts by_author = 9
+     */
+    byAuthor?: AuthorCounts;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AuthorCounts
+ */
+export interface AuthorCounts {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.AuthorCount authors = 1
+     */
+    authors: AuthorCount[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AuthorCount
+ */
+export interface AuthorCount {
+    /**
+     * @generated from protobuf field: bytes author = 1
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * The last sequence number that this node has, and the last that the member has confirmed.
+     *
+     * @generated from protobuf field: uint64 seq = 3
+     */
+    seq: bigint;
+    /**
+     * @generated from protobuf field: uint64 confirmed_seq = 4
+     */
+    confirmedSeq: bigint;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ChildCopies
@@ -3142,6 +3192,12 @@ export interface InviteReply {
      * @generated from protobuf field: bool local = 4
      */
     local: boolean;
+    /**
+     * Who can use the addresses that it names: "machine", "network" or "internet". Absent if it names none, or the node is older.
+     *
+     * @generated from protobuf field: optional string reach = 5
+     */
+    reach?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkReply
@@ -5071,7 +5127,8 @@ class ReceiptsRequest$Type extends MessageType<ReceiptsRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "away_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "brief", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "brief", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
 }
@@ -5089,7 +5146,9 @@ class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
             { no: 4, name: "stable_frontier", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorTip },
             { no: 5, name: "only_here_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 6, name: "lost_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 7, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildCopies }
+            { no: 7, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildCopies },
+            { no: 8, name: "uncounted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "by_author", kind: "message", T: () => AuthorCounts }
         ]);
     }
 }
@@ -5097,6 +5156,33 @@ class ReceiptsReply$Type extends MessageType<ReceiptsReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ReceiptsReply
  */
 export const ReceiptsReply = /* @__PURE__ */ new ReceiptsReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AuthorCounts$Type extends MessageType<AuthorCounts> {
+    constructor() {
+        super("lattice.daemon.v1.AuthorCounts", [
+            { no: 1, name: "authors", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AuthorCount }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AuthorCounts
+ */
+export const AuthorCounts = /* @__PURE__ */ new AuthorCounts$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AuthorCount$Type extends MessageType<AuthorCount> {
+    constructor() {
+        super("lattice.daemon.v1.AuthorCount", [
+            { no: 1, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "confirmed_seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AuthorCount
+ */
+export const AuthorCount = /* @__PURE__ */ new AuthorCount$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ChildCopies$Type extends MessageType<ChildCopies> {
     constructor() {
@@ -5182,7 +5268,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "invite", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }

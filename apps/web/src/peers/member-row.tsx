@@ -1,0 +1,53 @@
+/** One member: who it is, what it has, whether it is connected, and its menu. */
+import type { ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { Identity } from "../parts/identity.tsx";
+import { Menu, type MenuProps } from "../parts/menu.tsx";
+import { Ago } from "../parts/time.tsx";
+import { memberName } from "./member-name.ts";
+import type { Standing } from "./standing.ts";
+
+const BADGES = { behind: "warn", unknown: "warn", partial: "plain", complete: "plain" } as const;
+
+interface MemberRowProps {
+  readonly peer: daemon.Peer;
+  /** Undefined for this device, and if the node cannot know it. */
+  readonly standing: Omit<Standing, "peer"> | undefined;
+  readonly actions: MenuProps["items"];
+}
+
+export function MemberRow({ peer, standing, actions }: MemberRowProps): ReactNode {
+  return (
+    <li className="row member-row">
+      <span className="row-main">
+        <Identity publicKey={peer.peer} name={peer.name} isSelf={peer.self} />
+      </span>
+      <span className="row-meta member-facts">
+        <span className="member-copy">
+          {standing === undefined ? null : (
+            <span className={`badge badge-${BADGES[standing.kind]}`}>{standing.text}</span>
+          )}
+          {peer.outdated === true ? <span className="badge badge-warn">needs an update</span> : null}
+          {peer.forkCount === 0 ? null : <span className="badge badge-bad">split history</span>}
+        </span>
+        <span className="member-contact">
+          {peer.self ? "this device" : standing === undefined ? null : <Contact peer={peer} />}
+        </span>
+        <span className="member-role">{peer.role}</span>
+      </span>
+      <span className="row-actions">
+        <Menu label={`Actions for ${memberName(peer)}`} items={actions} />
+      </span>
+    </li>
+  );
+}
+
+function Contact({ peer }: { readonly peer: daemon.Peer }): ReactNode {
+  if (peer.live) return "connected";
+  if (peer.seenMs === 0n) return "never connected";
+  return (
+    <>
+      last seen <Ago ms={Number(peer.seenMs)} isPast />
+    </>
+  );
+}

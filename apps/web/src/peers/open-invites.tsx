@@ -1,0 +1,61 @@
+/** Lists the invites that can still be used, and lets admins withdraw them. */
+import { useState, type ReactNode } from "react";
+import { lattice } from "../connection/lattice.ts";
+import { reloadStores, useInvites, useMemberNames } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { Ago } from "../parts/time.tsx";
+import { toast } from "../parts/toast.ts";
+import { UserText } from "../parts/user-text.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
+import { shortHex, toHex } from "../text/hex.ts";
+
+export function OpenInvites({ id }: { readonly id: string }): ReactNode {
+  const { data, error, refetch } = useInvites(id);
+  const { isAdmin } = useStoreAccess(id);
+  const names = useMemberNames(id);
+  const [chosen, setChosen] = useState<Uint8Array>();
+  if (data === undefined)
+    return <Problem what="Could not list the invites" error={error} onRetry={() => void refetch()} />;
+  const open = data.filter(({ state }) => state === "open");
+  const withdraw = async (invite: Uint8Array): Promise<void> => {
+    await lattice.store.uninvite({ store: id, invite: toHex(invite) });
+    await reloadStores();
+    toast({ text: "Withdrew the invite." });
+  };
+  return (
+    <>
+      {open.length === 0 ? null : <h2 className="members-head">Open invites</h2>}
+      <ul className="rows" aria-label="Open invites">
+        {open.map(({ invite, role, inviter, expiresMs }) => (
+          <li key={toHex(invite)} className="row">
+            <span className="row-main">
+              Invite for one {role} <code className="muted">{shortHex(invite)}</code>
+            </span>
+            <span className="row-meta">
+              by <UserText text={names.get(toHex(inviter)) || shortHex(inviter)} clip />, expires{" "}
+              <Ago ms={Number(expiresMs)} />
+            </span>
+            {isAdmin ? (
+              <span className="row-actions">
+                <Button onClick={() => setChosen(invite)}>Withdraw</Button>
+              </span>
+            ) : null}
+          </li>
+        ))}
+      </ul>
+      {chosen === undefined ? null : (
+        <ConfirmDialog
+          title="Withdraw the invite"
+          verb="Withdraw"
+          isDangerous
+          onConfirm={() => withdraw(chosen)}
+          onClose={() => setChosen(undefined)}
+        >
+          <p>Members refuse it as soon as they have synced with this device.</p>
+        </ConfirmDialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+/** Puts the node's receipts into words: what each member has, and what the whole list amounts to. */
+import type { daemon } from "@lattice/proto";
+import { toHex } from "../text/hex.ts";
+import { countOf } from "../text/numbers.ts";
+
+/** The most urgent comes first. A member that is `partial` has everything, except for stores that it does not keep. */
+const KINDS = ["behind", "unknown", "partial", "complete"] as const;
+
+export interface Standing {
+  readonly peer: daemon.Peer;
+  readonly kind: (typeof KINDS)[number];
+  /** Completes a sentence that starts with the member's name. */
+  readonly text: string;
+}
+
+/** Returns the other members, problems first. */
+export function standingsOf(
+  peers: readonly daemon.Peer[],
+  receipts: daemon.ReceiptsReply | undefined,
+): Standing[] {
+  const byPeer = new Map(receipts?.members.map((receipt) => [toHex(receipt.peer), receipt]));
+  return peers
+    .filter(({ self }) => !self)
+    .map((peer) => ({ peer, ...judge(byPeer.get(toHex(peer.peer))) }))
+    .sort(
+      (a, b) =>
+        KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) ||
+        Number(a.peer.live) - Number(b.peer.live) ||
+        a.peer.name.localeCompare(b.peer.name),
+    );
+}
+
+function judge(receipt: daemon.MemberReceipt | undefined): Omit<Standing, "peer"> {
+  if (receipt?.absent === true) return { kind: "partial", text: "does not keep this store" };
+  if (receipt?.lackedCount === undefined) return { kind: "unknown", text: "has not confirmed what it has" };
+  const { lackedCount, lackedStores, hasOwnWrites } = receipt;
+  if (lackedCount > 0n) return { kind: "behind", text: `lacks ${countOf(lackedCount, "change")}` };
+  if (lackedStores.length > 0)
+    return {
+      kind: "partial",
+      text: `has no confirmed copy of ${countOf(lackedStores.length, "child store")}`,
+    };
+  if (!hasOwnWrites) return { kind: "unknown", text: "has not confirmed your latest change" };
+  return { kind: "complete", text: "has every change" };
+}
+
+export interface Overall {
+  readonly tone: "good" | "warning" | "problem" | "plain";
+  /** The member whose name starts the sentence. */
+  readonly about?: Standing;
+  readonly text: string;
+  /** Further facts, as sentences without a period. */
+  readonly more: readonly string[];
+}
+
+/** It is good only if the node knows that every member has everything, and that nothing exists only here. */
+export function overallOf(status: daemon.StoreStatus, standings: readonly Standing[]): Overall {
+  const { receipts } = status;
+  const lost = counted(receipts?.lostFileCount, "file is", "files are").map(
+    (files) => `${files} damaged or missing on this device`,
+  );
+  if (standings.length === 0) {
+    const [text = "", ...more] = [...lost, "Only this device has this store"];
+    return { tone: lost.length > 0 ? "problem" : "plain", text, more };
+  }
+  const risks = [...lost, ...risksOf(status)];
+  const first = standings[0]!;
+  if (lost.length === 0 && (first.kind === "behind" || first.kind === "unknown")) {
+    const others = standings.slice(1).filter(({ kind }) => kind === "behind" || kind === "unknown");
+    const rest = counted(others.length, "other member").map((members) => `${members} may lack changes too`);
+    return { tone: "warning", about: first, text: first.text, more: [...rest, ...risks] };
+  }
+  if (risks.length > 0)
+    return { tone: lost.length > 0 ? "problem" : "warning", text: risks[0]!, more: risks.slice(1) };
+  if (first.kind === "partial") return { tone: "plain", about: first, text: first.text, more: [] };
+  const offline = counted(standings.filter(({ peer }) => !peer.live).length, "member is", "members are");
+  return offline.length === 0
+    ? { tone: "good", text: "Everybody has every change", more: [] }
+    : {
+        tone: "plain",
+        text: "Everybody has the changes that this device has",
+        more: [`${offline[0]} not connected, and may have newer ones`],
+      };
+}
+
+function risksOf({ receipts, floatingCount, warnings }: daemon.StoreStatus): string[] {
+  return [
+    ...[
+      ...counted(receipts?.unconfirmedCount, "change"),
+      ...counted(receipts?.onlyHereFileCount, "file"),
+    ].map((things) => `${things} may exist only on this device`),
+    ...(receipts?.uncounted === true ? ["Some files or child stores may exist only on this device"] : []),
+    ...counted(floatingCount, "change").map((changes) => `This device holds back ${changes}`),
+    ...(warnings.length > 0 ? ["Members may not see each other's new changes"] : []),
+  ];
+}
+
+/** Empty for a count of 0. */
+function counted(count: number | bigint | undefined, noun: string, plural?: string): string[] {
+  return count ? [countOf(count, noun, plural)] : [];
+}

@@ -1,0 +1,152 @@
+/** Changes roles on the page, with three real nodes. Each test continues from the previous one. */
+import type { Page } from "playwright-core";
+import { beforeAll, expect, it } from "vitest";
+import { daemon } from "../../../packages/proto/src/index.ts";
+import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { button, membersPath, row } from "./member-locators.ts";
+import { Screen } from "./screens.ts";
+
+describeInBrowser("the roles of members on the page", () => {
+  const [ann, ben, cat] = [new WebNode(), new WebNode(), new WebNode()];
+  const screen = new Screen(false);
+  let anns: Page;
+  let bens: Page;
+
+  async function choose(page: Page, member: string, action: string): Promise<void> {
+    await button(page, `Actions for ${member}`).click();
+    await page.getByRole("menuitem", { name: action }).click();
+  }
+
+  async function confirm(page: Page, verb: string): Promise<void> {
+    await expectSoon(() => button(page.getByRole("dialog"), verb).isEnabled()).toBe(true);
+    if (page === anns) await screen.check();
+    await button(page.getByRole("dialog"), verb).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  }
+
+  beforeAll(async () => {
+    await Promise.all(
+      Object.entries({ ann, ben, cat }).map(([name, { node }]) => node.answer("node", "set-name", name)),
+    );
+    await ann.node.answer("store", "create", "notes", "--root");
+    await ann.node.answer("store", "create", "diary", "--type", "core:logstore");
+    await ann.node.answer("put", "plan", "first");
+    await ben.node.answer("join", await ann.node.answer("peer", "invite", "--role", "reader"));
+    const path = await membersPath(ann, "notes");
+    anns = await screen.open(ann.node, path);
+    const watched = await screen.browser.open();
+    await watched.signIn(ben.node);
+    await watched.goTo(path);
+    bens = watched.page;
+  });
+
+  it("offers a reader only to check a member", async () => {
+    await button(bens, "Actions for ann").click();
+    await expectSoon(() => bens.getByRole("menuitem").allTextContents()).toEqual(["Check the sync"]);
+    await bens.keyboard.press("Escape");
+    expect(await button(bens, "Invite").count()).toBe(0);
+  });
+
+  it("shows the link for returning members", async () => {
+    await button(anns, "Link for returning members").click();
+    await expectSoon(() => anns.getByRole("textbox", { name: "Link" }).inputValue()).toMatch(/^lattice/);
+    await confirm(anns, "Done");
+  });
+
+  it("judges a change by the role that the member has now, and raises the role", async () => {
+    await choose(anns, "ben", "Change role");
+    await anns.getByRole("dialog").getByLabel("Role").selectOption("admin");
+    await ann.node.answer("peer", "role", "ben", "writer", "--yes");
+    await expectShown(anns.getByText("from reader to writer"));
+    await confirm(anns, "Change the role");
+    await expectShown(button(bens, "Invite"));
+  });
+
+  // Old, absent and lagging nodes are expensive to set up, so this test replaces the node's dry run.
+  it("warns of missing changes, child stores without a cut, and members that are paused", async () => {
+    const reply = daemon.RoleReply.create({
+      name: "ben",
+      cuts: [{ name: "notes", elsewhereCount: 2n, onlyMemberCount: 1n }],
+      uncutChildren: ["photos", "diary"],
+      raisesFence: true,
+      outdated: [{ name: "attic", readiness: daemon.MemberReadiness_Readiness.WAITING }, { name: "boat" }],
+    });
+    const body = Buffer.from(daemon.RoleReply.toBinary(reply));
+    await anns.route("**/Revoke", (route) =>
+      route.fulfill({ body, contentType: route.request().headers()["accept"]! }),
+    );
+    await choose(anns, "ben", "Remove");
+    for (const text of [
+      "This device lacks 3 changes.",
+      "in these child stores: photos, diary.",
+      "Paused until they update: attic.",
+      "Version unknown, so they may be paused: boat.",
+    ])
+      await expectShown(anns.getByRole("dialog").getByText(text));
+    await confirm(anns, "Cancel");
+    await anns.unrouteAll();
+  });
+
+  it("previews a removal since a time, and keeps whom the member admitted", async () => {
+    await ben.node.answer("put", "plan", "stolen", "--wait", "ann");
+    await ben.node.answer("append", "forged", "--store", "diary", "--wait", "ann");
+    await ann.stop();
+    await expectShown(anns.getByRole("heading", { name: "The state of the members is unknown" }));
+    await cat.node.answer("join", await ben.node.answer("peer", "invite"));
+    await ann.start();
+    await ben.node.answer("store", "sync");
+    await expectShown(row(anns, "Members", "cat"));
+
+    await choose(anns, "ben", "Remove");
+    const dialog = anns.getByRole("dialog");
+    const counts = () => dialog.getByRole("row", { name: "diary" }).getByRole("cell").allTextContents();
+    await expectSoon(counts).toEqual(["1", "0", "0", "0"]);
+    await expectShown(dialog.getByText("These keep their role: cat."));
+    await expectShown(dialog.getByText("This cannot be undone."));
+    await dialog.getByLabel("Also discard earlier changes").check();
+    expect(await button(dialog, "Remove").isEnabled()).toBe(false);
+    await dialog.getByLabel("Discard changes since").fill("2020-01-01T09:00");
+    await expectSoon(counts).toEqual(["0", "1", "0", "0"]);
+    await dialog.getByLabel(/^Keep those admitted.*cat \(writer\)/).check();
+    await confirm(anns, "Remove");
+    await expectShown(row(anns, "Former members", "ben").getByText("removed by ann"));
+    await expectShown(row(anns, "Members", "cat"));
+    expect(await ann.node.answer("get", "plan")).toBe("first");
+  });
+
+  it("tells the removed member, and readmits it", async () => {
+    await expectShown(bens.getByRole("heading", { name: "This device is no longer a member" }));
+    await expectShown(bens.getByText("ann has removed this node").first());
+    await expectSoon(() =>
+      bens.getByRole("button", { name: /^Invite|^Actions for (ann|ben|cat)/ }).count(),
+    ).toBe(0);
+    await button(row(anns, "Former members", "ben"), "Readmit").click();
+    await anns.getByRole("dialog").getByLabel("Role").selectOption("writer");
+    await confirm(anns, "Readmit");
+    await expectShown(row(anns, "Members", "ben").getByText("writer"));
+    await ben.node.answer("store", "sync");
+    await expectShown(row(bens, "Members", "ben").getByText("writer"));
+  });
+
+  it("lets a member lower its own role", async () => {
+    await expectShown(button(bens, "Link for returning members"));
+    await choose(bens, "ben", "Change role");
+    const select = bens.getByRole("dialog").getByLabel("Role");
+    await expectSoon(() => select.getByRole("option").count()).toBe(2);
+    await select.selectOption("reader");
+    await expectShown(bens.getByText("Only another member can raise your role again."));
+    await confirm(bens, "Change the role");
+    await expectShown(row(bens, "Members", "ben").getByText("reader"));
+  });
+
+  it("lets a member leave, except the only owner", async () => {
+    await choose(anns, "ann", "Leave");
+    await expectShown(anns.getByText("This device is the only owner."));
+    await confirm(anns, "Cancel");
+    await choose(bens, "ben", "Leave");
+    await confirm(bens, "Leave");
+    await expectShown(bens.getByRole("heading", { name: "This device is no longer a member" }));
+    await expectShown(row(anns, "Former members", "ben").getByText("left"));
+  });
+});
