@@ -1,0 +1,135 @@
+/** Downloads backups and imports files. */
+import { randomBytes } from "node:crypto";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Download, Locator } from "playwright-core";
+import { expect, it } from "vitest";
+import { json, newNode, temporaryDirectory, type NodeProcess } from "../../e2e/daemon.ts";
+import { expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens } from "./screens.ts";
+
+async function create(node: NodeProcess, ...words: string[]): Promise<string> {
+  return (await node.answer("store", "create", ...words)).replaceAll("-", "");
+}
+
+function fileOf(name: string, content: string | Uint8Array): string {
+  const path = join(temporaryDirectory(), name);
+  writeFileSync(path, content);
+  return path;
+}
+
+describeOnScreens("backups and imports", (screen) => {
+  const ann = new WebNode();
+  const dialog = (): Locator => screen.page.getByRole("dialog");
+  const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
+
+  async function download(name: string): Promise<Download> {
+    const [file] = await Promise.all([screen.page.waitForEvent("download"), screen.use(button(name))]);
+    return file;
+  }
+
+  async function choose(path: string): Promise<void> {
+    const choosing = screen.page.waitForEvent("filechooser");
+    await screen.use(dialog().getByLabel("File", { exact: true }));
+    await (await choosing).setFiles(path);
+  }
+
+  it("downloads a backup, and restores it after the disk is lost", async () => {
+    const [old, fresh, directory] = [newNode(), newNode(), temporaryDirectory()];
+    const [backup, identity] = [join(directory, "backup"), join(directory, "identity.txt")];
+    const photo = fileOf("photo", randomBytes(2_500_000));
+    const keysOf = (node: NodeProcess): Promise<string[]> =>
+      Promise.all(
+        ["team", "diary"].map((store) =>
+          node.answer("store", "export", "-", "--format", "jsonl", "--store", store),
+        ),
+      );
+    await old.start("--web", "0");
+    const id = await create(old, "team", "--root");
+    await create(old, "diary", "--parent", "team");
+    await old.answer("put", "plan", "plant beans", "--store", "team");
+    await old.answer("put", "monday", "rain", "--store", "diary");
+    await old.answer("put", "photo.jpg", `@${photo}`, "--store", "team");
+    await old.answer("node", "identity", "export", identity);
+
+    const page = await screen.open(old, `/stores/${id}/settings`);
+    await expectShown(page.getByRole("heading", { name: "Last backup: never" }));
+    await expectShown(page.getByText(/1 of 1 file here, 1 only here/));
+    await screen.check("doc-settings");
+    const file = await download("Download a backup");
+    expect(file.suggestedFilename()).toMatch(/^team-\d{4}-\d\d-\d\d\.lattice$/);
+    await file.saveAs(backup);
+    await expectShown(page.getByText("Sent the whole backup"));
+    await expectShown(page.getByRole("heading", { name: /Last backup: (just now|\d+ s ago)/ }));
+    await screen.check("backup-done");
+    const keys = await keysOf(old);
+    await page.goto("about:blank");
+    await old.kill();
+    rmSync(old.dataDirectory, { recursive: true });
+
+    await fresh.answer("node", "identity", "import", identity);
+    await fresh.start("--web", "0");
+    await screen.open(fresh, `/stores/${await create(fresh, "scratch", "--root")}/settings`);
+    await screen.use(button("Import"));
+    await choose(fileOf("cut.lattice", readFileSync(backup).subarray(0, -1)));
+    await expectShown(dialog().getByRole("alert").getByText("cut off"));
+    await choose(backup);
+    await expectShown(dialog().getByText("This is an intact backup of team and 1 child store"));
+    expect(await dialog().getByRole("alert").count()).toBe(0);
+    await screen.check("import-backup");
+    await screen.use(dialog().getByRole("button", { name: "Import" }));
+    await expectShown(dialog().getByText("Imported the backup of team"));
+    await screen.check("import-done");
+    await screen.use(button("Open the store"));
+    await expectShown(page.getByRole("heading", { name: "team", level: 1 }));
+
+    expect(await keysOf(fresh)).toEqual(keys);
+    await fresh.answer("get", "photo.jpg", "--output", `${photo}2`, "--store", "team");
+    expect(readFileSync(`${photo}2`).equals(readFileSync(photo))).toBe(true);
+    await fresh.answer("put", "plan", "go on", "--store", "team");
+    await page.goto("about:blank");
+  });
+
+  it("imports JSON Lines, and nothing if a line is invalid", async () => {
+    const id = await create(ann.node, "fruit", "--root");
+    const lines = Array.from({ length: 500 }, (_, at) => `{"key":"${1000 + at}","value":"ripe"}\n`).join("");
+    const exported = (): Promise<string> =>
+      ann.node.answer("store", "export", "-", "--format", "jsonl", "--store", id);
+    const page = await screen.open(ann.node, `/stores/${id}/settings`);
+    await screen.use(button("Import"));
+    await choose(fileOf("bad.jsonl", `${lines}key,value`));
+    await expectShown(dialog().getByRole("alert").getByText("line 501 is not JSON"));
+    await screen.check("import-invalid");
+    expect(await exported()).toBe("");
+    await choose(fileOf("good.jsonl", lines));
+    await expectShown(dialog().getByText("The file has 500 keys."));
+    await screen.use(dialog().getByRole("button", { name: "Import" }));
+    await expectShown(page.getByText("Imported 500 keys."));
+    await screen.check();
+    expect(await exported()).toBe(lines.trim());
+  });
+
+  if (screen.isPhone) return;
+
+  it("says what a backup would lack, and does not count an incomplete one", async () => {
+    const ben = newNode();
+    await ben.start("--web", "0");
+    const id = await create(ann.node, "team", "--root");
+    await ben.answer("join", await ann.node.answer("peer", "invite", "--store", id));
+    await ben.answer("store", "sync-children", "none");
+    await create(ann.node, "photos", "--parent", id);
+    await ben.answer("store", "sync");
+    const page = await screen.open(ben, `/stores/${id}/settings`);
+    const downloads: Download[] = [];
+    page.on("download", (each) => downloads.push(each));
+    await screen.use(button("Download a backup"));
+    await expectShown(page.getByText('It lacks the store "team/photos"'));
+    await screen.check("backup-incomplete");
+    expect(downloads).toEqual([]);
+    expect((await download("Download anyway")).suggestedFilename()).toMatch(/-incomplete\.lattice$/);
+    await expectShown(page.getByText("does not count as a backup"));
+    await screen.check();
+    await expectSoon(() => json(ben, "store", "status")).toMatchObject({ last_backup_ms: 0 });
+  });
+});

@@ -1,0 +1,184 @@
+/** The settings of a store, with two real nodes. Each test continues from the previous one. */
+import { randomBytes } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Locator } from "playwright-core";
+import { beforeAll, expect, it } from "vitest";
+import { json, temporaryDirectory } from "../../e2e/daemon.ts";
+import { expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens } from "./screens.ts";
+
+const counterStore = join(import.meta.dirname, "../../../examples/counter-store");
+
+describeOnScreens("the settings of a store", (screen) => {
+  const [ann, ben] = [new WebNode("--types", counterStore), new WebNode()];
+  const ids = { notes: "", diary: "" };
+  const onAnn = (...words: string[]): Promise<string> => ann.node.answer(...words, "--store", ids.notes);
+  const onBen = (...words: string[]): Promise<string> => ben.node.answer(...words, "--store", ids.notes);
+  const create = async (...words: string[]): Promise<string> =>
+    (await ann.node.answer("store", "create", ...words)).replaceAll("-", "");
+  const open = ({ node }: WebNode, store: keyof typeof ids) =>
+    screen.open(node, `/stores/${ids[store]}/settings`);
+  const button = (name: string, within = screen.page.locator(".tab-body")): Locator =>
+    within.getByRole("button", { name, exact: true });
+  const link = (name: string): Locator => screen.page.locator(".tab-body").getByRole("link", { name });
+  const dialog = (): Locator => screen.page.getByRole("dialog");
+
+  async function confirm(verb: string): Promise<void> {
+    await expectSoon(() => button(verb, dialog()).isEnabled()).toBe(true);
+    await screen.check(`settings-${verb.toLowerCase().replaceAll(" ", "-")}`);
+    await screen.use(button(verb, dialog()));
+    await dialog().waitFor({ state: "detached" });
+  }
+
+  beforeAll(async () => {
+    await ann.node.answer("node", "set-name", "ann");
+    await ben.node.answer("node", "set-name", "ben");
+    ids.notes = await create("notes", "--root");
+    ids.diary = await create("diary", "--type", "core:logstore");
+    await ben.node.answer("join", await onAnn("peer", "invite", "--role", "reader"));
+  });
+
+  it("renames a store, and warns if the name or the choice of child stores changes meanwhile", async () => {
+    const page = await open(ann, "notes");
+    const name = page.locator(".tab-body").getByLabel("Name of the store");
+    await onAnn("store", "sync-children", "d*");
+    await expectSoon(() => page.getByLabel("Names").inputValue()).toBe("d*");
+    await screen.type(page.getByLabel("Names"), "diary");
+    await screen.type(name, "mine");
+    await onAnn("store", "sync-children", "all");
+    await onAnn("store", "name", "hers");
+    for (const text of ["hers", "all"])
+      await expectShown(page.locator(".notice").getByText(text, { exact: true }));
+    for (const verb of ["Rename", "Save"]) expect(await button(verb).isDisabled()).toBe(true);
+    await screen.check("settings-changed");
+    await screen.use(button("Use theirs").last());
+    await screen.use(button("Keep mine"));
+    await screen.type(name, "notes");
+    await screen.use(button("Rename"));
+    await expectShown(page.getByText("Renamed the store"));
+    await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
+  });
+
+  it("shows who is ready for an upgrade, and upgrades", async () => {
+    await screen.use(button("Upgrade"));
+    await expectShown(dialog().getByText("ben is ready."));
+    await confirm("Upgrade");
+    await expectShown(screen.page.getByText("The store uses everything"));
+  });
+
+  it("fetches files always, drops copies and frees unused files", async () => {
+    const path = join(temporaryDirectory(), "photo");
+    writeFileSync(path, randomBytes(600_000));
+    await onAnn("put", "photo.jpg", `@${path}`);
+    const page = await open(ben, "notes");
+    await screen.use(button("Always"));
+    await expectSoon(() => json(ben.node, "store", "files", "--store", ids.notes)).toMatchObject({
+      here_count: 1,
+    });
+    for (const verb of ["Rename", "Upgrade", "Archive", "Destroy", "Create a child store"])
+      expect(await button(verb).count()).toBe(0);
+    await screen.use(button("When opened"));
+    await screen.use(button("Drop copies"));
+    await confirm("Drop copies");
+    await expectShown(page.getByText("0 of 1 file here"));
+    await screen.check("settings-reader");
+    await onAnn("delete", "photo.jpg");
+    await open(ann, "notes");
+    await screen.use(button("Free now"));
+    await confirm("Free now");
+    await expectShown(page.getByText(/^Freed /));
+  });
+
+  it("verifies a store, and leads back to the settings", async () => {
+    await screen.use(link("State"));
+    await screen.use(button("Verify"));
+    await expectShown(screen.page.getByText("the state matches the log"));
+    await screen.check("state");
+    await screen.use(link("Back to Settings"));
+    await expectShown(button("Download a backup"));
+  });
+
+  it("archives a child store for all members, and opens it again", async () => {
+    const page = await open(ann, "diary");
+    await expectShown(page.getByText("the backup holds all of notes"));
+    await screen.use(button("Archive"));
+    await confirm("Archive");
+    await open(ben, "diary");
+    await expectShown(page.getByText("Archived: ann has archived the store: an admin can unarchive it."));
+    await expectShown(page.getByText("0 child stores"));
+    expect(await page.getByRole("alert").count()).toBe(0);
+    expect(await page.getByRole("button", { name: "Unarchive" }).count()).toBe(0);
+    await open(ann, "diary");
+    await screen.use(button("Unarchive", page.getByRole("status")));
+    await confirm("Unarchive");
+    await expectSoon(() => json(ben.node, "store", "status", "--store", ids.diary)).toMatchObject({
+      store: { status: "" },
+    });
+  });
+
+  it("stops fetching a child store, and deletes its copy", async () => {
+    const page = await open(ben, "notes");
+    await page.getByLabel("This device fetches").selectOption("some");
+    await screen.type(page.getByLabel("Names"), "photos-*");
+    await screen.use(button("Save"));
+    await expectShown(page.getByText("syncs until you delete this copy"));
+    await screen.check("settings-children");
+    await screen.use(link("diary"));
+    await screen.use(button("Delete this copy"));
+    await confirm("Delete this copy");
+    await open(ben, "notes");
+    await expectShown(page.getByText("not fetched"));
+    expect(await onBen("store", "sync-children")).toContain("photos-*");
+  });
+
+  it("destroys a store only after its name is typed, and deletes the copy", async () => {
+    const page = await open(ann, "notes");
+    await screen.use(button("Destroy"));
+    expect(await button("Destroy", dialog()).isEnabled()).toBe(false);
+    await screen.type(page.getByLabel('Type "notes" to confirm'), "notes");
+    await confirm("Destroy");
+    await expectShown(page.getByText("Destroyed: ann has destroyed the store"));
+    await screen.check("settings-destroyed");
+    await onAnn("store", "sync");
+    await screen.use(button("Delete this copy", page.getByRole("status")));
+    await confirm("Delete this copy");
+    await expectSoon(() => page.getByRole("link", { name: /notes|diary/ }).count()).toBe(0);
+  });
+
+  it("offers the methods of a store type that it does not know", async () => {
+    const id = await create("score", "--root", "--type", "example:counter");
+    const page = await screen.open(ann.node, `/stores/${id}/settings`);
+    const amount = page.getByLabel("amount", { exact: true });
+    const call = async (text: string, answer: string | RegExp): Promise<void> => {
+      await screen.type(amount, text);
+      await screen.use(button("Call"));
+      await expectShown(page.getByText(answer));
+    };
+    await screen.use(link("Methods"));
+    await screen.type(page.getByLabel("name", { exact: true }), "goals");
+    await screen.use(page.getByLabel("set amount"));
+    await call("a few", "a whole number, such as 42");
+    await screen.check();
+    await call("18446744073709551616", /between 0 and 18446744073709551615/);
+    await call("41", "Done");
+    expect(await ann.node.answer("get", "goals", "--store", id)).toBe("41");
+
+    await screen.use(link("Watch"));
+    await screen.use(button("Start"));
+    await expectShown(page.getByText('{"name":"goals","value":41,"ready":false}'));
+    await ann.node.answer("increment", "goals", "--store", id);
+    await expectShown(page.getByText('{"name":"goals","value":42,"ready":false}'));
+    await screen.check("doc-methods");
+    await screen.use(button("Stop"));
+    await expectShown(page.getByText("stopped"));
+
+    await screen.use(link("List"));
+    await screen.use(button("Ask"));
+    await expectShown(page.getByRole("region", { name: "counters" }).getByText("42"));
+    // The input for the first method is still there.
+    await screen.use(link("Increment"));
+    expect(await amount.inputValue()).toBe("41");
+  });
+});
