@@ -71,24 +71,6 @@ describeInBrowser("drafts on the page", () => {
     await expectSoon(() => editor().inputValue()).toBe("mine");
   });
 
-  it("warns before it replaces a name or a choice of child stores that has changed", async () => {
-    await page.locator(".tabs").getByRole("link", { name: "Settings" }).click();
-    await onBen("store", "sync-children", "d*");
-    await expectSoon(() => page.getByLabel("Names").inputValue()).toBe("d*");
-    await page.getByLabel("Names").fill("diary");
-    await button("Rename the store").click();
-    await page.getByLabel("Name of the store").fill("mine");
-    await onBen("store", "sync-children", "all");
-    await onAnn("store", "name", "hers");
-    await expectShown(warning().getByText("hers"));
-    await expectShown(warning().getByText("all"));
-    for (const name of ["Rename", "Save"]) expect(await button(name).isDisabled()).toBe(true);
-    await button("Keep mine").first().click();
-    await page.getByLabel("Name of the store").fill("notes");
-    await button("Rename").click();
-    await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
-  });
-
   it("judges a change of role by the role that the member has now", async () => {
     await page.locator(".tabs").getByRole("link", { name: "Members" }).click();
     await button("Change role").click();

@@ -1,6 +1,6 @@
 /** The main jobs of pages in all three engines. Each test continues from the previous one. */
 import { createHash, randomBytes } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -160,5 +160,28 @@ for (const engine of [chromium, firefox, webkit])
       const path = join(temporaryDirectory(), "scan");
       await onNode("get", "scan.bin", "--output", path);
       await expectSoon(() => hashOf(join(home, "scan.bin"))).toBe(hashOf(path));
+    });
+
+    it("the page of the node downloads a backup, and reads it for an import", async () => {
+      const page = await open(await host.node.answer("node", "link"));
+      await click(page, "notes");
+      await click(page, "Settings");
+      await click(page, "Download a backup");
+      await expectText(page, "Sent the whole backup");
+      const saved = (): string =>
+        join(home, readdirSync(home).find((name) => name.endsWith(".lattice")) ?? "none");
+      await expectSoon(() => host.node.answer("store", "import", "--dry-run", saved())).toContain(
+        "intact: full export",
+      );
+      await click(page, "Import");
+      await expectText(page, "A backup (.lattice)");
+      const small = readFileSync(join(import.meta.dirname, "../../apps/cli/test/exports/full.lattice"));
+      await run(
+        page,
+        `const chosen = new DataTransfer(), field = document.querySelector("[role=dialog] [type=file]");
+        chosen.items.add(new File([Uint8Array.from([${small.join()}])], "garden.lattice"));
+        field.files = chosen.files; field.dispatchEvent(new Event("change", { bubbles: true }))`,
+      );
+      await expectText(page, "This is an intact backup of garden");
     });
   });

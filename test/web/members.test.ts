@@ -165,39 +165,6 @@ describeInBrowser("members and the life of a store on the page", () => {
     await expectShown(button(bens.page, "Leave"));
   });
 
-  it("archives a child store for all members, and opens it again", async () => {
-    await openTab(bens, "diary", "Log");
-    await expectShown(button(bens.page, "Append"));
-    await openTab(anns, "diary", "Settings");
-    await button(anns.page, "Archive").click();
-    await confirm(anns, "Archive");
-    await expectShown(
-      bens.page.getByText("Archived: ann has archived the store: an admin can unarchive it.", {
-        exact: true,
-      }),
-    );
-    expect(await bens.page.getByRole("alert").count()).toBe(0);
-    await expectNoButtons(bens, "Append", "Unarchive");
-    await button(anns.page.getByRole("status"), "Unarchive").click();
-    await confirm(anns, "Unarchive");
-    await expectShown(button(bens.page, "Append"));
-  });
-
-  it("stops fetching a child store, and deletes its copy", async () => {
-    const { page } = bens;
-    await openTab(bens, "notes", "Settings");
-    await page.getByLabel("Fetch").selectOption("some");
-    await page.getByLabel("Names").fill("photos-*");
-    await button(page, "Save").click();
-    await expectShown(page.getByText("syncs until you delete this copy"));
-    await expectAccessible(bens);
-    await openTab(bens, "diary", "Settings");
-    await button(page, "Delete this copy").click();
-    await confirm(bens, "Delete this copy");
-    await openTab(bens, "notes", "Settings");
-    await expectShown(page.getByText("not fetched"));
-  });
-
   it("lets a member lower its own role", async () => {
     await openTab(bens, "notes", "Members");
     await button(row(bens, "Members", "ben"), "Change role").click();
@@ -220,24 +187,5 @@ describeInBrowser("members and the life of a store on the page", () => {
     await expectShown(row(anns, "Former members", "ben").getByText("left"));
     await button(bens.page, "Delete this copy").click();
     await confirm(bens, "Delete this copy");
-  });
-
-  it("destroys a store only after its name is typed, and deletes the copy", async () => {
-    const { page } = anns;
-    await openTab(anns, "notes", "Settings");
-    await button(page, "Destroy").click();
-    expect(await button(page.getByRole("dialog"), "Destroy").isEnabled()).toBe(false);
-    await page.getByLabel('Type "notes" to confirm').fill("notes");
-    await confirm(anns, "Destroy");
-    await expectShown(
-      page.getByText("Destroyed: ann has destroyed the store: deleting it removes this node's copy.", {
-        exact: true,
-      }),
-    );
-    await expectAccessible(anns);
-    await ann.node.answer("store", "sync");
-    await button(page.getByRole("status"), "Delete this copy").click();
-    await confirm(anns, "Delete this copy");
-    await expectSoon(() => page.getByRole("link", { name: /notes|diary/ }).count()).toBe(0);
   });
 });

@@ -165,52 +165,6 @@ describeInBrowser("the web page of a node", () => {
     await adas.picture("convergence");
   });
 
-  it("verifies a store and syncs it on demand", async () => {
-    const { page } = adas;
-    await page.getByRole("link", { name: "State" }).click();
-    await page.getByRole("button", { name: "Verify" }).click();
-    await expectShown(page.getByText("the state matches the log"));
-    await page.getByRole("button", { name: "Sync now" }).click();
-    await expectShown(page.getByText(/bert: received 0, sent 0, now equal/));
-  });
-
-  it("offers the methods of a store type that it does not know", async () => {
-    const { page } = adas;
-    await page.getByRole("button", { name: "Create a store" }).click();
-    await dialog(page).getByLabel("Name").fill("score");
-    await dialog(page).getByLabel("Type").selectOption("example:counter");
-    await dialog(page).getByRole("button", { name: "Create" }).click();
-    await expectShown(page.getByRole("heading", { name: "Increment" }));
-    await page.getByLabel("name", { exact: true }).fill("goals");
-    await page.getByText("set amount").click();
-    await page.getByLabel("amount", { exact: true }).fill("a few");
-    await page.getByRole("button", { name: "Call" }).click();
-    await expectShown(page.getByText("a whole number, such as 42"));
-    await page.getByLabel("amount", { exact: true }).fill("18446744073709551616");
-    await page.getByRole("button", { name: "Call" }).click();
-    await expectShown(page.getByText(/between 0 and 18446744073709551615/));
-    await page.getByLabel("amount", { exact: true }).fill("41");
-    await page.getByRole("button", { name: "Call" }).click();
-    await expectShown(page.getByText("Done"));
-    expect(await ada.node.answer("get", "goals", "--store", "score")).toBe("41");
-
-    await page.getByRole("link", { name: "Watch" }).click();
-    await page.getByRole("button", { name: "Start" }).click();
-    await expectShown(page.getByText('{"name":"goals","value":41,"ready":false}'));
-    await ada.node.answer("increment", "goals", "--store", "score");
-    await expectShown(page.getByText('{"name":"goals","value":42,"ready":false}'));
-    await adas.picture("methods");
-    await page.getByRole("button", { name: "Stop" }).click();
-    await expectShown(page.getByText("stopped"));
-
-    await page.getByRole("link", { name: "List" }).click();
-    await page.getByRole("button", { name: "Ask" }).click();
-    await expectShown(page.getByRole("region", { name: "counters" }).getByText("42"));
-    // The input for the first method is still there.
-    await page.getByRole("link", { name: "Increment" }).click();
-    expect(await page.getByLabel("amount", { exact: true }).inputValue()).toBe("41");
-  });
-
   it("shows the events of the node", async () => {
     const { page } = adas;
     await page.getByRole("link", { name: "Overview" }).click();

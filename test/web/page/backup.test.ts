@@ -46,6 +46,7 @@ describeOnScreens("backups and imports", (screen) => {
         ),
       );
     await old.start("--web", "0");
+    await old.answer("node", "set-name", "ada");
     const id = await create(old, "team", "--root");
     await create(old, "diary", "--parent", "team");
     await old.answer("put", "plan", "plant beans", "--store", "team");

@@ -35,7 +35,7 @@ export function BackupLead({ store }: { readonly store: daemon.Store }): ReactNo
         tone={lastMs === 0 ? "warning" : "plain"}
         note={
           root === store ? (
-            "One file with the data, history, members, files and child stores. It is not encrypted."
+            "One unencrypted file with the data, its history, the members, the current files and all child stores."
           ) : (
             <>
               A child store is restored with its parent, so the backup holds all of{" "}

@@ -33,7 +33,7 @@ export function FileSpace({ id, diskBytes }: { readonly id: string; readonly dis
     <SettingGroup title="Files and space">
       <Setting
         name="On this device"
-        help={`Data and history take ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
+        help={`The store takes ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
       >
         {files === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
         {files?.problem ? <Notice kind="warning">{files.problem}</Notice> : null}
@@ -47,7 +47,7 @@ export function FileSpace({ id, diskBytes }: { readonly id: string; readonly dis
 function filesText({ fileCount, hereCount, onlyHereCount, storedSize }: daemon.ListFilesReply): string {
   if (fileCount === 0 && storedSize === 0n) return "There are no files.";
   const onlyHere = onlyHereCount === 0 ? "" : `, ${countText(onlyHereCount)} only here`;
-  return `Files take ${sizeText(storedSize)}: ${countText(hereCount)} of ${countOf(fileCount, "file")} here${onlyHere}.`;
+  return `Of that, files take ${sizeText(storedSize)}: ${countText(hereCount)} of ${countOf(fileCount, "file")} here${onlyHere}.`;
 }
 
 function FetchMode({ id, saved }: { readonly id: string; readonly saved: string }): ReactNode {
