@@ -22,6 +22,7 @@ export const SECTIONS: readonly Section[] = [
       page("Guide", "docs/guide.md", "index.html"),
       page("Concepts", "docs/concepts.md"),
       page("Members", "docs/members.md"),
+      page("Activity", "docs/activity.md"),
       page("Build an app", "docs/tutorial.md"),
       page("Pages as members", "docs/browser.md"),
       page("Tables", "docs/tables.md"),

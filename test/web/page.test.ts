@@ -136,26 +136,6 @@ describeInBrowser("the web page of a node", () => {
     await dialog(page).getByRole("button", { name: "Close" }).click();
   });
 
-  it("draws the history, moves through it with the keyboard, and shows details of each intention", async () => {
-    const { page } = adas;
-    await page.getByRole("link", { name: "History" }).click();
-    const drawing = page.getByRole("application");
-    await expectShown(page.getByText(/\d+ intentions, 2 authors/));
-    await drawing.focus();
-    await page.keyboard.press("End");
-    const detail = page.getByRole("complementary", { name: "Selected intention" });
-    await expectShown(detail.getByText("bert").first());
-    const last = await detail.getByRole("heading", { level: 2 }).textContent();
-    await page.keyboard.press("ArrowLeft");
-    await expectSoon(() => detail.getByRole("heading", { level: 2 }).textContent()).not.toBe(last);
-    await page.keyboard.press("ArrowUp");
-    await expectShown(detail.getByRole("heading", { name: "Children" }));
-    await adas.picture("history");
-    await page.getByText("List", { exact: true }).click();
-    await expectShown(page.getByRole("option", { name: /genesis/ }));
-    await page.getByText("Drawing", { exact: true }).click();
-  });
-
   it("shows which writes each member has", async () => {
     const { page } = adas;
     await page.getByRole("link", { name: "Convergence" }).click();

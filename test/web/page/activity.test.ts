@@ -1,0 +1,167 @@
+/** The tab Activity: its list of changes, and the drawing. */
+import { join } from "node:path";
+import { beforeAll, expect, it } from "vitest";
+import { connect, methodsOfStore } from "../../../packages/api/src/index.ts";
+import { KvStoreClient } from "../../../packages/kvstore/src/index.ts";
+import { utf8 } from "../../../packages/model/src/index.ts";
+import { json } from "../../e2e/daemon.ts";
+import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens, Screen } from "./screens.ts";
+
+const LONG_KEY = `archive/${"very-long-folder-name/".repeat(12)}שלום.txt`;
+
+describeOnScreens("the activity of a store", (screen) => {
+  const [ann, ben] = [new WebNode(), new WebNode()];
+  const rows = () => screen.page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
+  const row = (text: string) => rows().filter({ hasText: text });
+  const button = (name: string) => screen.page.getByRole("button", { name, exact: true });
+  let id = "";
+
+  beforeAll(async () => {
+    await ann.node.answer("node", "set-name", "ann");
+    await ben.node.answer("node", "set-name", "ben");
+    id = (await ann.node.answer("store", "create", "team", "--root")).replaceAll("-", "");
+    await ann.node.answer("put", "customers/1003", "Carla");
+    await ann.node.answer("put", LONG_KEY, "old");
+    await ben.node.answer("join", await ann.node.answer("peer", "invite"));
+    await ben.node.answer("put", "prices/tea", "4");
+    await ben.node.answer("delete", "customers/1003");
+    await ben.node.answer("store", "sync");
+    await ann.node.answer("put", "prices/tea", "5");
+    await ann.node.answer("put", "customers/1004", "Dan");
+  });
+
+  it("finds a delete and undoes it", async () => {
+    const page = await screen.open(ann.node, `/stores/${id}/activity`);
+    await expectShown(page.getByRole("heading", { name: /^ann added customers\/1004/ }));
+    await expectShown(button("Restore customers/1003"));
+    await screen.check("doc-activity");
+    await screen.type(page.getByLabel("Key starts with"), "customers/1003");
+    await expectShown(page.getByRole("heading", { name: /^ben deleted customers\/1003/ }));
+    expect(page.url()).toContain("?key=customers%2F1003");
+    await screen.use(row("ben deleted").getByRole("button"));
+    await expectShown(page.getByText("Restored customers/1003"));
+    expect(await ann.node.answer("get", "customers/1003")).toBe("Carla");
+    await expectShown(row("ann changed customers/1003"));
+    expect(await button("Restore customers/1003").count()).toBe(0);
+    await screen.check("activity-restored");
+    await screen.use(button("Undo"));
+    await expectShown(row("ann deleted customers/1003"));
+    await screen.use(button("Restore customers/1003").first());
+    await expectSoon(() => row("ann changed customers/1003").count()).toBe(2);
+    await screen.check();
+    await screen.use(rows().first().getByRole("link"));
+    expect(page.url()).toContain(`/data/${Buffer.from("customers/1003").toString("hex")}`);
+  });
+
+  it("filters by member and time, and shows new changes while it is open", async () => {
+    const page = await screen.open(ann.node, `/stores/${id}/activity?by=ben&since=1h`);
+    await expectSoon(() => rows().count()).toBe(2);
+    await ben.node.answer("put", "stolen", "yes");
+    await expectShown(row("ben added stolen"));
+    await screen.type(page.getByLabel("Key starts with"), "nothing");
+    await expectShown(page.getByRole("heading", { name: "No changes match" }));
+    await screen.check("activity-none");
+    await screen.use(button("Clear the filters"));
+    await expectShown(row("ann admitted ben as writer"));
+  });
+
+  it("draws the history, and keeps raw data under Advanced", async () => {
+    const { page } = screen;
+    await screen.use(button("Drawing"));
+    await expectShown(page.getByText(/\d+ changes, 2 members/));
+    const drawing = page.getByRole("application");
+    await (screen.isPhone ? drawing.focus() : screen.reach(drawing));
+    await page.keyboard.press("End");
+    const detail = page.getByRole("complementary", { name: "Selected change" });
+    await expectShown(detail.getByRole("heading", { name: "ben added stolen" }));
+    await page.keyboard.press("ArrowLeft");
+    await expectShown(detail.getByRole("heading", { name: "Followed by" }));
+    expect(await detail.innerText()).not.toMatch(/[{}]|[\da-f]{8}/);
+    await screen.check("doc-history");
+    await screen.use(detail.getByText("Advanced"));
+    await expectShown(detail.getByText('"writes"'));
+    await screen.check("history-advanced");
+  });
+
+  it("marks changes that a removal has cut", async () => {
+    await screen.open(ann.node, `/stores/${id}/activity?key=stolen`);
+    await expectShown(row("ben added stolen"));
+    await ann.node.answer("peer", "revoke", "ben", "--since", "1h", "--yes");
+    await expectShown(row("ben added stolen").getByText("No effect"));
+    await screen.check("activity-cut");
+  });
+
+  it("shows recent changes on the home page", async () => {
+    const page = await screen.open(ann.node);
+    await expectShown(page.getByRole("region", { name: "Recent changes" }).getByText("ann removed ben"));
+    await screen.check("recent-changes");
+  });
+});
+
+describeInBrowser("the activity of a store with ten thousand changes", () => {
+  const ann = new WebNode();
+  const screen = new Screen(false);
+  let id = "";
+
+  beforeAll(async () => {
+    id = (await ann.node.answer("store", "create", "busy", "--root")).replaceAll("-", "");
+    await ann.node.answer("put", "first", "1");
+    await using client = await connect(join(ann.node.dataDirectory, "lattice.sock"));
+    const keys = methodsOfStore(client, { store: id, service: KvStoreClient });
+    let next = 0;
+    const writer = async (): Promise<void> => {
+      for (let at = next++; at < 10_000; at = next++)
+        await keys.put({ key: utf8(`k${at % 50}`), value: utf8(`${at}`) });
+    };
+    await Promise.all(Array.from({ length: 256 }, writer));
+  });
+
+  it("is listed in pages, and searched to its start", async () => {
+    const page = await screen.open(ann.node, `/stores/${id}/activity`);
+    const rows = page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
+    await expectSoon(() => rows.count()).toBe(50);
+    await page.getByRole("button", { name: "Show older changes" }).click();
+    await expectSoon(() => rows.count()).toBe(100);
+    await page.getByLabel("Key starts with").fill("first");
+    await expectShown(rows.filter({ hasText: "added first" }));
+  });
+
+  it("is listed by the command, which continues from a position", async () => {
+    type Reply = { changes: { text: string }[]; position: string };
+    const { changes, position } = await json<Reply>(
+      ann.node,
+      "store",
+      "activity",
+      "--key",
+      "first",
+      "--since",
+      "1h",
+    );
+    expect(changes.map(({ text }) => text)).toEqual(["added first"]);
+    await ann.node.answer("delete", "first");
+    const { out, err } = await ann.node.run(["store", "activity", "--since", position]);
+    expect(out).toMatch(/^\S+Z {2}.+ deleted first\n$/);
+    expect(err).toMatch(/--since [\da-f]+\n$/);
+  });
+
+  it("is drawn, moved and scaled", async () => {
+    const page = await screen.open(ann.node, `/stores/${id}/history`);
+    await expectShown(page.getByText(/1.000 of 10.\d+ changes/));
+    await page.getByRole("button", { name: "Show all" }).click();
+    await expectShown(page.getByText(/^10.\d+ changes, 1 member/));
+    const drawing = page.getByRole("application");
+    await drawing.hover();
+    for (const [x, y] of [
+      [-300, 0],
+      [0, 600],
+      [-40, 0],
+      [0, -600],
+    ] as const)
+      for (let count = 0; count < 5; count++) await page.mouse.wheel(x, y);
+    await drawing.press("Home");
+    await expectShown(page.getByRole("complementary").getByRole("heading", { name: "created the store" }));
+    expect(screen.watched.complaints).toEqual([]);
+  });
+});
