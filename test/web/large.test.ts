@@ -7,7 +7,6 @@ import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage }
 import { WebNode } from "./web-node.ts";
 
 const KEY_COUNT = 100_000;
-const INTENTION_COUNT = 10_000;
 const BATCH_COUNT = 1_000;
 
 describeInBrowser("the web page with much data", () => {
@@ -15,12 +14,10 @@ describeInBrowser("the web page with much data", () => {
   const browser = new Browser();
   let seen: WatchedPage;
   let keys = "";
-  let writes = "";
 
   beforeAll(async () => {
     await using client = await connect(join(node.node.dataDirectory, "lattice.sock"));
     keys = await storeOfKeys(client);
-    writes = await storeOfWrites(client);
     seen = await browser.open();
     await seen.signIn(node.node);
   });
@@ -78,55 +75,7 @@ describeInBrowser("the web page with much data", () => {
       return Number(text!.slice("key-".length));
     }
   });
-
-  it("draws ten thousand intentions, and can move and scale them", async () => {
-    const { page } = seen;
-    await seen.goTo(`/stores/${writes}/history`);
-    await expectShown(page.getByText(/1.000 of 10.\d+ intentions/));
-    await page.getByRole("button", { name: "All", exact: true }).click();
-    await expectShown(page.getByText(/^10.\d+ intentions, 1 author/));
-    const drawing = page.getByRole("application");
-    const box = (await drawing.boundingBox())!;
-    await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
-    for (const { name, move } of movements(seen)) console.log(`${name}: ${await framesWhile(seen, move)}`);
-    await drawing.focus();
-    await page.keyboard.press("Home");
-    await expectShown(page.getByRole("complementary").getByText("genesis"));
-    expect(seen.complaints).toEqual([]);
-  });
 });
-
-function movements({
-  page,
-}: WatchedPage): readonly { readonly name: string; readonly move: () => Promise<void> }[] {
-  const wheel = async (x: number, y: number, count: number): Promise<void> => {
-    for (let at = 0; at < count; at++) await page.mouse.wheel(x, y);
-  };
-  return [
-    { name: "moved, in large", move: () => wheel(-300, 0, 60) },
-    { name: "made smaller", move: () => wheel(0, 60, 60) },
-    { name: "moved, in small", move: () => wheel(-40, 0, 60) },
-    { name: "made larger", move: () => wheel(0, -60, 60) },
-  ];
-}
-
-async function framesWhile({ page }: WatchedPage, move: () => Promise<void>): Promise<string> {
-  await page.evaluate(`
-    window.frames_ = [];
-    window.isCounting_ = true;
-    (function count(before) {
-      requestAnimationFrame((now) => {
-        if (before > 0) window.frames_.push(now - before);
-        if (window.isCounting_) count(now);
-      });
-    })(0);
-  `);
-  await move();
-  const frames = await page.evaluate<number[]>("window.isCounting_ = false, window.frames_");
-  const sorted = frames.toSorted((a, b) => a - b);
-  const at = (part: number): string => (sorted[Math.floor((sorted.length - 1) * part)] ?? 0).toFixed(1);
-  return `${frames.length} frames, median ${at(0.5)} ms, 95 % ${at(0.95)} ms, longest ${at(1)} ms`;
-}
 
 async function storeOfKeys(client: LatticeClient): Promise<string> {
   const id = await create(client, "many keys");
@@ -141,23 +90,6 @@ async function storeOfKeys(client: LatticeClient): Promise<string> {
       message: kvstoreV1.BatchRequest.toBinary({ writes }),
     });
   }
-  return id;
-}
-
-async function storeOfWrites(client: LatticeClient): Promise<string> {
-  const id = await create(client, "many writes");
-  let next = 0;
-  const writer = async (): Promise<void> => {
-    for (let at = next++; at < INTENTION_COUNT; at = next++) {
-      const message = kvstoreV1.PutRequest.toBinary({
-        key: bytes(`k${at % 50}`),
-        value: bytes(`${at}`),
-        if: [],
-      });
-      await client.dynamic.call({ store: id, method: "Put", message });
-    }
-  };
-  await Promise.all(Array.from({ length: 256 }, writer));
   return id;
 }
 

@@ -1,11 +1,9 @@
 /** Ids are hex. */
-import { json, type NodeProcess } from "../e2e/daemon.ts";
+import type { NodeProcess } from "../e2e/daemon.ts";
 
 export interface SeededStores {
   readonly notes: string;
   readonly journal: string;
-  /** The last intention in `notes`. */
-  readonly intention: string;
 }
 
 export async function seedStores(node: NodeProcess): Promise<SeededStores> {
@@ -23,14 +21,7 @@ export async function seedStores(node: NodeProcess): Promise<SeededStores> {
   await node.answer("put", "garden/tomatoes", "twelve", "--store", notes);
   await node.answer("append", "sowed beans", "--store", journal);
   await node.answer("peer", "invite", "--store", notes);
-  const { intentions } = await json<{ intentions: { id: string }[] }>(
-    node,
-    "store",
-    "history",
-    "--store",
-    notes,
-  );
-  return { notes: plain(notes), journal: plain(journal), intention: intentions[0]!.id };
+  return { notes: plain(notes), journal: plain(journal) };
 }
 
 function plain(id: string): string {

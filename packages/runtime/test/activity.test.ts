@@ -13,17 +13,16 @@ const SOON = { timeout: 60_000 };
 
 type Request = Partial<daemon.ActivityRequest>;
 
-async function open(name: string, directory = dataDirectory(), isOnline = true): Promise<Runtime> {
+async function open(name: string, directory = dataDirectory()): Promise<Runtime> {
   const listen = [{ host: "127.0.0.1" }];
-  const network = isOnline ? { listen } : { offline: true };
-  const runtime = await openRuntime({ dataDirectory: directory, serve: false, ...network });
+  const runtime = await openRuntime({ dataDirectory: directory, serve: false, listen });
   onTestFinished(() => runtime.close());
   await runtime.client.node.setName({ name });
   return runtime;
 }
 
-async function founder(): Promise<Runtime> {
-  const ann = await open("ann");
+async function founder(directory = dataDirectory()): Promise<Runtime> {
+  const ann = await open("ann", directory);
   await ann.client.store.create({ name: store });
   return ann;
 }
@@ -84,8 +83,6 @@ describe("activity", () => {
         "ann invited a new writer",
         "ann changed a/1",
         "ann added a/1",
-        "ann took the name "ann"",
-        "ann named the store "team"",
         "ann created the store",
       ]
     `);
@@ -112,15 +109,16 @@ describe("activity", () => {
   });
 
   it("lists an old write that arrives late, and marks it when it is cut", async () => {
-    const ann = await founder();
-    const directory = dataDirectory();
-    await (await guestOf(ann, directory)).close();
-    const offline = await open("ben", directory, false);
+    const [anns, bens] = [dataDirectory(), dataDirectory()];
+    const host = await founder(anns);
+    const offline = await guestOf(host, bens);
+    await host.close();
     await put(offline, "early");
     await offline.close();
+    const ann = await open("ann", anns);
     await put(ann, "late");
     const { position } = await read(ann);
-    await (await open("ben", directory)).client.store.sync({ store });
+    await (await open("ben", bens)).client.store.sync({ store });
     await expect.poll(() => linesOf(ann, { since: position }), SOON).toEqual(["ben added early"]);
     expect((await linesOf(ann)).slice(0, 2)).toEqual(["ann added late", "ben added early"]);
     await ann.client.store.revoke({ store, member: "ben", sinceMs: 1n });

@@ -46,6 +46,15 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
   }
 }
 
+/** Whether the write records the name of a new root store or of its creator. To people, that is part of creating it. */
+export function isPartOfCreation(store: Store, intention: Intention): boolean {
+  const { seq, author } = intention;
+  if (seq > 2 || store.parent !== undefined) return false;
+  if (!equalBytes(author, store.history.genesis.intention.author)) return false;
+  const op = decodeOps(intention)?.op;
+  return op?.oneofKind === "system" && op.system.op.oneofKind === (seq === 1 ? "setName" : "setMemberName");
+}
+
 /** Such as "deleted customers/1003". */
 export function effectText({ action, subject }: Effect): string {
   const text = `${action} ${subjectText(subject)}`.trimEnd();
@@ -97,8 +106,6 @@ function describeSystemOp(
       return sentence("members", "withdrew", "an invite");
     case "admit": {
       const { member, name, role, secretHash } = op.admit;
-      // The creator admits itself to record its name.
-      if (equalBytes(member, author)) return undefined;
       return secretHash.length > 0
         ? sentence("members", "admitted", `${nameOf(member, name)} as ${roleName(role)}`)
         : sentence("members", "gave", `${nameOf(member, name)} the role ${roleName(role)}`);

@@ -12,7 +12,7 @@ import type { daemon } from "@lattice/proto";
 import { ACTIVITY } from "../limits.ts";
 import { findMember } from "../members/find-member.ts";
 import { decodeBookmark, encodeBookmark, Use, type Place } from "./bookmark.ts";
-import { describeWrite, effectText, isCut, subjectBytes } from "./describe-write.ts";
+import { describeWrite, effectText, isCut, isPartOfCreation, subjectBytes } from "./describe-write.ts";
 
 const NONE = new Uint8Array(0);
 
@@ -192,7 +192,7 @@ function changesOf(
   { intention, prefix }: { intention: Intention; prefix: Uint8Array },
 ): daemon.Change[] {
   const described = describeWrite(node, store, intention);
-  if (described === undefined) return [];
+  if (described === undefined || isPartOfCreation(store, intention)) return [];
   const { id, author, hash, timestamp } = intention;
   const matching =
     prefix.length === 0
