@@ -71,8 +71,8 @@ describeOnScreens("backups and imports", (screen) => {
 
     await fresh.answer("node", "identity", "import", identity);
     await fresh.start("--web", "0");
-    await screen.open(fresh, `/stores/${await create(fresh, "scratch", "--root")}/settings`);
-    await screen.use(button("Import"));
+    await screen.open(fresh);
+    await screen.use(button("Restore a backup"));
     await choose(fileOf("cut.lattice", readFileSync(backup).subarray(0, -1)));
     await expectShown(dialog().getByRole("alert").getByText("cut off"));
     await choose(backup);
@@ -113,7 +113,7 @@ describeOnScreens("backups and imports", (screen) => {
 
   if (screen.isPhone) return;
 
-  it("says what a backup would lack, and does not count an incomplete one", async () => {
+  it("says what a backup would lack, and remembers only a whole one", async () => {
     const ben = newNode();
     await ben.start("--web", "0");
     const id = await create(ann.node, "team", "--root");
@@ -131,6 +131,15 @@ describeOnScreens("backups and imports", (screen) => {
     expect((await download("Download anyway")).suggestedFilename()).toMatch(/-incomplete\.lattice$/);
     await expectShown(page.getByText("does not count as a backup"));
     await screen.check();
-    await expectSoon(() => json(ben, "store", "status")).toMatchObject({ last_backup_ms: 0 });
+    expect(await json(ben, "store", "status")).toMatchObject({ last_backup_ms: 0 });
+
+    await ben.answer("store", "sync-children", "all");
+    await expectSoon(() => ben.answer("store", "list")).toContain("photos");
+    await ben.answer("store", "sync", "--store", "photos");
+    await download("Download a backup");
+    await expectShown(page.getByText("Sent the whole backup"));
+    await page.goto("about:blank");
+    await ben.stop();
+    expect(await ben.answer("--embedded", "store", "status", "--store", "photos")).toMatch(/last.backup/);
   });
 });

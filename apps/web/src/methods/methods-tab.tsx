@@ -10,6 +10,7 @@ import { AdvancedLead } from "../settings/advanced-lead.tsx";
 import { accessOf } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { MethodForm } from "./method-form.tsx";
+import "./methods.css";
 
 export function MethodsTab(props: StoreTabProps): ReactNode {
   return (

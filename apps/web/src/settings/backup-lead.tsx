@@ -29,12 +29,17 @@ export function BackupLead({ store }: { readonly store: daemon.Store }): ReactNo
   const { data: download } = useQuery<Download>({ queryKey: downloadKey(root), queryFn: skipToken });
   const isBusy = download !== undefined && ["preparing", "ready", "sending"].includes(download.state);
   const lastMs = status && Number(status.lastBackupMs);
+  const isDestroyed = store.status === "destroyed";
+  if (isDestroyed && root !== store)
+    return <Lead>Backups leave out this store, because it is destroyed</Lead>;
   return (
     <div className="stack">
       <Lead
         tone={lastMs === 0 ? "warning" : "plain"}
         note={
-          root === store ? (
+          isDestroyed ? (
+            "One unencrypted file. It leaves out destroyed child stores."
+          ) : root === store ? (
             "One unencrypted file with the data, its history, the members, the current files and all child stores."
           ) : (
             <>
