@@ -13,7 +13,7 @@ async function openNode(): Promise<RealNode> {
 test("search prints a line for each key or folder", async () => {
   await using node = await openNode();
   expect(await node.run(["search", "ZÜR"])).toEqual({ code: 0, out: "city/ch  Zürich\n", err: "" });
-  expect((await node.run(["search", "folders=true"])).out).toBe("city/  (2 keys)\nlogo   (binary, 2 B)\n");
+  expect((await node.run(["search", "--folders"])).out).toBe("city/  (2 keys)\nlogo   (binary, 2 B)\n");
   expect((await node.run(["search", "only=deleted"])).out).toMatch(/^old {2}\(deleted by ann at 20\S+\)\n$/);
   expect(await node.run(["search", "Lima"])).toEqual({ code: 0, out: "", err: "note: nothing found\n" });
   expect(JSON.parse((await node.run(["search", "oslo", "--json"])).out)).toMatchObject({

@@ -214,3 +214,17 @@ describe("a page", () => {
     expect(advice).toEqual([expect.stringContaining("not connected")]);
   });
 });
+
+it("searches more keys than one step reads, in one call", async () => {
+  const { api, store } = await withStore();
+  const { SearchRequest, SearchReply } = kvstoreV1;
+  const writes = Array.from({ length: 5000 }, (_, at) => ({ key: utf8(`k${at}`), value: utf8(`V${at}.`) }));
+  await api.dynamic.call({
+    store,
+    method: "Batch",
+    message: BatchRequest.toBinary(BatchRequest.create({ writes })),
+  });
+  const message = SearchRequest.toBinary(SearchRequest.create({ text: "v999." }));
+  const reply = await api.dynamic.call({ store, method: "Search", message });
+  expect(SearchReply.fromBinary(reply.message).found).toMatchObject([{ excerpt: "V999." }]);
+});
