@@ -111,7 +111,7 @@ function OpenView({
   route,
   onAction,
 }: OpenStoreProps & { readonly onAction: (action: StoreAction) => void }): ReactNode {
-  const { store: id, view } = route;
+  const { store: id, view, item } = route;
   switch (view) {
     case "data":
     case "methods":
