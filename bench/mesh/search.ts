@@ -1,4 +1,5 @@
 /** Measures a search in the keys and values of a large store, through the socket of a daemon. */
+import { setTimeout as delay } from "node:timers/promises";
 import { kvstoreV1 } from "@lattice/kvstore/client";
 import { utf8 } from "@lattice/model";
 import { median, report } from "../report.ts";
@@ -7,6 +8,7 @@ import { WatchedDaemon } from "./watched-daemon.ts";
 
 const COUNT = Number(process.env["BENCH_SEARCH_COUNT"] ?? 1_000_000);
 const BATCH_COUNT = 1000;
+const IDLE_MS = 1000;
 const ROUNDS = 3;
 const STORE = "searched";
 const CITIES = ["Lisbon", "Oslo", "Nairobi", "Zürich", "Lima", "Osaka", "Perth", "Quebec"];
@@ -24,6 +26,13 @@ export function benchSearch(): Promise<void> {
     await fill(directory);
     await using daemon = await WatchedDaemon.start(directory);
     await daemon.client.store.status({ store: STORE });
+    await daemon.peaks();
+    const settledMs = await untilIdle(daemon);
+    report(
+      `work after the start, for ${settledMs} ms: longest pause`,
+      `${(await daemon.peaks()).pauseMs.toFixed(0)} ms`,
+      "none",
+    );
     console.log(`first results of a search in ${COUNT.toLocaleString("en")} keys and values`);
     for (const [name, request] of Object.entries(SEARCHES)) {
       await daemon.peaks();
@@ -33,6 +42,15 @@ export function benchSearch(): Promise<void> {
       report("    longest pause", `${(await daemon.peaks()).pauseMs.toFixed(0)} ms`, "≤ 50 ms");
     }
   });
+}
+
+/** Keeps the pauses of the start apart from those of the search. Returns how long it has waited. */
+async function untilIdle(daemon: WatchedDaemon): Promise<number> {
+  for (let waitedMs = IDLE_MS; ; waitedMs += IDLE_MS) {
+    const before = daemon.cpuMs.all;
+    await delay(IDLE_MS);
+    if (daemon.cpuMs.all - before < IDLE_MS / 10 || waitedMs >= 30 * IDLE_MS) return waitedMs;
+  }
 }
 
 async function fill(directory: string): Promise<void> {

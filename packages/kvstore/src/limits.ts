@@ -51,11 +51,11 @@ export const DELETE_STEP_COUNT_MAX = 2000;
 
 export const SEARCH_COUNT_DEFAULT = 100;
 /** Keys that a search reads without a pause. */
-export const SEARCH_STEP_COUNT_MAX = 4000;
+export const SEARCH_STEP_COUNT_MAX = 2000;
 /** Each such amount of a key and its value counts as another key. */
 export const SEARCH_KEY_BYTES = 256;
 /** Steps of one call that finds nothing. A cancelled search does at most this much more work. */
-export const SEARCH_STEPS_MAX = 16;
+export const SEARCH_STEPS_MAX = 32;
 /** Keys of a folder that a search reads to count them. */
 export const FOLDER_COUNT_MAX = 1000;
 /** The index of files is not in the order of keys. A search sorts it up to this size, and otherwise reads all keys. */

@@ -139,7 +139,7 @@ test("a call is bounded by keys, and counting stops in a large folder", async ()
 test("a call is bounded by bytes", async () => {
   const on = replica("alice");
   for (const key of "abcdef") await put(on, key, "x".repeat(512 << 10));
-  expect(await searchAll(on, { text: "needle" })).toMatchObject({ keys: [], callCount: 3 });
+  expect(await searchAll(on, { text: "needle" })).toMatchObject({ keys: [], callCount: 6 });
 });
 
 test("more files than it sorts are found in order too", async () => {

@@ -44,6 +44,7 @@ export const tally: StoreType = defineStore({
     listTypes: () => ({}),
     webLink: () => ({}),
     connectPeer: () => ({}),
+    attention: () => ({}),
     clusterStatus: () => ({}),
     searchCluster: () => ({}),
     getClusterKey: () => ({}),

@@ -43,6 +43,7 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
       listTypes: () => ({}),
       webLink: () => ({}),
       connectPeer: () => ({}),
+      attention: () => ({}),
       clusterStatus: () => ({}),
       searchCluster: () => ({}),
       getClusterKey: () => ({}),
