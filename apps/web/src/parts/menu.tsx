@@ -1,13 +1,9 @@
-/** The actions of a row, behind one button. */
-import { Menu as Base } from "@base-ui/react/menu";
-import type { ReactNode } from "react";
-import { Icon } from "./icon.tsx";
+/** The actions of a row, behind one button. Rows do not wait for its code. */
+import { Suspense, type ReactNode } from "react";
+import { lazyView } from "./lazy-view.ts";
+import type { MenuItem } from "./menu-popup.tsx";
 
-export interface MenuItem {
-  readonly label: string;
-  readonly onSelect: () => void;
-  readonly isDangerous?: boolean;
-}
+const MenuPopup = lazyView(() => import("./menu-popup.tsx"), "MenuPopup");
 
 export interface MenuProps {
   /** Names the row, such as "Actions for ben". */
@@ -20,25 +16,8 @@ export function Menu({ label, items }: MenuProps): ReactNode {
   const offered = items.filter((item) => item !== false && item !== undefined);
   if (offered.length === 0) return null;
   return (
-    <Base.Root modal={false}>
-      <Base.Trigger className="button button-quiet button-icon" aria-label={label}>
-        <Icon name="more" />
-      </Base.Trigger>
-      <Base.Portal container={document.getElementById("content")}>
-        <Base.Positioner className="menu-place" align="end" sideOffset={4} positionMethod="fixed">
-          <Base.Popup className="menu">
-            {offered.map(({ label: text, onSelect, isDangerous = false }) => (
-              <Base.Item
-                key={text}
-                className={isDangerous ? "menu-item menu-danger" : "menu-item"}
-                onClick={onSelect}
-              >
-                {text}
-              </Base.Item>
-            ))}
-          </Base.Popup>
-        </Base.Positioner>
-      </Base.Portal>
-    </Base.Root>
+    <Suspense fallback={<span className="button button-quiet button-icon" />}>
+      <MenuPopup label={label} items={offered} />
+    </Suspense>
   );
 }

@@ -1,5 +1,5 @@
 /**
- * The color theme: that of the system, unless the user has chosen one. `theme.js` applies it before the first
+ * The color theme: that of the system, unless the user has chosen one. `start.js` applies it before the first
  * frame.
  */
 import { useSyncExternalStore } from "react";
