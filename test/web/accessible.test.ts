@@ -40,8 +40,6 @@ describeInBrowser("the web page", () => {
         ["a log", () => `/stores/${stores.journal}/log`, "sowed beans"],
         ["a method", () => `/stores/${stores.notes}/methods/Resolve`, "End a conflict"],
         ["a stream", () => `/stores/${stores.notes}/methods/Watch`, "Watch a key"],
-        ["convergence", () => `/stores/${stores.notes}/convergence`, "Known by"],
-        ["members", () => `/stores/${stores.notes}/members`, "in 6 days"],
         ["the state of a store", () => `/stores/${stores.notes}/state`, "app/keys"],
         ["the settings of a store", () => `/stores/${stores.notes}/settings`, "Fetch"],
       ])("shows %s without accessibility violations", async (_, path, sign) => {
@@ -54,21 +52,12 @@ describeInBrowser("the web page", () => {
         ["the list of keyboard shortcuts", "?", "go to any page by name"],
         ["the page search", "Control+k", "No match."],
         ["the dialog to create a store", "c", "Optional. It helps people"],
-        ["the dialog to join a store", "j", "A member creates it"],
       ])("opens %s without accessibility violations", async (_, key, sign) => {
         await seen.goTo("/stores");
         await expectShown(seen.page.getByRole("heading", { name: "Stores", level: 1 }));
         await seen.page.keyboard.press(key);
         if (key === "Control+k") await seen.page.getByRole("dialog").getByRole("combobox").fill("zzz");
         await expectShown(seen.page.getByText(sign).first());
-        await expectAccessible(seen);
-      });
-
-      it("shows an invite without accessibility violations", async () => {
-        await seen.goTo(`/stores/${stores.notes}/members`);
-        await seen.page.getByRole("button", { name: "Invite" }).click();
-        await seen.page.getByRole("button", { name: "Create the invite" }).click();
-        await expectShown(seen.page.getByRole("textbox", { name: "Invite" }));
         await expectAccessible(seen);
       });
 

@@ -71,15 +71,6 @@ describeInBrowser("drafts on the page", () => {
     await expectSoon(() => editor().inputValue()).toBe("mine");
   });
 
-  it("judges a change of role by the role that the member has now", async () => {
-    await page.locator(".tabs").getByRole("link", { name: "Members" }).click();
-    await button("Change role").click();
-    await page.getByRole("dialog").getByLabel("Role").selectOption("reader");
-    await onAnn("peer", "role", "ben", "writer", "--yes");
-    await expectShown(warning().getByText("from admin to writer"));
-    await button("Cancel").click();
-  });
-
   it("keeps the next entry of a log that is typed during an append", async () => {
     await page.locator(".store-links").getByRole("link", { name: "diary" }).click();
     const entry = page.getByLabel("New entry", { exact: true });

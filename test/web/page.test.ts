@@ -88,61 +88,6 @@ describeInBrowser("the web page of a node", () => {
     for (const [key] of NOTES) await expectShown(keyRow(page, key));
   });
 
-  it("creates an invite and shows its QR code", async () => {
-    const { page } = adas;
-    await page.getByRole("link", { name: "Members" }).click();
-    await page.getByRole("button", { name: "Invite" }).click();
-    await dialog(page).getByLabel("Role").selectOption("admin");
-    await dialog(page).getByRole("button", { name: "Create the invite" }).click();
-    await expectShown(dialog(page).getByRole("img", { name: "QR code of the invite" }));
-    token = await dialog(page).getByRole("textbox", { name: "Invite" }).inputValue();
-    expect(token).toMatch(/^lattice1/);
-    await adas.picture("invite");
-    await dialog(page).getByRole("button", { name: "Done" }).click();
-    await expectShown(page.getByRole("cell", { name: "open" }));
-  });
-
-  it("joins with an invite, and shows an error for a damaged one", async () => {
-    const { page } = berts;
-    await page.getByRole("button", { name: "Join a store" }).click();
-    await dialog(page)
-      .getByLabel("Invite")
-      .fill(`${token.slice(0, -6)}`);
-    await dialog(page).getByRole("button", { name: "Join" }).click();
-    await expectShown(dialog(page).getByRole("alert"));
-    await dialog(page).getByLabel("Invite").fill(token);
-    await dialog(page).getByRole("button", { name: "Join" }).click();
-    await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
-    await expectShown(keyRow(page, "color"));
-    await expectShown(adas.page.getByRole("cell", { name: "used" }));
-    await expectShown(adas.page.getByRole("cell", { name: "has everything" }));
-    await expectShown(adas.page.getByText("everybody has your latest write"));
-    await expectShown(adas.page.getByRole("row", { name: /bert admin same network/ }));
-  });
-
-  it("checks each step of syncing with a member, and says why one fails", async () => {
-    const { page } = adas;
-    await bert.stop();
-    await expectShown(page.getByRole("cell", { name: /offline.*nothing listens at its address/ }));
-    await page.getByRole("button", { name: "Check" }).click();
-    await expectShown(dialog(page).getByRole("row", { name: /^dial problem .*start the node of bert/ }));
-    await bert.start();
-    const { addresses } = JSON.parse(await bert.node.answer("node", "status", "--json")) as {
-      addresses: string[];
-    };
-    await dialog(page).getByLabel("Another address").fill(addresses[0]!);
-    await dialog(page).getByRole("button", { name: "Connect" }).click();
-    await expectShown(dialog(page).getByRole("row", { name: /^projection ok/ }));
-    await dialog(page).getByRole("button", { name: "Close" }).click();
-  });
-
-  it("shows which writes each member has", async () => {
-    const { page } = adas;
-    await page.getByRole("link", { name: "Convergence" }).click();
-    await page.getByRole("button", { name: "Ask the members" }).click();
-    await expectShown(page.getByText("same writes"));
-    expect(await page.locator("td.cell-all").count()).toBe(4);
-    await adas.picture("convergence");
   });
 
   it("shows the events of the node", async () => {

@@ -35,7 +35,7 @@ describeInBrowser("the page after a lost disk", () => {
     await page.goto(await ben.node.answer("node", "link"));
     await page.getByRole("link", { name: "notes" }).first().click();
     await page.getByRole("link", { name: "Members" }).click();
-    await page.getByRole("button", { name: "Link for members" }).click();
+    await page.getByRole("button", { name: "Link for returning members" }).click();
     const field = page.getByRole("dialog").getByRole("textbox");
     await expectSoon(() => field.inputValue()).toMatch(/^latticelink1/);
     const link = await field.inputValue();

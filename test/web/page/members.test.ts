@@ -41,6 +41,15 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(row(page, "Members", "office").getByText("connected"));
   });
 
+  it("is not green while a file exists only here, and copies it", async () => {
+    await office.node.answer("store", "files", "--fetch", "on-demand");
+    expect(await ann.node.run(["put", "scan", "-"], "x".repeat(2_000_000))).toMatchObject({ code: 0 });
+    await expectShown(heading("1 file may exist only on this device"));
+    await screen.use(button(screen.page, "Copy to a member"));
+    await expectShown(heading("Everybody has every change"));
+    await screen.check();
+  });
+
   it("joins with an invite, forgets the error of a damaged one, and ends on the data", async () => {
     const { out: token, err } = await ann.node.run(["peer", "invite"]);
     expect(err).toContain("warning: only this machine can reach this node");

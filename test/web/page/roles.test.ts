@@ -25,6 +25,10 @@ describeInBrowser("the roles of members on the page", () => {
     await page.getByRole("dialog").waitFor({ state: "detached" });
   }
 
+  async function diaryPath(view: string): Promise<string> {
+    return (await membersPath(ann, "diary")).replace(/members$/, view);
+  }
+
   beforeAll(async () => {
     await Promise.all(
       Object.entries({ ann, ben, cat }).map(([name, { node }]) => node.answer("node", "set-name", name)),
@@ -32,6 +36,7 @@ describeInBrowser("the roles of members on the page", () => {
     await ann.node.answer("store", "create", "notes", "--root");
     await ann.node.answer("store", "create", "diary", "--type", "core:logstore");
     await ann.node.answer("put", "plan", "first");
+    await ann.append("diary", "begun");
     await ben.node.answer("join", await ann.node.answer("peer", "invite", "--role", "reader"));
     const path = await membersPath(ann, "notes");
     anns = await screen.open(ann.node, path);
@@ -41,7 +46,18 @@ describeInBrowser("the roles of members on the page", () => {
     bens = watched.page;
   });
 
-  it("offers a reader only to check a member", async () => {
+  it("offers a reader no way to write", async () => {
+    const home = bens.url();
+    const visit = async (url: string, sign: string | RegExp, absent: RegExp): Promise<void> => {
+      await bens.goto(url);
+      await expectShown(bens.getByText(sign).first());
+      expect(await bens.getByRole("main").getByRole("button", { name: absent }).count()).toBe(0);
+    };
+    await visit(home.replace(/members$/, "data/706c616e"), "first", /^(New key|Upload|Edit|Save|Delete)/);
+    await visit(home.replace(/members$/, "methods"), /^Need a higher role: Put \(writer\)/, /^Put/);
+    await visit(home.replace(/members$/, "settings"), "Only owners can destroy", /^(Archive|Destroy|Rename)/);
+    await visit(new URL(await diaryPath("data"), home).href, "begun", /^Append/);
+    await bens.goto(home);
     await button(bens, "Actions for ann").click();
     await expectSoon(() => bens.getByRole("menuitem").allTextContents()).toEqual(["Check the sync"]);
     await bens.keyboard.press("Escape");
@@ -98,6 +114,11 @@ describeInBrowser("the roles of members on the page", () => {
     await ben.node.answer("store", "sync");
     await expectShown(row(anns, "Members", "cat"));
 
+    const log = await screen.browser.open();
+    await log.signIn(ann.node);
+    await log.goTo(await diaryPath("data"));
+    await expectShown(log.page.getByText("forged"));
+
     await choose(anns, "ben", "Remove");
     const dialog = anns.getByRole("dialog");
     const counts = () => dialog.getByRole("row", { name: "diary" }).getByRole("cell").allTextContents();
@@ -113,6 +134,10 @@ describeInBrowser("the roles of members on the page", () => {
     await expectShown(row(anns, "Former members", "ben").getByText("removed by ann"));
     await expectShown(row(anns, "Members", "cat"));
     expect(await ann.node.answer("get", "plan")).toBe("first");
+    await log.page.getByText("forged").waitFor({ state: "detached" });
+    await log.goTo(await diaryPath("activity"));
+    await expectShown(log.page.getByText("No effect: role revoked"));
+    await log.page.close();
   });
 
   it("tells the removed member, and readmits it", async () => {

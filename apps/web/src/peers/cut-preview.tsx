@@ -21,7 +21,6 @@ export interface CutPreviewProps {
 
 export function CutPreview(props: CutPreviewProps): ReactNode {
   const { reply } = props;
-  const name = memberName(reply);
   const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
   return (
     <div className="stack">
@@ -36,14 +35,14 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
       {reply.uncutChildren.length === 0 ? null : (
         <Notice kind="warning">
           This device cannot discard changes in these child stores:{" "}
-          {shownText(reply.uncutChildren.join(", "))}. Changes of <UserText text={name} /> count there until
-          an admin that has them is online.
+          {shownText(reply.uncutChildren.join(", "))}. Changes of this member count there until an admin that
+          has them is online.
         </Notice>
       )}
       {reply.openInviteCount === 0 || reply.roleTo !== "" ? null : (
         <Notice kind="warning">
-          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that{" "}
-          <UserText text={name} /> may have seen.
+          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that this member may
+          have seen.
         </Notice>
       )}
       <Fence reply={reply} />
@@ -69,7 +68,7 @@ function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): Reac
           {cuts.map((cut) => (
             <tr key={toHex(cut.storeId)}>
               <th scope="row">
-                <UserText text={cut.name || shortHex(cut.storeId)} />
+                <UserText text={cut.name || shortHex(cut.storeId)} clip />
               </th>
               {[cut.keptCount, cut.cutCount, cut.elsewhereCount, cut.onlyMemberCount].map((count, at) => (
                 <td key={at} className="number">

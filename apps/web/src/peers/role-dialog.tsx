@@ -11,7 +11,6 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { SelectField } from "../parts/select-field.tsx";
 import { TextField } from "../parts/text-field.tsx";
 import { toast } from "../parts/toast.ts";
-import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { toHex } from "../text/hex.ts";
 import { CutPreview } from "./cut-preview.tsx";
@@ -80,8 +79,8 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
     >
       {isRevocation ? (
         <p>
-          <UserText text={name} /> stops syncing this store and all stores with the same root. It keeps the
-          data that it has.
+          This member stops syncing this store and all stores with the same root. It keeps the data that it
+          has.
         </p>
       ) : (
         <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />
@@ -102,7 +101,7 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
           {preview.data === undefined ? null : (
             <CutPreview reply={preview.data} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
           )}
-          <AtRisk name={name} texts={preview.data?.atRisk ?? []} force={force} onForce={setForce} />
+          <AtRisk texts={preview.data?.atRisk ?? []} force={force} onForce={setForce} />
         </>
       ) : null}
     </ConfirmDialog>
@@ -110,18 +109,17 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
 }
 
 interface AtRiskProps {
-  readonly name: string;
   readonly texts: readonly string[];
   readonly force: boolean;
   readonly onForce: (force: boolean) => void;
 }
 
-function AtRisk({ name, texts, force, onForce }: AtRiskProps): ReactNode {
+function AtRisk({ texts, force, onForce }: AtRiskProps): ReactNode {
   if (texts.length === 0) return null;
   return (
     <>
       <Notice kind="warning">
-        Only <UserText text={name} /> may hold {shownText(texts.join(", "))}. This device fetches that first.
+        Only this member may hold {shownText(texts.join(", "))}. This device fetches that first.
       </Notice>
       <CheckField isChecked={force} onChange={onForce}>
         Remove at once, even if the team loses that
