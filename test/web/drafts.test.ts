@@ -57,18 +57,6 @@ describeInBrowser("drafts on the page", () => {
   });
   afterAll(() => expect(watched.complaints).toEqual([]));
 
-  it("overwrites a key from the dialog only in the version that it shows", async () => {
-    const dialog = page.getByRole("dialog");
-    await button("New key").click();
-    await dialog.getByLabel("Key", { exact: true }).fill("other");
-    await dialog.getByLabel("Value", { exact: true }).fill("mine");
-    await button("Write").click();
-    await expectShown(dialog.getByText("newest"));
-    await onBen("put", "other", "unseen");
-    await button("Overwrite it").click();
-    await expectShown(dialog.getByText("unseen"));
-    await button("Overwrite it").click();
-    await expectSoon(() => editor().inputValue()).toBe("mine");
   });
 
   it("keeps the next entry of a log that is typed during an append", async () => {

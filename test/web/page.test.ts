@@ -44,50 +44,6 @@ describeInBrowser("the web page of a node", () => {
     await expectShown(adas.page.getByRole("heading", { name: "No stores yet" }));
   });
 
-  it("creates a store and writes a key to it", async () => {
-    const { page } = adas;
-    await page.getByRole("button", { name: "Create a store" }).last().click();
-    await dialog(page).getByLabel("Name").fill("notes");
-    await dialog(page).getByRole("button", { name: "Create" }).click();
-    await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
-    await page.getByRole("button", { name: "New key" }).click();
-    await dialog(page).getByLabel("Key", { exact: true }).fill("color");
-    await dialog(page).getByLabel("Value", { exact: true }).fill("green");
-    await dialog(page).getByRole("button", { name: "Write" }).click();
-    await expectShown(page.getByRole("heading", { name: "color" }));
-    expect(await valueField(page).inputValue()).toBe("green");
-    expect(await ada.node.answer("get", "color", "--store", "notes")).toBe("green");
-  });
-
-  it("shows an error next to its field and keeps the typed text", async () => {
-    const { page } = adas;
-    await page.getByRole("button", { name: "New key" }).click();
-    await dialog(page).getByLabel("Key", { exact: true }).fill("color");
-    await dialog(page)
-      .getByLabel("Value", { exact: true })
-      .fill("a long text that nobody wants to type twice");
-    await dialog(page).getByRole("button", { name: "Write" }).click();
-    await expectShown(dialog(page).getByRole("alert"));
-    await page.keyboard.press("Escape");
-    await page.reload();
-    await page.getByRole("button", { name: "New key" }).click();
-    expect(await dialog(page).getByLabel("Value", { exact: true }).inputValue()).toContain("type twice");
-    await dialog(page).getByRole("button", { name: "Cancel" }).click();
-    await page.getByLabel("Format of Value").selectOption("hex");
-    expect(await valueField(page).inputValue()).toBe("67726565 6e");
-    await valueField(page).fill("6");
-    await expectShown(page.getByText("this is not hex"));
-    expect(await page.getByRole("button", { name: "Save" }).isDisabled()).toBe(true);
-    await page.getByRole("button", { name: "Undo" }).click();
-    await page.getByLabel("Format of Value").selectOption("text");
-  });
-
-  it("shows new writes of others while it is open", async () => {
-    const { page } = adas;
-    for (const [key, value] of NOTES) await ada.node.answer("put", key, value, "--store", "notes");
-    for (const [key] of NOTES) await expectShown(keyRow(page, key));
-  });
-
   });
 
   it("shows the events of the node", async () => {

@@ -14,8 +14,8 @@ it("names any folder in an address", () => {
 it("keeps the end and the match of a long key, and the match of a value", () => {
   const long = `${"a".repeat(200)}Needle${"b".repeat(200)}end`;
   expect(keyLabel(bytes(long))).toMatch(/^a{20}…b{33}end$/);
-  expect(keyLabel(bytes(long), "needle")).toMatch(/^…a{12}Needle…b+end$/);
-  expect(excerptLine(`one\r\n${long}`, "needle")).toMatch(/^…a{12}Needle/);
+  expect(keyLabel(bytes(long), "needle")).toMatch(/^…a{10}Needle…b+end$/);
+  expect(excerptLine(`one\r\n${long}`, "needle")).toMatch(/^…a{10}Needle/);
   expect(splitAtMatches("a.(b) A.(B)", "a.(")).toEqual(["", "a.(", "b) ", "A.(", "B)"]);
 });
 

@@ -107,11 +107,9 @@ describeOnScreens("the keys of a store", (screen) => {
     const photo = Buffer.concat([await page.screenshot(), randomBytes(1_500_000)]);
     await choose("a b.png", photo);
     await expectShown(page.getByText("Uploaded photos/a b.png"));
-    await expectSoon(() =>
-      page.evaluate(
-        'document.querySelector(".keys-icon canvas")?.getContext("2d").getImageData(0, 0, 1, 1).data[3]',
-      ),
-    ).toBe(255);
+    // A blank canvas compresses to almost nothing.
+    const thumbnail = 'document.querySelector(".keys-icon canvas")?.toDataURL().length ?? 0';
+    await expectSoon(() => page.evaluate<number>(thumbnail)).toBeGreaterThan(1_000);
     const download = page.waitForEvent("download");
     await screen.choose(button("Actions for photos/a b.png"), "Download");
     expect((await download).suggestedFilename()).toBe("a b.png");
@@ -176,6 +174,33 @@ describeOnScreens("the keys of a store", (screen) => {
     await expectShown(dialog.getByText("unseen"));
     await screen.use(button("Replace it"));
     await expectSoon(() => get("photos/about")).toBe("mine");
+  });
+
+  const ben = new WebNode();
+  it("lists conflicts, and offers a reader nothing that writes", async () => {
+    const id = await storeOf(ben.node, "shared", [["calm", "1"], ["gone", "2"]]);
+    await ben.node.answer("delete", "gone", "--store", id);
+    await ann.node.answer("join", await ben.node.answer("peer", "invite", "--store", id));
+    await ann.stop();
+    await ben.node.answer("put", "plans/day", "Monday", "--store", id);
+    await ben.stop();
+    await ann.start();
+    await ann.node.answer("put", "plans/day", "Friday", "--store", id);
+    await ben.start();
+    await ann.node.answer("store", "sync", "--store", id);
+    const page = await screen.open(ann.node, `/stores/${id}`);
+    await screen.use(button("Conflicts 1"));
+    await expectSoon(names).toEqual(["plans/day"]);
+    await screen.check("keys-conflicts");
+    await expectShown(button("New key"));
+    await ben.node.answer("peer", "role", "ann", "reader", "--yes", "--store", id);
+    await expectSoon(() => button(/New key|Upload/).count()).toBe(0);
+    await screen.use(button("Deleted"));
+    await expectSoon(names).toEqual(["gone"]);
+    expect(await button(/Restore/).count()).toBe(0);
+    await screen.use(button("Deleted"));
+    await screen.use(button("Actions for calm"));
+    await expectSoon(() => page.getByRole("menuitem").allInnerTexts()).toEqual(["Open", "Download"]);
   });
 
   it("pages through many keys and searches them, with one page in memory", async () => {

@@ -5,8 +5,8 @@ import { shownText } from "../text/shown-text.ts";
 
 const START_CHARACTERS = 20;
 const END_CHARACTERS = 36;
-/** Characters that stay on each side of a match. */
-const CONTEXT_CHARACTERS = 12;
+/** Characters that stay before a match. With more, a narrow row would hide it. */
+const CONTEXT_CHARACTERS = 10;
 
 /** Omits the middle of a long key, because similar keys differ at their ends. The first match stays. */
 export function keyLabel(key: Uint8Array, sought = ""): string {
@@ -33,7 +33,7 @@ export function excerptLine(excerpt: string, sought: string): string {
   const line = shownText(excerpt.replace(/\s+/g, " "));
   const [before = "", match] = splitAtMatches(line, sought);
   const characters = Array.from(before);
-  if (match === undefined || characters.length <= 2 * CONTEXT_CHARACTERS) return line;
+  if (match === undefined || characters.length <= CONTEXT_CHARACTERS + 1) return line;
   return `…${characters.slice(-CONTEXT_CHARACTERS).join("")}${line.slice(before.length)}`;
 }
 

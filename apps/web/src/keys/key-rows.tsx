@@ -124,7 +124,11 @@ function moveFocus(event: KeyboardEvent<HTMLElement>): void {
 function useRowFocus({ found, request }: KeyPage<Found>) {
   const list = useRef<HTMLUListElement>(null);
   const focused = useRef<{ row: Element; at: number; request: SearchRequest }>(undefined);
-  useLayoutEffect(() => list.current?.scrollTo(0, 0), [request]);
+  useLayoutEffect(() => {
+    list.current?.scrollTo(0, 0);
+    // On a phone, the whole page scrolls instead of the list.
+    if (request.cursor.length > 0) list.current?.firstElementChild?.scrollIntoView({ block: "nearest" });
+  }, [request]);
   useLayoutEffect(() => {
     const last = focused.current;
     if (last === undefined || last.row.isConnected || list.current === null) return;
