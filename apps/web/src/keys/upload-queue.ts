@@ -1,5 +1,6 @@
 /** Uploads files one after another. They continue while the user looks at other views. */
 import { useSyncExternalStore } from "react";
+import { LatticeError } from "@lattice/model/errors";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { toast } from "../parts/toast.ts";
 import { countOf } from "../text/numbers.ts";
@@ -104,7 +105,7 @@ function announce(written: readonly Written[]): void {
       [...left].map((write) => restoreBefore(write).then(() => left.delete(write))),
     );
     const failure = results.find((result) => result.status === "rejected");
-    if (failure !== undefined) throw failure.reason;
+    if (failure !== undefined) throw LatticeError.from(failure.reason);
   };
   toast({ text, action: { label: added.length === 0 ? "Undo" : "Undo replacing", run: undo } });
 }
