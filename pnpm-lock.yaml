@@ -1337,6 +1337,12 @@ importers:
       '@opentelemetry/sdk-trace':
         specifier: 3.1.0
         version: 3.1.0(@opentelemetry/api@1.10.0)
+      '@peculiar/x509':
+        specifier: 2.2.0
+        version: 2.2.0
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
     devDependencies:
       '@lattice/http-client':
         specifier: workspace:*
