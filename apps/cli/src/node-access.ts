@@ -42,13 +42,26 @@ export interface NetworkSettings {
   readonly relayQuotaBytes?: number;
 }
 
+export interface WebSettings {
+  readonly port: number;
+  /** Whether the port is only the default. If so, the node also starts if the port is in use. */
+  readonly isOptional: boolean;
+  readonly remote?: RemoteSettings;
+}
+
+/** See `WebOptions` of the runtime. */
+export interface RemoteSettings {
+  readonly host?: string;
+  readonly port: number;
+  readonly certificate?: { readonly certFile: string; readonly keyFile: string };
+}
+
 export interface OpenOptions extends NetworkSettings {
   readonly dataDirectory: string;
   /** Modules with store types, in addition to those that the data directory remembers. */
   readonly typeModules: readonly string[];
   readonly log?: Log;
-  /** Port of the web page. If it is optional, the node also starts without it. */
-  readonly web?: { readonly port: number; readonly isOptional: boolean };
+  readonly web?: WebSettings;
   /** Clusters whose state the node shows. */
   readonly clusters?: ClusterSettings;
 }

@@ -17,10 +17,19 @@ export interface ProcessFacts {
   readonly warnings?: readonly Reason[];
   /** The state of port mapping and discovery. */
   readonly network?: () => WithReasons<daemon.WhyStep>[];
-  /** Returns a link that opens the web page once; undefined if the node has no page. */
-  readonly webLink?: () => string | undefined;
+  /** Returns undefined if the node has no web page. */
+  readonly web?: () => WebAccess | undefined;
   /** Undefined if no cluster is configured. */
   readonly clusters?: ClusterView | undefined;
+}
+
+/** Gives and takes access to the node's web page. */
+export interface WebAccess {
+  /** Returns a link that opens the page once. */
+  link(): string;
+  pairDevice(): daemon.PairDeviceReply;
+  listDevices(): daemon.ListDevicesReply;
+  removeDevice(idOrName: string): void;
 }
 
 export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<NodeServiceClient> {
@@ -55,15 +64,12 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
     join: ({ token }, { signal }) => toProgress(node, node.join(token, { signal })),
     connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
-    webLink: async () => {
-      const link = facts.webLink?.();
-      if (link === undefined) {
-        throw new LatticeError(
-          "failed-precondition",
-          reason`this node has no web page: ${advice("serve-web", "start it with HTTP on")}`,
-        );
-      }
-      return { link };
+    webLink: async () => ({ link: webOf(facts).link() }),
+    pairDevice: async () => webOf(facts).pairDevice(),
+    listDevices: async () => webOf(facts).listDevices(),
+    removeDevice: async ({ device }) => {
+      webOf(facts).removeDevice(device);
+      return {};
     },
     clusterStatus: async () => {
       if (facts.clusters === undefined) return {};
@@ -77,6 +83,15 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
 function clustersOf({ clusters }: ProcessFacts): ClusterView {
   if (clusters === undefined) throw new LatticeError("failed-precondition", "this node knows no clusters");
   return clusters;
+}
+
+function webOf(facts: ProcessFacts): WebAccess {
+  const web = facts.web?.();
+  if (web !== undefined) return web;
+  throw new LatticeError(
+    "failed-precondition",
+    reason`this node has no web page: ${advice("serve-web", "start it with HTTP on")}`,
+  );
 }
 
 const { NodeEvent_Kind: EventKind, JoinProgress_Stage: Stage } = daemon;

@@ -7,7 +7,7 @@ import {
   type LatticeHandlers,
   type Tracing,
 } from "@lattice/rpc";
-import type { Log, Wording } from "@lattice/model";
+import { LatticeError, type Log } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { Api, API_PATH } from "./api.ts";
 import { Backups, isBackupPath } from "./backups.ts";
@@ -16,23 +16,20 @@ import type { Calls } from "./calls.ts";
 import { Connect, isConnect, sendConnectFailure } from "./connect/connect.ts";
 import { Endpoints } from "./endpoints.ts";
 import { exchangeOf, header, requireMethod, sendJson, sendText, type Exchange } from "./exchange.ts";
-import { Guard } from "./access/guard.ts";
+import type { Access } from "./access/access.ts";
+import { checkOrigin } from "./access/own-page.ts";
 import type { HttpLimits } from "./limits.ts";
 import { HttpMetrics } from "./metrics/http-metrics.ts";
 import { formatMetrics, METRICS_TYPE, type Metric } from "./metrics/metric.ts";
 import { ProcessMetrics } from "./metrics/process-metrics.ts";
 import { openApiOf } from "./openapi/document.ts";
 import { sendProblem, type Problem } from "./problem.ts";
-import type { Secrets } from "./access/secrets.ts";
 import { setSecurityHeaders } from "./access/security-headers.ts";
-import { SESSION_PATH, Sessions } from "./access/session.ts";
 import { StaticFiles } from "./static-files.ts";
 import { isNavigation, keyAddressOf, requireKeyAddress, type KeyAddress } from "./values/key-address.ts";
 import { Values } from "./values/values.ts";
 
 export interface FrontOptions {
-  readonly port: number;
-  readonly secrets: Secrets;
   readonly calls: Calls;
   readonly handlers: LatticeHandlers;
   readonly types: readonly StoreType[];
@@ -43,13 +40,13 @@ export interface FrontOptions {
   readonly pageDirectory?: string | undefined;
   readonly tracing?: Tracing | undefined;
   readonly log?: Log | undefined;
-  readonly wording?: Wording | undefined;
   readonly version: string;
   readonly limits: HttpLimits;
 }
 
 /** The state of a request while it is handled. */
 interface RequestState {
+  readonly access: Access;
   /**
    * Label for metrics and the log. It never contains text from the client, so the number of labels is
    * bounded.
@@ -61,8 +58,6 @@ interface RequestState {
 
 export class Front implements Disposable {
   readonly #options: FrontOptions;
-  readonly #guard: Guard;
-  readonly #sessions: Sessions;
   readonly #endpoints: Endpoints;
   readonly #api: Api;
   readonly #connect: Connect;
@@ -71,15 +66,13 @@ export class Front implements Disposable {
   readonly #page: StaticFiles;
   readonly #httpMetrics = new HttpMetrics();
   readonly #processMetrics = new ProcessMetrics();
+  readonly #openApi = new Map<Access, object>();
   #streams = 0;
-  #openApi: object | undefined;
 
   constructor(options: FrontOptions) {
-    const { secrets, handlers, types, health = new Health(), limits } = options;
+    const { handlers, types, health = new Health(), limits } = options;
     this.#options = options;
-    this.#guard = new Guard(options);
     this.#page = new StaticFiles(options.pageDirectory);
-    this.#sessions = new Sessions(this.#guard, secrets);
     const own: readonly AnyServiceHandlers[] = [handlers.node, handlers.store, handlers.dynamic];
     const names = new Set(own.map(({ service }) => service.typeName));
     this.#endpoints = new Endpoints([...own, healthHandlers(health, names)], types, handlers);
@@ -92,13 +85,13 @@ export class Front implements Disposable {
   }
 
   /** Never rejects. */
-  async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const state: RequestState = { route: "none", isStream: false, problem: undefined };
+  async handle(request: IncomingMessage, response: ServerResponse, access: Access): Promise<void> {
+    const state: RequestState = { access, route: "none", isStream: false, problem: undefined };
     this.#watch(request, response, state);
     try {
       setSecurityHeaders(response);
-      this.#guard.checkHost(request);
-      this.#guard.checkOrigin(request);
+      access.checkHost(request);
+      checkOrigin(request);
       await this.#route(exchangeOf(request, response), state);
     } catch (error) {
       discardRest(request);
@@ -156,27 +149,30 @@ export class Front implements Disposable {
       exchange.response.setHeader("vary", "accept, sec-fetch-dest");
       if (!isNavigation(exchange)) return await this.#answerValue(exchange, address, state);
     }
-    const { path, query } = exchange;
-    if (path === "/healthz") {
+    const { path } = exchange;
+    const { access } = state;
+    if (access.isForSession(exchange)) {
+      state.route = path.startsWith(API_PATH) ? "api" : "link";
+      await access.answerSession(exchange);
+    } else if (!access.isLocal && (path === "/healthz" || path === "/metrics")) {
+      throw new LatticeError("not-found", `${path} is served only on the node's own machine`);
+    } else if (path === "/healthz") {
       state.route = "healthz";
       await this.#options.whenStarted?.();
       this.#sendHealth(exchange);
     } else if (path === "/metrics") {
       state.route = "metrics";
-      this.#guard.checkCaller(exchange.request);
+      access.checkCaller(exchange);
       await this.#options.whenStarted?.();
       this.#sendMetrics(exchange);
     } else if (path.startsWith(API_PATH)) {
       state.route = "api";
-      this.#guard.checkCaller(exchange.request);
+      access.checkCaller(exchange);
       await this.#answerApi(exchange, state);
     } else if (isConnect(exchange.request)) {
       state.route = "connect";
-      this.#guard.checkCaller(exchange.request);
+      access.checkCaller(exchange);
       await this.#answerCall(exchange, this.#connect, state);
-    } else if (path === "/" && query.has("token")) {
-      state.route = "link";
-      this.#sessions.visit(exchange);
     } else {
       state.route = "page";
       requireKeyAddress(exchange);
@@ -186,25 +182,22 @@ export class Front implements Disposable {
 
   async #answerValue(exchange: Exchange, address: KeyAddress, state: RequestState): Promise<void> {
     state.route = "value";
-    this.#guard.checkCaller(exchange.request);
+    state.access.checkCaller(exchange);
     await this.#run(exchange, (signal) => this.#values.handle(exchange, address, signal));
   }
 
   async #answerApi(exchange: Exchange, state: RequestState): Promise<void> {
     const { path } = exchange;
-    if (path === SESSION_PATH) {
-      this.#sessions.handle(exchange);
-    } else if (isBackupPath(path)) {
+    const { access } = state;
+    if (isBackupPath(path)) {
       state.route = "backup";
       state.isStream = path.endsWith("/file");
       await this.#run(exchange, (signal) => this.#backups.handle(exchange, signal));
     } else if (path === `${API_PATH}openapi.json`) {
       requireMethod(exchange, "GET", "HEAD");
-      this.#openApi ??= openApiOf(this.#endpoints, {
-        version: this.#options.version,
-        cookieName: this.#guard.cookieName,
-      });
-      sendJson(exchange, this.#openApi);
+      const facts = { version: this.#options.version, cookieName: access.cookieName };
+      if (!this.#openApi.has(access)) this.#openApi.set(access, openApiOf(this.#endpoints, facts));
+      sendJson(exchange, this.#openApi.get(access));
     } else {
       await this.#answerCall(exchange, this.#api, state);
     }
@@ -214,6 +207,7 @@ export class Front implements Disposable {
     const endpoint = protocol.endpoint(exchange);
     const { service, name, serverStreaming } = endpoint.method;
     state.route = `${service.typeName}/${name}`;
+    state.access.checkMethod(endpoint.method);
     state.isStream = serverStreaming;
     if (serverStreaming) this.#streams += 1;
     try {

@@ -33,6 +33,18 @@ export const LINKS_MAX = 64;
 export const COOKIE_S = 90 * 24 * 60 * 60;
 /** Random bytes in the code of a login link. */
 export const SECRET_BYTES = 32;
+/** A pairing code: its length, its lifetime, and the wrong tries that end it. */
+export const PAIRING_DIGITS = 8;
+export const PAIRING_MS = 5 * 60_000;
+export const PAIRING_TRIES_MAX = 5;
+/** Largest body of a request to pair. */
+export const PAIRING_BYTES_MAX = 1024;
+export const DEVICES_MAX = 64;
+export const DEVICE_NAME_LENGTH_MAX = 64;
+/** How often an active device's cookie is renewed and its last visit is saved. */
+export const DEVICE_RENEWAL_MS = 60 * 60_000;
+/** How often the TLS certificate is loaded again. */
+export const CERTIFICATE_CHECK_MS = 60 * 60_000;
 /** Maximum total size of the web page's files, which are kept in memory. */
 export const PAGE_BYTES_MAX = 64 << 20;
 

@@ -1,8 +1,8 @@
-/** Listens on loopback addresses only. */
+/** Opens the ports of the server, and explains failures. */
 import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { advice, LatticeError, reason, type ErrorCode } from "@lattice/model";
+import { advice, LatticeError, reason, type ErrorCode, type Reason } from "@lattice/model";
 
 /** Maximum number of attempts if the system chooses the port. */
 const ATTEMPTS_MAX = 8;
@@ -36,6 +36,18 @@ export async function listenOnLoopback(port: number, makeServer: () => Server): 
   }
 }
 
+/** Returns the port. Fails as `listenOnLoopback` does. */
+export async function listenForDevices(server: Server, { host, port }: { host: string; port: number }): Promise<number> {
+  server.listen({ host, port, exclusive: true });
+  try {
+    await once(server, "listening");
+  } catch (error) {
+    const instead = advice("other-remote-address", "choose another address for other devices");
+    throw cannotListen(error as NodeJS.ErrnoException, `${port} of ${host}`, instead);
+  }
+  return (server.address() as AddressInfo).port;
+}
+
 const NO_IPV6: ReadonlySet<string> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT", "EINVAL"]);
 
 async function listen(server: Server, host: string, port: number): Promise<void> {
@@ -43,12 +55,12 @@ async function listen(server: Server, host: string, port: number): Promise<void>
   try {
     await once(server, "listening");
   } catch (error) {
-    throw cannotListen(error as NodeJS.ErrnoException, port);
+    const instead = advice("other-web-port", "choose another port, or turn HTTP off");
+    throw cannotListen(error as NodeJS.ErrnoException, `${port}`, instead);
   }
 }
 
-function cannotListen(cause: NodeJS.ErrnoException, port: number): LatticeError {
-  const instead = advice("other-web-port", "choose another port, or turn HTTP off");
+function cannotListen(cause: NodeJS.ErrnoException, port: string, instead: Reason): LatticeError {
   const failure = (code: ErrorCode, what: string): LatticeError =>
     new LatticeError(code, reason`${what} ${instead}`, { cause });
   switch (cause.code) {

@@ -1,12 +1,13 @@
 /**
- * Serves a node over HTTP on loopback: calls, streams, web page, metrics and health.
+ * Serves a node over HTTP on loopback: calls, streams, web page, metrics and health. On request, a second listener
+ * serves paired devices over HTTPS.
  *
  * Invariants
- *  1. Only the files of the page, `/healthz` and login links work without the token or cookie.
+ *  1. Only the files of the page, `/healthz` and signing in work without the token or a cookie.
  *  2. Every error is a problem document with a status, without internal details such as stack traces.
  *  3. `close` takes at most `CLOSE_GRACE_MS`, whatever clients and handlers do.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from "node:http";
 import type { Health, LatticeHandlers, Tracing } from "@lattice/rpc";
 import { systemClock, type Log, type Wording } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
@@ -23,6 +24,9 @@ import {
 } from "./limits.ts";
 import { listenOnLoopback, type Listening } from "./listen.ts";
 import type { Metric } from "./metrics/metric.ts";
+import type { Access } from "./access/access.ts";
+import { LocalAccess } from "./access/local-access.ts";
+import { RemoteListener, type RemoteOptions } from "./access/remote-listener.ts";
 import { Secrets } from "./access/secrets.ts";
 
 export interface ServeHttpOptions {
@@ -52,6 +56,8 @@ export interface ServeHttpOptions {
   readonly log?: Log | undefined;
   /** The words that tell the operator how to sign in. Default: neutral words. */
   readonly wording?: Wording | undefined;
+  /** Also serves paired devices. Default: only this machine can connect. */
+  readonly remote?: RemoteOptions | undefined;
   readonly limits?: Partial<HttpLimits>;
 }
 
@@ -61,6 +67,8 @@ export interface HttpServer extends AsyncDisposable {
   readonly url: string;
   /** Returns a link that opens the page once, within a day. */
   link(): string;
+  /** Undefined if only this machine can connect. */
+  readonly remote: Pick<RemoteListener, "addresses" | "fingerprint" | "code"> | undefined;
   /** Ends all calls with `closed`, then closes the connections. Can be called twice. */
   close(): Promise<void>;
 }
@@ -70,65 +78,60 @@ export async function serveHttp(options: ServeHttpOptions): Promise<HttpServer> 
   const limits = { ...HTTP_LIMITS, ...options.limits };
   const calls = new Calls(limits.callsMax);
   const secrets = new Secrets(options.token, () => systemClock.now());
-  // The handler needs the port, which is known only after listening. Earlier requests wait for it.
-  const { promise: whenFront, resolve } = Promise.withResolvers<Front>();
-  const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> =>
-    (await whenFront).handle(request, response);
-  const listening = await listenOnLoopback(options.port, () =>
-    makeServer((request, response) => void handle(request, response), limits),
-  );
-  const { port } = listening;
-  const front = new Front({ version: "", ...options, limits, calls, secrets, port });
-  resolve(front);
-  options.log?.("info", "serving HTTP", { url: `http://localhost:${port}` });
-  return serverOf({ listening, calls, secrets, front });
-}
-
-function makeServer(
-  handle: (request: IncomingMessage, response: ServerResponse) => void,
-  { headArrivesMs }: HttpLimits,
-): Server {
-  const server = createServer(
-    {
-      maxHeaderSize: HEADERS_BYTES_MAX,
-      headersTimeout: headArrivesMs,
-      requestTimeout: REQUEST_ARRIVES_MS,
-      keepAliveTimeout: KEEP_ALIVE_MS,
-      connectionsCheckingInterval: headArrivesMs,
-      noDelay: true,
-    },
-    handle,
-  );
-  server.maxConnections = CONNECTIONS_MAX;
-  return server;
-}
-
-function serverOf(parts: {
-  readonly listening: Listening;
-  readonly calls: Calls;
-  readonly secrets: Secrets;
-  readonly front: Front;
-}): HttpServer {
-  const { listening, calls, secrets, front } = parts;
-  const { port, servers } = listening;
-  const url = `http://localhost:${port}`;
+  const serverOptions = serverOptionsOf(limits);
+  const front = new Front({ version: "", ...options, limits, calls });
+  const handle = (request: IncomingMessage, response: ServerResponse, access: Access): void =>
+    void front.handle(request, response, access);
+  // The checks need the port, which is known only after listening. Earlier requests wait for it.
+  const { promise: whenLocal, resolve } = Promise.withResolvers<Access>();
+  const makeServer = (): Server => {
+    const server = createServer(serverOptions, (request, response) => {
+      void whenLocal.then((access) => handle(request, response, access));
+    });
+    server.maxConnections = CONNECTIONS_MAX;
+    return server;
+  };
+  let listening: Listening | undefined;
+  let remote: RemoteListener | undefined;
   let closed: Promise<void> | undefined;
   const close = (): Promise<void> =>
-    (closed ??= shutDown(servers, calls).finally(() => front[Symbol.dispose]()));
-  return {
-    port,
-    url,
-    link: () => `${url}/?token=${secrets.makeCode()}`,
-    close,
-    [Symbol.asyncDispose]: close,
-  };
+    (closed ??= shutDown(listening?.servers ?? [], remote, calls).finally(() => front[Symbol.dispose]()));
+  try {
+    listening = await listenOnLoopback(options.port, makeServer);
+    const { port } = listening;
+    const { log, wording } = options;
+    const url = `http://localhost:${port}`;
+    resolve(new LocalAccess({ port, secrets, wording }));
+    log?.("info", "serving HTTP", { url });
+    remote = options.remote && (await RemoteListener.open({ ...options.remote, serverOptions, handle, log }));
+    const link = (): string => `${url}/?token=${secrets.makeCode()}`;
+    return { port, url, link, remote, close, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
 }
 
-async function shutDown(servers: readonly Server[], calls: Calls): Promise<void> {
+function serverOptionsOf({ headArrivesMs }: HttpLimits) {
+  return {
+    maxHeaderSize: HEADERS_BYTES_MAX,
+    headersTimeout: headArrivesMs,
+    requestTimeout: REQUEST_ARRIVES_MS,
+    keepAliveTimeout: KEEP_ALIVE_MS,
+    connectionsCheckingInterval: headArrivesMs,
+    noDelay: true,
+  } satisfies ServerOptions;
+}
+
+async function shutDown(local: readonly Server[], remote: RemoteListener | undefined, calls: Calls): Promise<void> {
+  const servers = remote === undefined ? local : [...local, remote.server];
   const ended = servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())));
   calls.close();
   for (const server of servers) server.closeIdleConnections();
-  const force = setTimeout(() => servers.forEach((server) => server.closeAllConnections()), CLOSE_GRACE_MS);
+  const force = setTimeout(() => {
+    for (const server of local) server.closeAllConnections();
+    remote?.destroyConnections();
+  }, CLOSE_GRACE_MS);
   await Promise.all(ended);
   clearTimeout(force);
 }

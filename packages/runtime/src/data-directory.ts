@@ -14,7 +14,7 @@ export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): stri
 }
 
 /** Files that a node creates at its first start. */
-const CONTENTS = ["identity.key", "meta.db", "meta.db-lock", "meta.journal", "types.json", "lattice.token"];
+const CONTENTS = ["identity.key", "meta.db", "meta.db-lock", "meta.journal", "types.json", "lattice.token", "web-tls.pem", "web-devices.json"];
 
 export interface DataPaths {
   readonly identity: string;
@@ -24,6 +24,9 @@ export interface DataPaths {
   readonly socket: string;
   /** Anyone who can read it can use the node over HTTP. */
   readonly token: string;
+  /** The TLS certificate that the node makes for other devices, with its key. */
+  readonly certificate: string;
+  readonly devices: string;
 }
 
 export function dataPaths(directory: string): DataPaths {
@@ -33,6 +36,8 @@ export function dataPaths(directory: string): DataPaths {
     types: join(directory, "types.json"),
     socket: join(directory, "lattice.sock"),
     token: join(directory, "lattice.token"),
+    certificate: join(directory, "web-tls.pem"),
+    devices: join(directory, "web-devices.json"),
   };
 }
 

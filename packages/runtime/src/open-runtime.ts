@@ -12,6 +12,7 @@ import {
   tracedHandlers,
   type LatticeClient,
   type LatticeHandlers,
+  type WebAccess,
 } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
 import { DirectoryStorage } from "@lattice/files/directory";
@@ -102,7 +103,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
     const { tracing, log, wording } = options;
     if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, { log, wording }, signal)));
     if (tracing !== undefined) opened.add(inBackground((signal) => traceSyncs(node, tracing, signal)));
-    let web: HttpServer | undefined;
+    let web: (HttpServer & WebAccess) | undefined;
     const services = nodeHandlers(node, {
       dataDirectory,
       version: VERSION,
@@ -110,7 +111,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       hostName: hostname(),
       warnings,
       network: () => report.steps,
-      webLink: () => web?.link(),
+      web: () => web,
       clusters: options.clusters,
     });
     const handlersFor = (wording?: Wording): LatticeHandlers => {
@@ -122,13 +123,15 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       return tracing === undefined ? handlers : tracedHandlers(handlers, tracing);
     };
     if (surface !== undefined) {
-      const { port, pageDirectory, isOptional } = options.web!;
+      const { port, pageDirectory, remote } = options.web!;
+      const isOptional = remote === undefined && options.web!.isOptional;
       // The page and other programs use HTTP, so it keeps the neutral words.
       const handlers = handlersFor();
       const parts = {
         port,
         pageDirectory,
-        tokenPath: paths.token,
+        remote,
+        paths,
         node,
         handlers,
         types,

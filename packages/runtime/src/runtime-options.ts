@@ -21,7 +21,7 @@ export interface RuntimeOptions extends NetworkOptions {
    * wait for `node.whenOpen(store)` or `node.whenStarted()`. Default: false.
    */
   readonly opensChildrenLater?: boolean;
-  /** Serves the web page and the API over HTTP, on loopback only. Default: off. */
+  /** Serves the web page and the API over HTTP, on loopback unless `remote` is set. Default: off. */
   readonly web?: WebOptions;
   /** Receives log messages. Default: none are written. */
   readonly log?: Log;
@@ -40,6 +40,14 @@ export interface WebOptions {
   readonly isOptional?: boolean;
   /** The folder of the built web page. Default: no page, only the API. */
   readonly pageDirectory?: string;
+  /** Also serves paired devices, over HTTPS. Then `isOptional` is ignored. Default: off. */
+  readonly remote?: {
+    /** Default: all IPv4 addresses of this machine. */
+    readonly host?: string;
+    readonly port: number;
+    /** PEM files, which are read again every hour. Default: the node makes and keeps a certificate. */
+    readonly certificate?: { readonly certFile: string; readonly keyFile: string };
+  };
 }
 
 /** Throws `invalid-argument` before anything is created. The addresses to listen on are checked when they are used. */
@@ -66,6 +74,8 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
         `openRuntime: listen must contain objects such as { host: "127.0.0.1" }, not ${kindOf(address)}`,
       );
   checkBrowsers(options);
+  if (options.web?.remote !== undefined)
+    checkOptions("openRuntime: web.remote", options.web.remote, { host: "string?", port: "number", certificate: "object?" });
   if (!((options.relayQuotaBytes ?? 0) >= 0))
     throw new LatticeError("invalid-argument", "openRuntime: relayQuotaBytes must be 0 or more");
   for (const type of options.types ?? [])

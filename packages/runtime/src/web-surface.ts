@@ -1,18 +1,23 @@
 /** Serves a node over HTTP. Loaded only if needed. */
-import type { LatticeHandlers, Tracing } from "@lattice/api";
-import { Histogram, serveHttp, type HttpServer } from "@lattice/http";
-import type { Log, Wording } from "@lattice/model";
+import type { LatticeHandlers, Tracing, WebAccess } from "@lattice/api";
+import { Histogram, PairedDevices, serveHttp, type HttpServer } from "@lattice/http";
+import { advice, LatticeError, reason, systemClock, type Log, type Wording } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
+import type { DataPaths } from "./data-directory.ts";
+import type { WebOptions } from "./runtime-options.ts";
 import { nodeMetrics } from "./telemetry/node-metrics.ts";
 import { nodeProblems } from "./telemetry/node-problems.ts";
 import { VERSION } from "./version.ts";
+import { loadOwnCertificate, readOwnersCertificate } from "./web-certificate.ts";
+import { deviceFile } from "./web-devices.ts";
 import { loadWebToken } from "./web-token.ts";
 
 export interface WebSurfaceOptions {
   readonly port: number;
   readonly pageDirectory: string | undefined;
-  readonly tokenPath: string;
+  readonly remote: WebOptions["remote"];
+  readonly paths: DataPaths;
   readonly node: Node;
   readonly handlers: LatticeHandlers;
   readonly types: readonly StoreType[];
@@ -29,14 +34,53 @@ export class WebSurface {
   readonly onFlush = (durationMs: number): void => this.#flushes.observeMs(durationMs);
 
   /** Throws `in-use` if the port is taken. */
-  async serve({ tokenPath, node, ...options }: WebSurfaceOptions): Promise<HttpServer> {
-    return await serveHttp({
+  async serve({ paths, node, remote, ...options }: WebSurfaceOptions): Promise<HttpServer & WebAccess> {
+    const token = loadWebToken(paths.token);
+    const devices = new PairedDevices(deviceFile({ path: paths.devices, token }), () => systemClock.now());
+    const server = await serveHttp({
       ...options,
       version: VERSION,
-      token: loadWebToken(tokenPath),
+      token,
+      remote: remote && {
+        host: remote.host ?? "0.0.0.0",
+        port: remote.port,
+        devices,
+        certificate: async (hosts) =>
+          remote.certificate === undefined
+            ? await loadOwnCertificate(paths.certificate, hosts)
+            : readOwnersCertificate(remote.certificate),
+      },
       whenStarted: () => node.whenStarted(),
       problems: () => nodeProblems(node),
       metrics: () => nodeMetrics(node, { version: VERSION, flushes: this.#flushes }),
     });
+    return { ...server, ...deviceCalls(server, devices) };
   }
+}
+
+/** Devices can be listed and removed while the listener is off, because they would return with it. */
+function deviceCalls({ remote }: HttpServer, devices: PairedDevices): Omit<WebAccess, "link"> {
+  return {
+    pairDevice() {
+      if (remote === undefined) {
+        throw new LatticeError(
+          "failed-precondition",
+          reason`this node does not serve other devices: ${advice("serve-web-remote", "start it with remote access on")}`,
+        );
+      }
+      const { addresses, fingerprint } = remote;
+      const { code, expiresMs } = remote.code.make();
+      // Browsers do not send the fragment, so a preview of the link cannot use up the code.
+      return { code, expiresMs: BigInt(expiresMs), link: `${addresses[0]}/#pair=${code}`, addresses, fingerprint };
+    },
+    listDevices: () => ({
+      devices: devices
+        .list()
+        .map(({ id, name, pairedMs, seenMs }) => ({ id, name, pairedMs: BigInt(pairedMs), seenMs: BigInt(seenMs) })),
+      addresses: remote?.addresses ?? [],
+      fingerprint: remote?.fingerprint ?? "",
+      codeExpiresMs: BigInt(remote?.code.expiresMs ?? 0),
+    }),
+    removeDevice: (idOrName) => devices.remove(idOrName),
+  };
 }

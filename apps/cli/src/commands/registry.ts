@@ -6,6 +6,7 @@ import { CommandArguments, lineFlagsOf, usageOf, type Command, type Positional }
 import { activityCommand } from "./activity.ts";
 import { clusterCommands } from "./cluster.ts";
 import { debugCommands } from "./debug.ts";
+import { deviceCommands } from "./devices.ts";
 import { doctorCommand } from "./doctor.ts";
 import { explainCommand } from "./explain.ts";
 import { filesCommand } from "./files.ts";
@@ -23,6 +24,7 @@ import { whyCommands } from "./why.ts";
 
 export const COMMANDS: readonly Command[] = [
   ...nodeCommands,
+  ...deviceCommands,
   ...identityCommands,
   doctorCommand,
   ...storeCommands,

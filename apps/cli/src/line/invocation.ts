@@ -8,7 +8,8 @@ import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type Flag, type FlagValues } from "./flags.ts";
 import { LOG_FORMATS, LOG_LEVELS, type LogOptions } from "../process/log.ts";
 import { NETWORK_FLAGS, networkSettings } from "./network-flags.ts";
-import { defaultDataDirectory, type NetworkSettings } from "../node-access.ts";
+import { WEB_FLAGS, webSettings } from "./web-flags.ts";
+import { defaultDataDirectory, type NetworkSettings, type WebSettings } from "../node-access.ts";
 import { COLOR_CHOICES, type ColorChoice } from "../print/paint.ts";
 import type { BytesForm } from "../print/value.ts";
 import type { Environment } from "../world.ts";
@@ -43,9 +44,6 @@ export const LINE_FLAGS: readonly Flag[] = [
   ...OUTPUT_FLAGS,
 ];
 
-/** Default port of a daemon's web page. */
-const WEB_PORT = 8123;
-
 /** Valid only directly after `lattice`. */
 export const PROCESS_FLAGS: readonly Flag[] = [
   { name: "daemon", help: "run a node until SIGINT or SIGTERM" },
@@ -59,12 +57,7 @@ export const PROCESS_FLAGS: readonly Flag[] = [
     help: "load store types from a file or a package; the node remembers it",
     repeated: true,
   },
-  {
-    name: "web",
-    value: "PORT",
-    help: `port of the web page and the HTTP API (${WEB_PORT}; 0 picks a free one)`,
-  },
-  { name: "no-web", help: "turn off the web page and the HTTP API" },
+  ...WEB_FLAGS,
   {
     name: "endpoints",
     value: "HOST:PORT,…",
@@ -105,12 +98,6 @@ export interface Invocation {
   /** Allows reading a store that needs newer software, as it was before. */
   readonly stale: boolean;
   readonly color: ColorChoice;
-}
-
-export interface WebSettings {
-  readonly port: number;
-  /** Whether the port is only the default. If so, the node also starts if the port is in use. */
-  readonly isOptional: boolean;
 }
 
 export interface InvocationOptions {
@@ -159,7 +146,7 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     network: networkSettings(given, { env, hasNode: mode === "daemon" || embedded }),
     types: [...(given.values.get("types") ?? []), ...envTypes(env)],
     log: logOptions(given, mode, env),
-    web: webSettings(given, mode, env),
+    web: webSettings(given, { env, isDaemon: mode === "daemon" }),
     clusters: mode === "daemon" || embedded ? clusterSettings(given, env) : undefined,
     store: given.values.get("store")?.[0] ?? nonEmpty(env["LATTICE_STORE"]),
     json: given.switches.has("json"),
@@ -274,19 +261,6 @@ function nonEmpty(text: string | undefined): string | undefined {
   return text === "" ? undefined : text;
 }
 
-/** A daemon serves its web page by default. With `--embedded`, it must be requested. */
-function webSettings(given: FlagValues, mode: Mode, env: Environment): WebSettings | undefined {
-  const flag = given.values.get("web")?.[0];
-  const isRefused = given.switches.has("no-web");
-  if (flag !== undefined && isRefused) throw new UsageError("use either --web or --no-web, not both");
-  if (flag !== undefined) return { port: parsePort(flag, "--web"), isOptional: false };
-  if (isRefused || mode !== "daemon") return undefined;
-  const variable = nonEmpty(env["LATTICE_WEB"]);
-  if (variable === "off") return undefined;
-  if (variable !== undefined) return { port: parsePort(variable, "LATTICE_WEB"), isOptional: false };
-  return { port: WEB_PORT, isOptional: true };
-}
-
 function clusterSettings(given: FlagValues, env: Environment): ClusterSettings | undefined {
   const endpoints = listOf(given.values.get("endpoints")?.[0] ?? env["LATTICE_ENDPOINTS"] ?? "");
   return endpoints.length === 0 ? undefined : { endpoints, user: userOfWord(env["LATTICE_USER"]) };
@@ -307,12 +281,6 @@ function oneOf<T extends string>(known: readonly T[], text: string | undefined, 
   const found = known.find((each) => each === text);
   if (found !== undefined) return found;
   throw new UsageError(`"${text}" is not a ${what}; use one of ${known.join(", ")}`);
-}
-
-function parsePort(text: string, where: string): number {
-  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
-  const off = where === "LATTICE_WEB" ? ', or "off"' : "";
-  throw new UsageError(`${where}: "${text}" is not a port; use a number from 0 to 65535${off}`);
 }
 
 function envTypes(env: Environment): readonly string[] {

@@ -92,6 +92,8 @@ export const COMMAND_WORDING: Required<Wording> = {
   "other-browser-port": "choose another with --browser-port",
   "serve-web": 'start it with "lattice --daemon", without --no-web',
   "other-web-port": "choose another port with --web PORT, or turn HTTP off with --no-web",
+  "serve-web-remote": 'start it with "lattice --daemon --web-remote 8443"',
+  "other-remote-address": "choose another with --web-remote [HOST:]PORT",
   "open-web-link": 'open the link from "lattice node link"',
   "renew-web-link": 'with "lattice node link"',
 };

@@ -51,15 +51,15 @@ export class Secrets {
   }
 }
 
-function newSecret(): string {
+export function newSecret(): string {
   return randomBytes(SECRET_BYTES).toString("base64url");
 }
 
-function isSame(a: string, b: string): boolean {
+export function isSame(a: string, b: string): boolean {
   return timingSafeEqual(hash(a), hash(b));
 }
 
-function digest(text: string): string {
+export function digest(text: string): string {
   return hash(text).toString("base64url");
 }
 

@@ -94,5 +94,7 @@ export type AdviceKind =
   | "other-browser-port"
   | "serve-web"
   | "other-web-port"
+  | "serve-web-remote"
+  | "other-remote-address"
   | "open-web-link"
   | "renew-web-link";

@@ -92,6 +92,12 @@ import type { SearchClusterReply } from "./daemon.ts";
 import type { SearchClusterRequest } from "./daemon.ts";
 import type { ClusterStatusReply } from "./daemon.ts";
 import type { ClusterStatusRequest } from "./daemon.ts";
+import type { RemoveDeviceReply } from "./daemon.ts";
+import type { RemoveDeviceRequest } from "./daemon.ts";
+import type { ListDevicesReply } from "./daemon.ts";
+import type { ListDevicesRequest } from "./daemon.ts";
+import type { PairDeviceReply } from "./daemon.ts";
+import type { PairDeviceRequest } from "./daemon.ts";
 import type { WebLinkReply } from "./daemon.ts";
 import type { WebLinkRequest } from "./daemon.ts";
 import type { ConnectPeerReply } from "./daemon.ts";
@@ -148,6 +154,18 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply>;
+    /**
+     * @generated from protobuf rpc: PairDevice
+     */
+    pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply>;
+    /**
+     * @generated from protobuf rpc: ListDevices
+     */
+    listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply>;
+    /**
+     * @generated from protobuf rpc: RemoveDevice
+     */
+    removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply>;
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
@@ -231,10 +249,31 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: PairDevice
+     */
+    pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: ListDevices
+     */
+    listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RemoveDevice
+     */
+    removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -243,7 +282,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -252,7 +291,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }

@@ -371,6 +371,115 @@ export interface WebLinkReply {
     link: string;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.PairDeviceRequest
+ */
+export interface PairDeviceRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PairDeviceReply
+ */
+export interface PairDeviceReply {
+    /**
+     * Works once, and replaces the previous code. Anyone who enters it can use the node.
+     *
+     * @generated from protobuf field: string code = 1
+     */
+    code: string;
+    /**
+     * @generated from protobuf field: uint64 expires_ms = 2
+     */
+    expiresMs: bigint;
+    /**
+     * The first address with the code, for a QR code.
+     *
+     * @generated from protobuf field: string link = 3
+     */
+    link: string;
+    /**
+     * As in ListDevicesReply.
+     *
+     * @generated from protobuf field: repeated string addresses = 4
+     */
+    addresses: string[];
+    /**
+     * @generated from protobuf field: string fingerprint = 5
+     */
+    fingerprint: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListDevicesRequest
+ */
+export interface ListDevicesRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListDevicesReply
+ */
+export interface ListDevicesReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.PairedDevice devices = 1
+     */
+    devices: PairedDevice[];
+    /**
+     * Where other devices open the web page, best first; empty if they cannot.
+     *
+     * @generated from protobuf field: repeated string addresses = 2
+     */
+    addresses: string[];
+    /**
+     * SHA-256 of the TLS certificate.
+     *
+     * @generated from protobuf field: string fingerprint = 3
+     */
+    fingerprint: string;
+    /**
+     * When the waiting code expires; 0 if there is none.
+     *
+     * @generated from protobuf field: uint64 code_expires_ms = 4
+     */
+    codeExpiresMs: bigint;
+}
+/**
+ * A browser on another machine that may use the web page. It is not a member.
+ *
+ * @generated from protobuf message lattice.daemon.v1.PairedDevice
+ */
+export interface PairedDevice {
+    /**
+     * @generated from protobuf field: string id = 1
+     */
+    id: string;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: uint64 paired_ms = 3
+     */
+    pairedMs: bigint;
+    /**
+     * After a restart, it may be up to an hour too early.
+     *
+     * @generated from protobuf field: uint64 seen_ms = 4
+     */
+    seenMs: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RemoveDeviceRequest
+ */
+export interface RemoveDeviceRequest {
+    /**
+     * An id or a name.
+     *
+     * @generated from protobuf field: string device = 1
+     */
+    device: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RemoveDeviceReply
+ */
+export interface RemoveDeviceReply {
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.ClusterStatusRequest
  */
 export interface ClusterStatusRequest {
@@ -3696,6 +3805,94 @@ class WebLinkReply$Type extends MessageType<WebLinkReply> {
  */
 export const WebLinkReply = /* @__PURE__ */ new WebLinkReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class PairDeviceRequest$Type extends MessageType<PairDeviceRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PairDeviceRequest", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PairDeviceRequest
+ */
+export const PairDeviceRequest = /* @__PURE__ */ new PairDeviceRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PairDeviceReply$Type extends MessageType<PairDeviceReply> {
+    constructor() {
+        super("lattice.daemon.v1.PairDeviceReply", [
+            { no: 1, name: "code", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "fingerprint", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PairDeviceReply
+ */
+export const PairDeviceReply = /* @__PURE__ */ new PairDeviceReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListDevicesRequest$Type extends MessageType<ListDevicesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ListDevicesRequest", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListDevicesRequest
+ */
+export const ListDevicesRequest = /* @__PURE__ */ new ListDevicesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListDevicesReply$Type extends MessageType<ListDevicesReply> {
+    constructor() {
+        super("lattice.daemon.v1.ListDevicesReply", [
+            { no: 1, name: "devices", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PairedDevice },
+            { no: 2, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "fingerprint", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "code_expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListDevicesReply
+ */
+export const ListDevicesReply = /* @__PURE__ */ new ListDevicesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PairedDevice$Type extends MessageType<PairedDevice> {
+    constructor() {
+        super("lattice.daemon.v1.PairedDevice", [
+            { no: 1, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "paired_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "seen_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PairedDevice
+ */
+export const PairedDevice = /* @__PURE__ */ new PairedDevice$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveDeviceRequest$Type extends MessageType<RemoveDeviceRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveDeviceRequest", [
+            { no: 1, name: "device", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveDeviceRequest
+ */
+export const RemoveDeviceRequest = /* @__PURE__ */ new RemoveDeviceRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveDeviceReply$Type extends MessageType<RemoveDeviceReply> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveDeviceReply", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveDeviceReply
+ */
+export const RemoveDeviceReply = /* @__PURE__ */ new RemoveDeviceReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class ClusterStatusRequest$Type extends MessageType<ClusterStatusRequest> {
     constructor() {
         super("lattice.daemon.v1.ClusterStatusRequest", []);
@@ -5469,6 +5666,9 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite, or return to it with a link" }, I: JoinStoreRequest, O: JoinProgress },
     { name: "ConnectPeer", options: { "lattice.options.v1.summary": "Connect to the node at an address, and remember the address" }, I: ConnectPeerRequest, O: ConnectPeerReply },
     { name: "WebLink", options: { "lattice.options.v1.summary": "Print a one-time link to the web page of this node" }, I: WebLinkRequest, O: WebLinkReply },
+    { name: "PairDevice", options: { "lattice.options.v1.summary": "Make a one-time code that pairs a device" }, I: PairDeviceRequest, O: PairDeviceReply },
+    { name: "ListDevices", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the paired devices" }, I: ListDevicesRequest, O: ListDevicesReply },
+    { name: "RemoveDevice", options: { "lattice.options.v1.summary": "Remove a paired device" }, I: RemoveDeviceRequest, O: RemoveDeviceReply },
     { name: "ClusterStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the members of the clusters that this node knows" }, I: ClusterStatusRequest, O: ClusterStatusReply },
     { name: "SearchCluster", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Find text in the keys and values of a cluster that this node knows" }, I: SearchClusterRequest, O: SearchClusterReply },
     { name: "GetClusterKey", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Get a key of a cluster that this node knows" }, I: GetClusterKeyRequest, O: ClusterKey }

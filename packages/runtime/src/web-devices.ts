@@ -1,0 +1,40 @@
+/** `web-devices.json`: the paired devices, with the hashes of their cookies. */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import type { DeviceStorage, PairedDevice } from "@lattice/http";
+import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
+import { replaceFile } from "@lattice/storage";
+import { readJson } from "./read-json.ts";
+
+/** The list ends with the token, because anyone who had the token could pair a device. */
+export function deviceFile({ path, token }: { path: string; token: string }): DeviceStorage {
+  const tokenHash = createHash("sha256").update(token).digest("base64url");
+  return {
+    load() {
+      if (!existsSync(path)) return [];
+      try {
+        const file = readJson(path) as { tokenHash: unknown; devices: Partial<PairedDevice>[] };
+        if (!file.devices.every(isDevice)) throw new LatticeError("corrupt", "invalid device");
+        return file.tokenHash === tokenHash ? file.devices : [];
+      } catch (cause) {
+        throw new LatticeError("corrupt", `cannot read ${path}: delete it, and pair the devices again`, { cause });
+      }
+    },
+    save(devices) {
+      try {
+        replaceFile(path, `${JSON.stringify({ tokenHash, devices }, undefined, 2)}\n`);
+      } catch (cause) {
+        const code = isOutOfRoom(cause) ? "disk-full" : "failed-precondition";
+        throw new LatticeError(code, `cannot write ${path}: error ${systemErrorName(cause)}`, { cause });
+      }
+    },
+  };
+}
+
+function isDevice(device: Partial<PairedDevice>): device is PairedDevice {
+  const { id, name, cookieHash, pairedMs, seenMs } = device;
+  return (
+    [id, name, cookieHash].every((text) => typeof text === "string") &&
+    [pairedMs, seenMs].every((time) => Number.isSafeInteger(time))
+  );
+}
