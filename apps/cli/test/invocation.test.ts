@@ -113,6 +113,12 @@ describe("readInvocation", () => {
     expect(read(["--daemon", "--web=82"], { LATTICE_WEB: "off" }).web).toMatchObject({ port: 82 });
     expect(read(["--embedded"], { LATTICE_WEB: "81" }).web).toBeUndefined();
     expect(read(["--embedded", "--web", "81"]).web).toMatchObject({ port: 81 });
+    expect(read(["--daemon", "--web-remote", "8443"]).web?.remote).toEqual({ port: 8443 });
+    expect(read(["--daemon", "--web-remote=[::]:1", "--web-cert=/c", "--web-key=/k"]).web?.remote).toEqual({
+      host: "::",
+      port: 1,
+      certificate: { certFile: "/c", keyFile: "/k" },
+    });
   });
 
   test("gives a node the clusters from the flag or the environment", () => {
@@ -157,6 +163,11 @@ describe("readInvocation", () => {
     [["--web", "1"], "--web and --no-web need --daemon or --embedded"],
     [["--no-web", "get", "a"], "--web and --no-web need --daemon or --embedded"],
     [["--endpoints", "a:1"], "--endpoints needs --daemon, --embedded"],
+    [["--web-remote", "1"], "--web-remote needs the web page"],
+    [["--daemon", "--no-web", "--web-remote", "1"], "--web-remote needs the web page"],
+    [["--daemon", "--web-remote", "laptop"], "is not [HOST:]PORT"],
+    [["--daemon", "--web-remote", "1", "--web-key", "k"], "together"],
+    [["--daemon", "--web-cert", "c", "--web-key", "k"], "need --web-remote"],
     [["--daemon", "--web", "x"], '--web: "x" is not a port'],
     [["--daemon", "--web", "65536"], "is not a port"],
     [["--daemon", "--web", "1", "--no-web"], "not both"],
