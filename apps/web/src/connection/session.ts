@@ -1,32 +1,42 @@
-/** Signs in and out. The node exchanges the token for a cookie that scripts cannot read. */
+/** Signs in and out. The node exchanges a token, link or pairing code for a cookie that scripts cannot read. */
 import { LatticeError } from "@lattice/model/errors";
 
 const SESSION = "/api/session";
 const HTTP_UNAUTHORIZED = 401;
 
-/** Throws `unauthenticated` if the token is wrong. */
-export async function signIn(token: string): Promise<void> {
-  const response = await send("POST", { authorization: `Bearer ${token.trim()}` });
-  if (response.ok) return;
-  if (response.status === HTTP_UNAUTHORIZED) {
-    throw new LatticeError("unauthenticated", "wrong token");
-  }
-  throw new LatticeError("internal", `the node answered with status ${response.status}`);
+/** A node speaks HTTPS only to other devices. */
+export function isOtherDevice(): boolean {
+  return location.protocol === "https:";
 }
 
+/** Takes the token or a login link. Throws `unauthenticated` if it is wrong. */
+export async function signIn(text: string): Promise<void> {
+  const code = /[?&]token=([^&#\s]+)/.exec(text)?.[1];
+  if (code !== undefined)
+    return await send(`/?token=${code}`, {}, "this link was already used or has expired: get a new one");
+  // `fetch` refuses other characters in a header.
+  if (!/^[ -~]+$/.test(text.trim())) throw new LatticeError("unauthenticated", "wrong token");
+  await send(SESSION, { method: "POST", headers: { authorization: `Bearer ${text.trim()}` } }, "wrong token");
+}
+
+/** Throws `unauthenticated` if the code is wrong. */
+export async function pair(form: { code: string; name: string }): Promise<void> {
+  await send(SESSION, { method: "POST", body: new URLSearchParams(form) });
+}
+
+/** On another device, this ends its pairing. */
 export async function signOut(): Promise<void> {
-  await send("DELETE", {});
+  await send(SESSION, { method: "DELETE" });
 }
 
-async function send(method: string, headers: Record<string, string>): Promise<Response> {
-  try {
-    return await fetch(SESSION, { method, headers });
-  } catch (cause) {
+async function send(path: string, request: RequestInit, refusal?: string): Promise<void> {
+  const response = await fetch(path, request).catch((cause: unknown) => {
     throw new LatticeError("unavailable", "the node is unreachable", { cause });
-  }
-}
-
-/** Returns the one-time code of a pasted login link; undefined if the text is not a link. */
-export function linkCodeIn(text: string): string | undefined {
-  return /[?&]token=([^&#\s]+)/.exec(text)?.[1];
+  });
+  if (response.ok) return;
+  // If the answer is not from the node, its status is all that can be shown.
+  const { detail } = (await response.json().catch(() => ({}))) as { detail?: string };
+  const text = detail ?? `the node answered with status ${response.status}`;
+  if (response.status === HTTP_UNAUTHORIZED) throw new LatticeError("unauthenticated", refusal ?? text);
+  throw new LatticeError("failed-precondition", text);
 }

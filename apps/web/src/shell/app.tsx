@@ -1,7 +1,6 @@
 /** The frame of the page: sign-in, navigation and dialogs. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { shownText } from "../text/shown-text.ts";
-import { isSignedOut } from "../connection/call-problem.ts";
 import { keys, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { useEventStream } from "../events/event-feed.ts";
@@ -17,7 +16,7 @@ import { RoutedPage } from "./routed-page.tsx";
 import { ShellDialogs, useOpenDialog, type ShellDialog } from "./shell-dialogs.tsx";
 import { useShortcuts, type Shortcut } from "./shortcuts.ts";
 import { Sidebar } from "./sidebar.tsx";
-import { SignIn } from "./sign-in.tsx";
+import { SignIn, useIsSignedOut } from "./sign-in.tsx";
 import { ToastArea } from "./toast-area.tsx";
 import { useFocusRescue } from "./use-focus-rescue.ts";
 
@@ -29,10 +28,12 @@ const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "Im
 const Palette = lazyView(() => import("./palette.tsx"), "Palette");
 
 export function App(): ReactNode {
-  const { data: status, error } = useNodeStatus();
+  const { data: status } = useNodeStatus();
+  const isSignedOut = useIsSignedOut();
   useRefetchOnReturn();
-  useEventStream(status !== undefined && !isSignedOut(error));
-  if (isSignedOut(error)) return <SignIn />;
+  useFocusRescue();
+  useEventStream(status !== undefined && !isSignedOut);
+  if (isSignedOut) return <SignIn />;
   return <Frame />;
 }
 
@@ -66,7 +67,6 @@ function Frame(): ReactNode {
   const shortcuts = shortcutsOf(setDialog);
   const close = (): void => setDialog(undefined);
   useShortcuts(shortcuts);
-  useFocusRescue();
   useContentFocus(route.page === "store" ? route.store : route.page);
   return (
     <ShellDialogs open={setDialog}>

@@ -9,6 +9,8 @@ import type { Route } from "../routing/route.ts";
 
 const ClusterPage = lazyView(() => import("../cluster/cluster-page.tsx"), "ClusterPage");
 
+const DevicesPage = lazyView(() => import("../devices/devices-page.tsx"), "DevicesPage");
+
 const EventsPage = lazyView(() => import("../events/events-page.tsx"), "EventsPage");
 
 const StorePage = lazyView(() => import("../stores/store-page.tsx"), "StorePage");
@@ -22,7 +24,7 @@ export function RoutedPage({ route }: { readonly route: Route }): ReactNode {
     case "stores":
       return <StoresPage />;
     case "devices":
-      return <Nowhere path="/devices" />;
+      return <DevicesPage />;
     case "events":
       return <EventsPage />;
     case "cluster":

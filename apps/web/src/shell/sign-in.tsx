@@ -1,58 +1,112 @@
-/** Shown instead of the page if the user is not signed in. */
+/** Shown instead of the page if the user is not signed in. The address stays, so the user returns to the same place. */
+import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
-import { linkCodeIn, signIn } from "../connection/session.ts";
+import { forgetPairingCode, usePairingCode } from "../connection/arrival.ts";
+import { isSignedOut } from "../connection/call-problem.ts";
+import { isOtherDevice, pair, signIn } from "../connection/session.ts";
+import { useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
+import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
 import { TextField } from "../parts/text-field.tsx";
+import "./sign-in.css";
+
+const NAME_LENGTH_MAX = 64;
+
+/** Stays true until the node accepts a call. Each poll clears the error for a moment, which would empty the form. */
+export function useIsSignedOut(): boolean {
+  const { error, isSuccess } = useNodeStatus();
+  const [wasOut, setWasOut] = useState(false);
+  const isOut = isSignedOut(error) || (wasOut && !isSuccess);
+  if (isOut !== wasOut) setWasOut(isOut);
+  return isOut;
+}
 
 export function SignIn(): ReactNode {
-  const [token, setToken] = useState("");
-  const [error, setError] = useState<unknown>();
-  const [isBusy, setIsBusy] = useState(false);
-  usePageTitle("Sign in", { isSignedIn: false });
-  const submit = async (): Promise<void> => {
-    const code = linkCodeIn(token);
-    if (code !== undefined) {
-      location.assign(`/?token=${code}`);
-      return;
-    }
-    setIsBusy(true);
-    setError(undefined);
-    try {
-      await signIn(token);
-      await queryClient.resetQueries();
-    } catch (failure) {
-      setError(failure);
-    } finally {
-      setIsBusy(false);
-    }
-  };
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
-    void submit();
-  };
+  const code = usePairingCode();
+  usePageTitle(isOtherDevice() ? "Pair this device" : "Sign in");
   return (
     <main className="sign-in">
-      <h1>Lattice</h1>
-      <p>
-        You are not signed in to this node. Open the link that it printed when it started, or get a new one:
-      </p>
+      <h1 tabIndex={-1}>Lattice</h1>
+      {isOtherDevice() ? <PairForm key={code} scanned={code} /> : <LinkForm />}
+    </main>
+  );
+}
+
+function LinkForm(): ReactNode {
+  const [text, setText] = useState("");
+  return (
+    <>
+      <p>You are not signed in to this node. Open the link that it printed when it started, or get a new one:</p>
       <pre>
         <code>lattice node link</code>
       </pre>
-      <form onSubmit={onSubmit}>
+      <EntryForm verb="Sign in" enter={() => signIn(text)}>
         <TextField
           label="Or paste the link, or the token from lattice.token"
           type="password"
-          value={token}
-          onChange={setToken}
+          required
+          value={text}
+          onChange={setText}
         />
-        <Problem error={error} />
-        <button type="submit" className="button button-primary" disabled={isBusy || token.trim() === ""}>
-          Sign in
-        </button>
-      </form>
-    </main>
+      </EntryForm>
+    </>
   );
+}
+
+function PairForm({ scanned }: { readonly scanned: string }): ReactNode {
+  const [code, setCode] = useState(scanned);
+  const [name, setName] = useState(guessName);
+  return (
+    <>
+      <p>
+        This device is not paired. To get a code, open <strong>Devices</strong> on the machine that runs the node, or
+        run this there:
+      </p>
+      <pre>
+        <code>lattice node pair</code>
+      </pre>
+      <EntryForm verb="Pair this device" enter={() => pair({ code, name }).then(forgetPairingCode)}>
+        <TextField
+          label="Code"
+          inputMode="numeric"
+          autoComplete="one-time-code"
+          required
+          maxLength={NAME_LENGTH_MAX}
+          value={code}
+          onChange={setCode}
+        />
+        <TextField label="Name of this device" required maxLength={NAME_LENGTH_MAX} value={name} onChange={setName} />
+      </EntryForm>
+    </>
+  );
+}
+
+interface EntryFormProps {
+  readonly verb: string;
+  readonly enter: () => Promise<void>;
+  readonly children: ReactNode;
+}
+
+function EntryForm({ verb, enter, children }: EntryFormProps): ReactNode {
+  const entering = useMutation({ mutationFn: enter, onSuccess: () => queryClient.resetQueries() });
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    entering.mutate();
+  };
+  return (
+    <form className="stack" onSubmit={onSubmit} onChange={() => entering.isError && entering.reset()}>
+      {children}
+      <Problem error={entering.error} />
+      <Button type="submit" variant="primary" isBusy={entering.isPending}>
+        {verb}
+      </Button>
+    </form>
+  );
+}
+
+function guessName(): string {
+  const { userAgent } = navigator;
+  return ["iPhone", "iPad", "Android", "Mac", "Windows", "Linux"].find((name) => userAgent.includes(name)) ?? "";
 }
