@@ -37,7 +37,10 @@ export async function listenOnLoopback(port: number, makeServer: () => Server): 
 }
 
 /** Returns the port. Fails as `listenOnLoopback` does. */
-export async function listenForDevices(server: Server, { host, port }: { host: string; port: number }): Promise<number> {
+export async function listenForDevices(
+  server: Server,
+  { host, port }: { host: string; port: number },
+): Promise<number> {
   server.listen({ host, port, exclusive: true });
   try {
     await once(server, "listening");

@@ -7,7 +7,13 @@
  *  2. Every error is a problem document with a status, without internal details such as stack traces.
  *  3. `close` takes at most `CLOSE_GRACE_MS`, whatever clients and handlers do.
  */
-import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from "node:http";
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerOptions,
+  type ServerResponse,
+} from "node:http";
 import type { Health, LatticeHandlers, Tracing } from "@lattice/rpc";
 import { systemClock, type Log, type Wording } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
@@ -123,7 +129,11 @@ function serverOptionsOf({ headArrivesMs }: HttpLimits) {
   } satisfies ServerOptions;
 }
 
-async function shutDown(local: readonly Server[], remote: RemoteListener | undefined, calls: Calls): Promise<void> {
+async function shutDown(
+  local: readonly Server[],
+  remote: RemoteListener | undefined,
+  calls: Calls,
+): Promise<void> {
   const servers = remote === undefined ? local : [...local, remote.server];
   const ended = servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())));
   calls.close();

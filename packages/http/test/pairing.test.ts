@@ -11,7 +11,11 @@ test("a code works once, until it expires or is replaced", () => {
   expect(codes.use("")).toBe(false);
   const replaced = codes.make().code;
   const { code } = codes.make();
-  expect([replaced, code.replace(/..../, "$& "), code].map((text) => codes.use(text))).toEqual([false, true, false]);
+  expect([replaced, code.replace(/..../, "$& "), code].map((text) => codes.use(text))).toEqual([
+    false,
+    true,
+    false,
+  ]);
   const late = codes.make().code;
   nowMs += PAIRING_MS;
   expect([codes.expiresMs, codes.use(late)]).toEqual([0, false]);
@@ -40,7 +44,8 @@ test("a device stays paired while it visits, and not after a long absence", () =
   const { world, devices } = setUp();
   const [active, absent] = [devices.add("phone"), devices.add("tablet")];
   world.nowMs += COOKIE_S * 1000;
-  const visit = () => devices.admit(devices.find(active)!, new ServerResponse(new IncomingMessage(new Socket())));
+  const visit = () =>
+    devices.admit(devices.find(active)!, new ServerResponse(new IncomingMessage(new Socket())));
   expect([visit(), visit()]).toEqual([true, false]);
   world.nowMs += 1;
   expect(devices.find(absent)).toBeUndefined();

@@ -14,7 +14,16 @@ export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): stri
 }
 
 /** Files that a node creates at its first start. */
-const CONTENTS = ["identity.key", "meta.db", "meta.db-lock", "meta.journal", "types.json", "lattice.token", "web-tls.pem", "web-devices.json"];
+const CONTENTS = [
+  "identity.key",
+  "meta.db",
+  "meta.db-lock",
+  "meta.journal",
+  "types.json",
+  "lattice.token",
+  "web-tls.pem",
+  "web-devices.json",
+];
 
 export interface DataPaths {
   readonly identity: string;

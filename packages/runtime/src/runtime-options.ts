@@ -75,7 +75,11 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
       );
   checkBrowsers(options);
   if (options.web?.remote !== undefined)
-    checkOptions("openRuntime: web.remote", options.web.remote, { host: "string?", port: "number", certificate: "object?" });
+    checkOptions("openRuntime: web.remote", options.web.remote, {
+      host: "string?",
+      port: "number",
+      certificate: "object?",
+    });
   if (!((options.relayQuotaBytes ?? 0) >= 0))
     throw new LatticeError("invalid-argument", "openRuntime: relayQuotaBytes must be 0 or more");
   for (const type of options.types ?? [])

@@ -12,7 +12,13 @@ const VALID_MS = 820 * DAY_MS;
 const RENEW_BEFORE_MS = 7 * DAY_MS;
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 
-export function readOwnersCertificate({ certFile, keyFile }: { certFile: string; keyFile: string }): Certificate {
+export function readOwnersCertificate({
+  certFile,
+  keyFile,
+}: {
+  certFile: string;
+  keyFile: string;
+}): Certificate {
   const [cert, key] = [readPem(certFile), readPem(keyFile)];
   if (parsed(cert, key) !== undefined) return { cert, key, isOwners: true };
   throw new LatticeError(
@@ -54,7 +60,9 @@ function readPem(path: string): string {
   try {
     return readFileSync(path, "latin1");
   } catch (cause) {
-    throw new LatticeError("failed-precondition", `cannot read ${path}: error ${systemErrorName(cause)}`, { cause });
+    throw new LatticeError("failed-precondition", `cannot read ${path}: error ${systemErrorName(cause)}`, {
+      cause,
+    });
   }
 }
 

@@ -17,7 +17,9 @@ export function deviceFile({ path, token }: { path: string; token: string }): De
         if (!file.devices.every(isDevice)) throw new LatticeError("corrupt", "invalid device");
         return file.tokenHash === tokenHash ? file.devices : [];
       } catch (cause) {
-        throw new LatticeError("corrupt", `cannot read ${path}: delete it, and pair the devices again`, { cause });
+        throw new LatticeError("corrupt", `cannot read ${path}: delete it, and pair the devices again`, {
+          cause,
+        });
       }
     },
     save(devices) {

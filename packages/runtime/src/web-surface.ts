@@ -71,12 +71,23 @@ function deviceCalls({ remote }: HttpServer, devices: PairedDevices): Omit<WebAc
       const { addresses, fingerprint } = remote;
       const { code, expiresMs } = remote.code.make();
       // Browsers do not send the fragment, so a preview of the link cannot use up the code.
-      return { code, expiresMs: BigInt(expiresMs), link: `${addresses[0]}/#pair=${code}`, addresses, fingerprint };
+      return {
+        code,
+        expiresMs: BigInt(expiresMs),
+        link: `${addresses[0]}/#pair=${code}`,
+        addresses,
+        fingerprint,
+      };
     },
     listDevices: () => ({
       devices: devices
         .list()
-        .map(({ id, name, pairedMs, seenMs }) => ({ id, name, pairedMs: BigInt(pairedMs), seenMs: BigInt(seenMs) })),
+        .map(({ id, name, pairedMs, seenMs }) => ({
+          id,
+          name,
+          pairedMs: BigInt(pairedMs),
+          seenMs: BigInt(seenMs),
+        })),
       addresses: remote?.addresses ?? [],
       fingerprint: remote?.fingerprint ?? "",
       codeExpiresMs: BigInt(remote?.code.expiresMs ?? 0),

@@ -29,7 +29,12 @@ async function start(directory: string, remote?: Remote) {
   mkdirSync(pageDirectory, { recursive: true });
   writeFileSync(join(pageDirectory, "index.html"), "the page");
   const web = { port: 0, pageDirectory, isOptional: true, ...(remote && { remote }) };
-  const runtime = await openRuntime({ dataDirectory: directory, listen: [{ host: "127.0.0.1" }], serve: false, web });
+  const runtime = await openRuntime({
+    dataDirectory: directory,
+    listen: [{ host: "127.0.0.1" }],
+    serve: false,
+    web,
+  });
   onTestFinished(() => runtime.close());
   return runtime;
 }
@@ -41,7 +46,10 @@ async function open(directory = dataDirectory(), remote: Partial<Remote> = {}) {
   const { addresses, fingerprint } = await node.listDevices({});
   const origin = addresses.at(-1)!;
   const ca = readFileSync(remote.certificate?.certFile ?? join(directory, "web-tls.pem"));
-  const send = async (path: string, { method, headers, body, cookie = "" }: Ask = {}): Promise<IncomingMessage> => {
+  const send = async (
+    path: string,
+    { method, headers, body, cookie = "" }: Ask = {},
+  ): Promise<IncomingMessage> => {
     const options = { method, ca, agent: false, headers: { origin, cookie, ...headers } };
     // Node would check the name in the Host header, which some tests change.
     const sent = request(origin + path, { ...options, servername: "" }).end(body);
@@ -69,12 +77,18 @@ describe("a visitor", () => {
     const { runtime, directory, port, send, status } = await open();
     expect(await text(await send("/devices"))).toBe("the page");
     const token = readFileSync(join(directory, "lattice.token"), "utf8").trim();
-    const local = (await fetch(runtime.web!.link(), { redirect: "manual" })).headers.get("set-cookie")!.split(";")[0]!;
+    const local = (await fetch(runtime.web!.link(), { redirect: "manual" })).headers
+      .get("set-cookie")!
+      .split(";")[0]!;
     const cookie = `${local}; __Host-lattice-${port}=${local.split("=")[1]}`;
     for (const ask of [{}, { cookie }, { headers: { authorization: `Bearer ${token}` } }]) {
       const paths = [STATUS, "/api/openapi.json", "/api/session", "/stores/s/keys/k", "/metrics", "/healthz"];
-      expect(await Promise.all(paths.map((path) => status(path, ask)))).toEqual([401, 401, 401, 401, 404, 404]);
-      expect(await status("/lattice.daemon.v1.NodeService/GetStatus", { ...JSON_BODY, ...ask })).not.toBe(200);
+      expect(await Promise.all(paths.map((path) => status(path, ask)))).toEqual([
+        401, 401, 401, 401, 404, 404,
+      ]);
+      expect(await status("/lattice.daemon.v1.NodeService/GetStatus", { ...JSON_BODY, ...ask })).not.toBe(
+        200,
+      );
     }
     for (const query of [new URL(runtime.web!.link()).search, `?token=${token}`])
       expect((await send(`/${query}`)).headers["set-cookie"]).toBeUndefined();
@@ -86,7 +100,8 @@ describe("a visitor", () => {
     expect(link).toBe(`${origin}/#pair=${code}`);
     expect((await enter("wrong")).statusCode).toBe(401);
     expect((await enter(code, "phone", { origin: "https://example.org" })).statusCode).toBe(403);
-    for (const name of [" ", "a\u001bb", "x".repeat(65)]) expect((await enter(code, name)).statusCode).toBe(400);
+    for (const name of [" ", "a\u001bb", "x".repeat(65)])
+      expect((await enter(code, name)).statusCode).toBe(400);
     expect((await enter(code, "x".repeat(2000))).statusCode).toBe(413);
     expect((await enter(code)).headers["set-cookie"]![0]).toMatch(
       /^__Host-lattice-\d+=[\w-]{43}; Path=\/; Max-Age=\d+; Secure; HttpOnly; SameSite=Strict$/,
@@ -125,7 +140,11 @@ describe("a paired device", () => {
   test("can neither give nor take access, in any protocol", async () => {
     const { status, pair } = await open();
     const ask = { ...JSON_BODY, cookie: await pair() };
-    for (const service of ["/api/NodeService", "/api/lattice.daemon.v1.NodeService", "/lattice.daemon.v1.NodeService"]) {
+    for (const service of [
+      "/api/NodeService",
+      "/api/lattice.daemon.v1.NodeService",
+      "/lattice.daemon.v1.NodeService",
+    ]) {
       expect(await status(`${service}/GetStatus`, ask)).toBe(200);
       for (const method of ["WebLink", "PairDevice", "ListDevices", "RemoveDevice"])
         expect(await status(`${service}/${method}`, ask)).toBe(403);
@@ -174,11 +193,18 @@ describe("the certificate", () => {
     const path = join(directory, "web-tls.pem");
     const certificate = new X509Certificate(readFileSync(path));
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(certificate).toMatchObject({ fingerprint256: fingerprint, keyUsage: ["1.3.6.1.5.5.7.3.1"], ca: false });
+    expect(certificate).toMatchObject({
+      fingerprint256: fingerprint,
+      keyUsage: ["1.3.6.1.5.5.7.3.1"],
+      ca: false,
+    });
     expect(Date.parse(certificate.validTo) - Date.parse(certificate.validFrom)).toBeLessThan(825 * DAY_MS);
     vi.setSystemTime(Date.parse(certificate.validTo) - DAY_MS);
     vi.advanceTimersByTime(60 * 60_000);
-    await vi.waitFor(async () => expect((await node.listDevices({})).fingerprint).not.toBe(fingerprint), 30_000);
+    await vi.waitFor(
+      async () => expect((await node.listDevices({})).fingerprint).not.toBe(fingerprint),
+      30_000,
+    );
   });
 
   test("can be the owner's, whose names then count as the node's", async () => {

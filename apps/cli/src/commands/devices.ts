@@ -23,7 +23,9 @@ export const deviceCommands: readonly Command[] = [
       const { qrLines } = await import("../print/qr-code.ts");
       for (const line of qrLines(link, session.options.console.paintError)) output.aside(line);
       output.note("if the browser warns, continue only if its certificate has this SHA-256 fingerprint");
-      output.note(`the code works once, until ${timeText(expiresMs)}; the device can then use all your stores`);
+      output.note(
+        `the code works once, until ${timeText(expiresMs)}; the device can then use all your stores`,
+      );
     },
   },
   {
@@ -44,7 +46,10 @@ export const deviceCommands: readonly Command[] = [
       );
       if (reply.addresses.length === 0)
         output.note("other devices cannot open the page; to allow it, start the node with --web-remote 8443");
-      else output.note(`paired devices open ${reply.addresses[0]}, with the SHA-256 fingerprint ${reply.fingerprint}`);
+      else
+        output.note(
+          `paired devices open ${reply.addresses[0]}, with the SHA-256 fingerprint ${reply.fingerprint}`,
+        );
     },
   },
   {

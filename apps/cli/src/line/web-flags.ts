@@ -29,7 +29,9 @@ export function webSettings(
   const remote = remoteSettings(given);
   if (remote === undefined) return local;
   if (local === undefined)
-    throw new UsageError("--web-remote needs the web page: use --daemon, without --no-web or LATTICE_WEB=off");
+    throw new UsageError(
+      "--web-remote needs the web page: use --daemon, without --no-web or LATTICE_WEB=off",
+    );
   return { ...local, remote };
 }
 
@@ -49,7 +51,9 @@ function localSettings(
 }
 
 function remoteSettings({ values }: FlagValues): RemoteSettings | undefined {
-  const [address, certFile, keyFile] = ["web-remote", "web-cert", "web-key"].map((name) => values.get(name)?.[0]);
+  const [address, certFile, keyFile] = ["web-remote", "web-cert", "web-key"].map(
+    (name) => values.get(name)?.[0],
+  );
   if ((certFile === undefined) !== (keyFile === undefined))
     throw new UsageError("use --web-cert and --web-key together");
   if (address === undefined) {
@@ -63,7 +67,9 @@ function remoteSettings({ values }: FlagValues): RemoteSettings | undefined {
   return {
     port: parsePort(port, "--web-remote"),
     ...(host !== undefined && { host }),
-    ...(certFile !== undefined && { certificate: { certFile: resolve(certFile), keyFile: resolve(keyFile!) } }),
+    ...(certFile !== undefined && {
+      certificate: { certFile: resolve(certFile), keyFile: resolve(keyFile!) },
+    }),
   };
 }
 

@@ -60,7 +60,11 @@ function SignOut(): ReactNode {
 function Devices(): ReactNode {
   const { data: list, error, refetch } = useDevices();
   if (list === undefined)
-    return error === null ? <Loading what="the devices" /> : <Problem error={error} onRetry={() => void refetch()} />;
+    return error === null ? (
+      <Loading what="the devices" />
+    ) : (
+      <Problem error={error} onRetry={() => void refetch()} />
+    );
   const [address] = list.addresses;
   return (
     <>
@@ -74,7 +78,9 @@ function Devices(): ReactNode {
         <section className="card">
           <h2>Address</h2>
           <Copyable text={address} what="the address" />
-          <p className="muted">If a browser warns you there, continue only if it shows this SHA-256 fingerprint:</p>
+          <p className="muted">
+            If a browser warns you there, continue only if it shows this SHA-256 fingerprint:
+          </p>
           <Fingerprint text={list.fingerprint} />
         </section>
       )}
@@ -90,7 +96,10 @@ function TurnedOff({ hasDevices }: { readonly hasDevices: boolean }): ReactNode 
       </Lead>
       <section className="card">
         <h2>Use it on your phone or another computer</h2>
-        <p>Restart the node with this flag, and then pair the device here with a code. The connection is encrypted.</p>
+        <p>
+          Restart the node with this flag, and then pair the device here with a code. The connection is
+          encrypted.
+        </p>
         <Copyable text={COMMAND} what="the command" />
       </section>
     </>
@@ -119,7 +128,9 @@ function TurnedOn({ list: { devices } }: { readonly list: daemon.ListDevicesRepl
           </Button>
         }
       >
-        {count === 0 ? "No device is paired yet" : `${count} other ${count === 1 ? "device" : "devices"} can open this page`}
+        {count === 0
+          ? "No device is paired yet"
+          : `${count} other ${count === 1 ? "device" : "devices"} can open this page`}
       </Lead>
       {offer === undefined ? (
         <Problem what="Could not make a code" error={offering.error} />
@@ -142,7 +153,8 @@ function DeviceRow({ device }: { readonly device: daemon.PairedDevice }): ReactN
         <UserText text={device.name} clip />
       </strong>
       <span className="row-meta">
-        Paired <Ago ms={Number(device.pairedMs)} isPast /> · last seen <Ago ms={Number(device.seenMs)} isPast />
+        Paired <Ago ms={Number(device.pairedMs)} isPast /> · last seen{" "}
+        <Ago ms={Number(device.seenMs)} isPast />
       </span>
       <span className="row-actions">
         <Button aria-label={`Remove ${shownText(device.name)}`} onClick={() => setIsAsking(true)}>

@@ -38,7 +38,9 @@ function LinkForm(): ReactNode {
   const [text, setText] = useState("");
   return (
     <>
-      <p>You are not signed in to this node. Open the link that it printed when it started, or get a new one:</p>
+      <p>
+        You are not signed in to this node. Open the link that it printed when it started, or get a new one:
+      </p>
       <pre>
         <code>lattice node link</code>
       </pre>
@@ -61,8 +63,8 @@ function PairForm({ scanned }: { readonly scanned: string }): ReactNode {
   return (
     <>
       <p>
-        This device is not paired. To get a code, open <strong>Devices</strong> on the machine that runs the node, or
-        run this there:
+        This device is not paired. To get a code, open <strong>Devices</strong> on the machine that runs the
+        node, or run this there:
       </p>
       <pre>
         <code>lattice node pair</code>
@@ -77,7 +79,13 @@ function PairForm({ scanned }: { readonly scanned: string }): ReactNode {
           value={code}
           onChange={setCode}
         />
-        <TextField label="Name of this device" required maxLength={NAME_LENGTH_MAX} value={name} onChange={setName} />
+        <TextField
+          label="Name of this device"
+          required
+          maxLength={NAME_LENGTH_MAX}
+          value={name}
+          onChange={setName}
+        />
       </EntryForm>
     </>
   );
@@ -108,5 +116,7 @@ function EntryForm({ verb, enter, children }: EntryFormProps): ReactNode {
 
 function guessName(): string {
   const { userAgent } = navigator;
-  return ["iPhone", "iPad", "Android", "Mac", "Windows", "Linux"].find((name) => userAgent.includes(name)) ?? "";
+  return (
+    ["iPhone", "iPad", "Android", "Mac", "Windows", "Linux"].find((name) => userAgent.includes(name)) ?? ""
+  );
 }

@@ -48,7 +48,9 @@ export class PairedDevices {
 
   /** Oldest first. A device that was away for as long as a cookie lasts is no longer paired. */
   list(): PairedDevice[] {
-    return [...this.#entries.values()].map(({ device }) => device).filter((device) => this.#isCurrent(device));
+    return [...this.#entries.values()]
+      .map(({ device }) => device)
+      .filter((device) => this.#isCurrent(device));
   }
 
   /** Returns the value of the new device's cookie. */
@@ -110,7 +112,9 @@ export class PairedDevices {
   /** By the hash of the cookie. */
   get #entries(): Map<string, Entry> {
     this.#loaded ??= new Map(
-      this.#storage.load().map((device) => [device.cookieHash, { device, renewedMs: 0, responses: new Set() }]),
+      this.#storage
+        .load()
+        .map((device) => [device.cookieHash, { device, renewedMs: 0, responses: new Set() }]),
     );
     return this.#loaded;
   }

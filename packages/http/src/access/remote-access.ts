@@ -45,9 +45,14 @@ export class RemoteAccess implements Access {
   }
 
   checkHost({ headers }: IncomingMessage): void {
-    const [, ipv6, name] = /^(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::\d+)?$/.exec(headers.host?.toLowerCase() ?? "") ?? [];
+    const [, ipv6, name] =
+      /^(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::\d+)?$/.exec(headers.host?.toLowerCase() ?? "") ?? [];
     if (isIP(ipv6 ?? name ?? "") !== 0 || (name !== undefined && this.#options.isOwnName(name))) return;
-    throw new HttpError(403, "permission-denied", "wrong host: use the address that the node shows for pairing");
+    throw new HttpError(
+      403,
+      "permission-denied",
+      "wrong host: use the address that the node shows for pairing",
+    );
   }
 
   checkCaller(exchange: Exchange): void {
@@ -79,7 +84,9 @@ export class RemoteAccess implements Access {
 
   async #pair(exchange: Exchange): Promise<void> {
     requireOwnPage(exchange.request);
-    const form = new URLSearchParams(Buffer.from(await this.#bodies.read(exchange, PAIRING_BYTES_MAX)).toString());
+    const form = new URLSearchParams(
+      Buffer.from(await this.#bodies.read(exchange, PAIRING_BYTES_MAX)).toString(),
+    );
     const name = (form.get("name") ?? "").trim();
     if (name === "" || name.length > DEVICE_NAME_LENGTH_MAX || /[\p{Cc}\p{Bidi_Control}]/u.test(name)) {
       throw new LatticeError(
@@ -89,7 +96,10 @@ export class RemoteAccess implements Access {
     }
     // One answer for all cases, so that strangers do not learn when a code is waiting.
     if (!this.#options.code.use(form.get("code") ?? ""))
-      throw new LatticeError("unauthenticated", "the code is wrong or no longer valid: check it, or get a new one");
+      throw new LatticeError(
+        "unauthenticated",
+        "the code is wrong or no longer valid: check it, or get a new one",
+      );
     this.#setCookie(exchange, this.#options.devices.add(name), COOKIE_S);
     this.#options.onPaired(name, exchange.request.socket.remoteAddress);
   }
@@ -98,7 +108,10 @@ export class RemoteAccess implements Access {
     const cookie = cookieOf(request, this.cookieName) ?? "";
     const device = this.#options.devices.find(cookie);
     if (device === undefined)
-      throw new LatticeError("unauthenticated", "this device is not paired: open the node's page and enter a code");
+      throw new LatticeError(
+        "unauthenticated",
+        "this device is not paired: open the node's page and enter a code",
+      );
     requireOwnPage(request);
     return { device, cookie };
   }

@@ -17,8 +17,12 @@ export function ownNames(host: string): string[] {
 export function reachableHosts(host: string): string[] {
   if (host !== "0.0.0.0" && host !== "::") return [host];
   const found = Object.entries(networkInterfaces())
-    .flatMap(([name, addresses = []]) => addresses.map((address) => ({ ...address, isVirtual: VIRTUAL.test(name) })))
-    .filter(({ internal, family, scopeid }) => !internal && (family === "IPv4" || (host === "::" && scopeid === 0)))
+    .flatMap(([name, addresses = []]) =>
+      addresses.map((address) => ({ ...address, isVirtual: VIRTUAL.test(name) })),
+    )
+    .filter(
+      ({ internal, family, scopeid }) => !internal && (family === "IPv4" || (host === "::" && scopeid === 0)),
+    )
     .toSorted((a, b) => Number(a.isVirtual) - Number(b.isVirtual) || a.family.localeCompare(b.family));
   return found.length === 0 ? ["127.0.0.1"] : found.map(({ address }) => address);
 }

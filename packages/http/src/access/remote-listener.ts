@@ -50,7 +50,12 @@ export class RemoteListener {
     this.#options = options;
     this.#certificate = new X509Certificate(cert);
     this.#isOwners = isOwners;
-    this.server = createServer({ ...serverOptions, cert, key, handshakeTimeout: serverOptions.headersTimeout });
+    this.server = createServer({
+      ...serverOptions,
+      cert,
+      key,
+      handshakeTimeout: serverOptions.headersTimeout,
+    });
     this.server.maxConnections = CONNECTIONS_MAX;
     this.server.on("connection", (socket: Socket) => {
       this.#sockets.add(socket);
@@ -96,7 +101,10 @@ export class RemoteListener {
     this.server.on("request", (request, response) => handle(request, response, access));
     const timer = setInterval(() => void this.#renew(), CERTIFICATE_CHECK_MS).unref();
     this.server.once("close", () => clearInterval(timer));
-    log?.("info", "serving HTTPS to paired devices", { url: this.addresses[0], fingerprint: this.fingerprint });
+    log?.("info", "serving HTTPS to paired devices", {
+      url: this.addresses[0],
+      fingerprint: this.fingerprint,
+    });
   }
 
   async #renew(): Promise<void> {
