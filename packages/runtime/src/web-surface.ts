@@ -80,14 +80,12 @@ function deviceCalls({ remote }: HttpServer, devices: PairedDevices): Omit<WebAc
       };
     },
     listDevices: () => ({
-      devices: devices
-        .list()
-        .map(({ id, name, pairedMs, seenMs }) => ({
-          id,
-          name,
-          pairedMs: BigInt(pairedMs),
-          seenMs: BigInt(seenMs),
-        })),
+      devices: devices.list().map(({ id, name, pairedMs, seenMs }) => ({
+        id,
+        name,
+        pairedMs: BigInt(pairedMs),
+        seenMs: BigInt(seenMs),
+      })),
       addresses: remote?.addresses ?? [],
       fingerprint: remote?.fingerprint ?? "",
       codeExpiresMs: BigInt(remote?.code.expiresMs ?? 0),

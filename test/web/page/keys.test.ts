@@ -178,7 +178,10 @@ describeOnScreens("the keys of a store", (screen) => {
 
   const ben = new WebNode();
   it("lists conflicts, and offers a reader nothing that writes", async () => {
-    const id = await storeOf(ben.node, "shared", [["calm", "1"], ["gone", "2"]]);
+    const id = await storeOf(ben.node, "shared", [
+      ["calm", "1"],
+      ["gone", "2"],
+    ]);
     await ben.node.answer("delete", "gone", "--store", id);
     await ann.node.answer("join", await ben.node.answer("peer", "invite", "--store", id));
     await ann.stop();
