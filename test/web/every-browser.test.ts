@@ -151,7 +151,16 @@ for (const engine of [chromium, firefox, webkit])
 
     it("the page of the node signs in, follows a key and downloads a file", async () => {
       const page = await open(await host.node.answer("node", "link"));
+      // WebKit's driver opens tabs in the background, and a hidden page follows no changes.
+      await run(
+        page,
+        `Object.defineProperty(document, "visibilityState", { value: "visible" });
+        return document.dispatchEvent(new Event("visibilitychange", { bubbles: true }))`,
+      );
+      // The last "notes" on the home page leads to the store's activity.
       await click(page, "notes");
+      await click(page, "Data");
+      await expectText(page, "Upload");
       await expectText(page, "scan.bin");
       await onNode("put", "live", "new");
       await expectText(page, "live");
