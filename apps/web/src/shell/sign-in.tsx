@@ -25,7 +25,7 @@ export function useIsSignedOut(): boolean {
 
 export function SignIn(): ReactNode {
   const code = usePairingCode();
-  usePageTitle(isOtherDevice() ? "Pair this device" : "Sign in");
+  usePageTitle(isOtherDevice() ? "Pair this device" : "Sign in", { isSignedIn: false });
   return (
     <main className="sign-in">
       <h1 tabIndex={-1}>Lattice</h1>
