@@ -36,7 +36,7 @@ describeOnScreens("the activity of a store", (screen) => {
     const page = await screen.open(ann.node, `/stores/${id}/activity`);
     await expectShown(page.getByRole("heading", { name: /^ann added customers\/1004/ }));
     await expectShown(button("Restore customers/1003"));
-    await screen.check("doc-activity");
+    await screen.check("activity");
     await screen.type(page.getByLabel("Key starts with"), "customers/1003");
     await expectShown(page.getByRole("heading", { name: /^ben deleted customers\/1003/ }));
     expect(page.url()).toContain("?key=customers%2F1003");
@@ -79,7 +79,7 @@ describeOnScreens("the activity of a store", (screen) => {
     await page.keyboard.press("ArrowLeft");
     await expectShown(detail.getByRole("heading", { name: "Followed by" }));
     expect(await detail.innerText()).not.toMatch(/[{}]|[\da-f]{8}/);
-    await screen.check("doc-history");
+    await screen.check("history");
     await screen.use(detail.getByText("Advanced"));
     await expectShown(detail.getByText('"writes"'));
     await screen.check("history-advanced");

@@ -57,7 +57,7 @@ describeOnScreens("backups and imports", (screen) => {
     const page = await screen.open(old, `/stores/${id}/settings`);
     await expectShown(page.getByRole("heading", { name: "Last backup: never" }));
     await expectShown(page.getByText(/1 of 1 file here, 1 only here/));
-    await screen.check("doc-settings");
+    await screen.check("settings");
     const file = await download("Download a backup");
     expect(file.suggestedFilename()).toMatch(/^team-\d{4}-\d\d-\d\d\.lattice$/);
     await file.saveAs(backup);

@@ -59,7 +59,7 @@ describeOnScreens("the page of a cluster", (screen) => {
     await expectShown(screen.page.getByRole("listitem").filter({ hasText: /scheduler.*4\d min left/ }));
     await screen.use(button("scheduler"));
     await expectShown(screen.page.getByRole("definition").filter({ hasText: /^4\d min left$/ }));
-    await screen.check("doc-cluster");
+    await screen.check("cluster");
     await run(cluster, "del", "scheduler");
     await expectShown(screen.page.getByText("This key does not exist."));
     await screen.use(button("Back to the keys"));

@@ -50,7 +50,7 @@ describeOnScreens("a conflict", (screen) => {
       "Bergen",
       "team",
     ]);
-    await screen.check("doc-conflict");
+    await screen.check("conflict");
     await key.press("Combine…");
     await expectSoon(() => key.editor.textContent()).toBe(customer("Bergen", "team"));
     await screen.check("combine");

@@ -72,7 +72,7 @@ describeOnScreens(
       await offer();
       await screen.use(button(page, "New code"));
       const code = await dialog.getByText(/^\d{4} \d{4}$/).innerText();
-      await screen.check("doc-pair");
+      await screen.check("pair");
 
       const other = await screen.browser.open();
       await other.goToOrigin(await dialog.locator("code").first().innerText());

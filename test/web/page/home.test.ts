@@ -118,7 +118,7 @@ describeOnScreens("the home page", (screen) => {
         .first(),
     );
     await screen.use(main().getByText(/^Good to know/));
-    await screen.check("doc-home");
+    await screen.check("home");
     expect(await ann.node.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 change/);
     expect(await main().getByRole("link", { name: "Why?" }).getAttribute("href")).toMatch(
       /\/members\/[0-9a-f]{64}$/,

@@ -64,7 +64,7 @@ describeOnScreens("the keys of a store", (screen) => {
     const page = await screen.open(ann.node, `/stores/${team}`);
     await expectSoon(names).toEqual(["customers/", "notes/", "photos/", "readme", "reports/", "settings"]);
     await expectShown(page.getByRole("listitem").filter({ hasText: "customers/" }).getByText("3 keys"));
-    await screen.check("doc-keys");
+    await screen.check("keys");
     await screen.use(button("reports/"));
     await expectSoon(names).toEqual([expect.stringMatching(/….*north$/), expect.stringMatching(/….*south$/)]);
     await screen.use(button("All keys"));

@@ -32,7 +32,7 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(heading("Only this machine can reach this node"));
     await expectShown(dialog().getByRole("img", { name: "QR code of the invite" }));
     await expectShown(dialog().getByText("Waiting for the other device"));
-    await screen.check("doc-invite");
+    await screen.check("invite");
     await office.node.answer("join", await dialog().getByRole("textbox", { name: "Invite" }).inputValue());
     await expectShown(heading("office has joined"));
     await screen.check("invite-used");
@@ -79,9 +79,9 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(heading("office lacks 4 changes"));
     await expectShown(row(page, "Members", LONG_NAME).getByText("has every change"));
     expect(await row(page, "Members", "").first().textContent()).toContain("office");
-    await screen.check("doc-members");
+    await screen.check("members");
     await screen.use(button(page, "Why?"));
-    await expectShown(heading("office cannot be reached"));
+    await expectShown(heading("office is unreachable"));
     await expectShown(dialog().getByText("Start the node of office").first());
     await expectShown(button(dialog(), "Check again"));
     await screen.check("why");

@@ -170,7 +170,7 @@ describeOnScreens("the settings of a store", (screen) => {
     await expectShown(page.getByText('{"name":"goals","value":41,"ready":false}'));
     await ann.node.answer("increment", "goals", "--store", id);
     await expectShown(page.getByText('{"name":"goals","value":42,"ready":false}'));
-    await screen.check("doc-methods");
+    await screen.check("methods");
     await screen.use(button("Stop"));
     await expectShown(page.getByText("stopped"));
 

@@ -23,6 +23,9 @@ describeOnScreens("the frame of the page", (screen) => {
     ]);
     expect(await tabs.locator("[aria-current]").innerText()).toBe("Members");
     await screen.check("store");
+    await screen.open(ada.node, "/no/such/place");
+    await expectShown(page.getByText("There is no page"));
+    await screen.check();
   });
 
   it("moves the focus to the first field of a dialog, and back when the dialog closes", async () => {

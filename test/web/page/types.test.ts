@@ -45,7 +45,7 @@ describeOnScreens("the data of other types", (screen) => {
     const page = await screen.open(ada.node, path);
     await expectShown(page.getByRole("heading", { name: "tracker has 2 rows in 1 table" }));
     await expectShown(page.getByRole("row", { name: /conflict.*Fix login/ }));
-    await screen.check("doc-tables");
+    await screen.check("tables");
 
     const download = page.waitForEvent("download");
     await screen.use(page.getByRole("button", { name: /trace.html/ }));

@@ -33,7 +33,7 @@ describeOnScreens("a key", (screen) => {
     );
     await screen.use(key.detail.getByRole("button", { name: /^ben changed it/ }));
     await expectShown(key.detail.locator("del", { hasText: "trial" }));
-    await screen.check("doc-key");
+    await screen.check("key");
     const { name, content } = await key.download(key.button("Download").first());
     expect([name, content.toString()]).toEqual([expect.stringMatching(/^1003(\.\w+)?$/), CUSTOMER]);
   });

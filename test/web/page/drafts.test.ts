@@ -1,0 +1,69 @@
+/** Ben edits on his page while Ann changes the same things. Each test continues from the previous one. */
+import { beforeAll, expect, it } from "vitest";
+import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { KeyPage } from "./key-page.ts";
+import { Screen } from "./screens.ts";
+
+describeInBrowser("drafts in forms and logs", () => {
+  const [ann, ben] = [new WebNode(), new WebNode()];
+  const screen = new Screen(false);
+  const paths = { notes: "", diary: "" };
+  const onAnn = (...words: string[]): Promise<string> => ann.node.answer(...words, "--store", "notes");
+  const button = (name: string) => screen.page.getByRole("button", { name, exact: true });
+  const pathOf = (id: string): string => `/stores/${id.replaceAll("-", "")}`;
+
+  beforeAll(async () => {
+    paths.notes = pathOf(await ann.node.answer("store", "create", "notes", "--root"));
+    paths.diary = pathOf(await ann.node.answer("store", "create", "diary", "--type", "core:logstore"));
+    await ann.node.answer("node", "set-name", "ann");
+    await ben.node.answer("node", "set-name", "ben");
+    await ben.node.answer("join", await onAnn("peer", "invite", "--role", "admin"));
+  });
+
+  it("shows mistakes in the nested fields of a method", async () => {
+    const page = await screen.open(ben.node, `${paths.notes}/methods/Batch`);
+    await screen.use(button("Add writes"));
+    await page.getByLabel("Format of key").selectOption("hex");
+    await screen.type(page.getByLabel("key", { exact: true }), "xyz");
+    await screen.use(button("Call"));
+    await expectShown(page.getByText("hex is pairs of the digits"));
+    await screen.check();
+  });
+
+  it("syncs on demand", async () => {
+    await screen.use(button("Sync now"));
+    await expectShown(screen.page.getByText("Synced with ann."));
+  });
+
+  it("judges a change of role by the role that the member has now", async () => {
+    const page = await screen.open(ben.node, `${paths.notes}/members`);
+    await screen.choose(button("Actions for ben"), /role/);
+    await page.getByRole("dialog").getByLabel("Role").selectOption("reader");
+    await onAnn("peer", "role", "ben", "writer", "--yes");
+    await expectShown(page.getByRole("dialog").getByText("from admin to writer"));
+    await screen.use(button("Cancel"));
+  });
+
+  it("keeps the next entry of a log that is typed during an append", async () => {
+    const page = await screen.open(ben.node, paths.diary);
+    const entry = page.getByLabel("New entry", { exact: true });
+    await entry.fill("first");
+    await new KeyPage(screen, ben).delay(
+      "Append",
+      () => button("Append").click(),
+      () => entry.fill("firstsecond"),
+    );
+    await expectSoon(() => entry.inputValue()).toBe("second");
+  });
+
+  it("shows the drafts that it may no longer save", async () => {
+    const page = await screen.open(ben.node, `${paths.diary}/methods`);
+    await expectShown(page.getByRole("heading", { name: "Append" }));
+    await onAnn("peer", "role", "ben", "reader", "--yes");
+    await expectShown(page.getByText("Need a higher role: Append"));
+    expect(await page.getByRole("heading", { name: "Append" }).count()).toBe(1);
+    await screen.use(page.getByRole("link", { name: "Data" }));
+    expect(await page.getByLabel("Your text", { exact: true }).textContent()).toBe("second");
+  });
+});
