@@ -149,6 +149,8 @@ const storeTypes: Readonly<Record<string, string>> = {
   "core:rows": "rows",
 };
 const composers: ReadonlySet<string> = new Set(["runtime", "sim"]);
+/** The web page describes the built-in types in plain words. */
+const TYPES_IN_WORDS = "apps/web/src/stores/store-kinds.ts";
 /** Packages that exist to test the others (rule 6). */
 const testers: ReadonlySet<string> = new Set(["testkit", "sim"]);
 
@@ -327,7 +329,7 @@ function checkFile(context: Context, path: string): string[] {
   }
   if (!isTest) errors.push(...findCommandNames(file, strings));
   for (const [type, owner] of Object.entries(storeTypes)) {
-    const mayName = isTest || place.name === owner || composers.has(place.name);
+    const mayName = isTest || place.name === owner || composers.has(place.name) || file === TYPES_IN_WORDS;
     if (!mayName && strings.some((text) => text.includes(type))) {
       errors.push(`contains the store type ${type}, which only ${[owner, ...composers].join(", ")} may name`);
     }

@@ -15,7 +15,7 @@ export function idOf(place: number): Uint8Array {
   return id;
 }
 
-export function authorOf(number: number): Uint8Array {
+function authorOf(number: number): Uint8Array {
   return new Uint8Array(32).fill(number + 1);
 }
 

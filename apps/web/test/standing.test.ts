@@ -67,7 +67,7 @@ describe("the conclusion of a check", () => {
       { check: "discovery", verdict: "warning" },
       { check: "dial", verdict: "problem" },
     ];
-    expect(conclusion(steps)).toMatchObject({ text: "cannot be reached", step: { check: "dial" } });
+    expect(conclusion(steps)).toMatchObject({ text: "is unreachable", step: { check: "dial" } });
   });
 
   it("is good only if this device is fine and the receipts agree", () => {

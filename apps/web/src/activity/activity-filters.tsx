@@ -1,8 +1,8 @@
 /** The filters of the list of changes. They are kept in the address, so that a link or a reload shows the same list. */
 import type { ReactNode } from "react";
 import { useMemberNames } from "../data/queries.ts";
-import { SelectField } from "../parts/select-field.tsx";
-import { TextField } from "../parts/text-field.tsx";
+import { SelectField } from "../inputs/select-field.tsx";
+import { TextField } from "../inputs/text-field.tsx";
 import { useParam } from "../routing/navigation.tsx";
 import { shownText } from "../text/shown-text.ts";
 import type { ActivityFilter } from "./use-activity.ts";

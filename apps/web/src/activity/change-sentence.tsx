@@ -5,6 +5,7 @@ import { Identity } from "../parts/identity.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { KEYS_TYPE } from "../stores/store-kinds.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import "./activity.css";
@@ -36,7 +37,7 @@ export function ChangeSentence({ change, type }: ChangeSentenceProps): ReactNode
 
 /** Whether the subjects of a store's changes are keys, which can be opened and restored. */
 export function hasKeys(type: string | undefined): boolean {
-  return type === "core:kvstore";
+  return type === KEYS_TYPE;
 }
 
 /** Tells the changes of one list apart. */

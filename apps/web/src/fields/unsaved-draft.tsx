@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { useStoreStatus } from "../data/queries.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Notice } from "../parts/notice.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import type { BytesDraft } from "./bytes-field.tsx";
 import "../value/value.css";
 

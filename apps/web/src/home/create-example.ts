@@ -2,6 +2,7 @@
 import { lattice } from "../connection/lattice.ts";
 import { describeMethods } from "../data/store-methods.ts";
 import { upload } from "../keys/upload.ts";
+import { KEYS_TYPE } from "../stores/store-kinds.ts";
 import { toHex } from "../text/hex.ts";
 
 const TEXTS: Readonly<Record<string, string | object>> = {
@@ -17,7 +18,7 @@ const TEXTS: Readonly<Record<string, string | object>> = {
 /** Returns the id of the store. */
 export async function createExample(): Promise<string> {
   const picture = await drawPicture();
-  const id = toHex((await lattice.store.create({ name: "example", type: "core:kvstore" })).id);
+  const id = toHex((await lattice.store.create({ name: "example", type: KEYS_TYPE })).id);
   const { signal } = new AbortController();
   const methods = await describeMethods(lattice, id, signal);
   const put = (name: string, blob: Blob): Promise<unknown> =>

@@ -3,9 +3,9 @@ import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { problemText } from "../connection/call-problem.ts";
-import { TextField } from "../parts/text-field.tsx";
+import { TextField } from "../inputs/text-field.tsx";
 import { Lead } from "../parts/lead.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import { NoStores } from "../stores/no-stores.tsx";
 import { renameDevice } from "./rename-device.ts";
 

@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
-import { Problem } from "./notice.tsx";
+import { Problem } from "../parts/notice.tsx";
 import type { Edit } from "./use-edit.tsx";
 
 export interface RenameFormProps {

@@ -1,11 +1,12 @@
 /** The data of a key-value store: its keys, the selected one, and the ways to add more. */
 import { useQuery } from "@tanstack/react-query";
-import { useMemo, useState, type ReactNode } from "react";
+import { Suspense, useMemo, useState, type ReactNode } from "react";
 import { INLINE_BYTES_MAX } from "@lattice/model/file-ref";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Identity } from "../parts/identity.tsx";
+import { lazyView } from "../parts/lazy-view.ts";
 import { Lead } from "../parts/lead.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
@@ -13,7 +14,6 @@ import { useThrottled } from "../parts/use-throttled.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { navigate, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { ImportDialog } from "../settings/import-dialog.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { fromHex, toHex } from "../text/hex.ts";
@@ -31,6 +31,8 @@ import { Thumbnail } from "./thumbnail.tsx";
 import { UploadList } from "./upload-list.tsx";
 import { useFileIntake } from "./use-file-intake.tsx";
 import { useKeyChanges } from "./use-key-changes.ts";
+
+const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "ImportDialog");
 
 const COUNTED_CONFLICTS_MAX = 99;
 
@@ -123,7 +125,11 @@ export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode 
         </KeyBrowser>
       )}
       {intake.parts}
-      {dialog === "import" ? <ImportDialog store={store} onClose={() => setDialog(undefined)} /> : null}
+      {dialog === "import" ? (
+        <Suspense>
+          <ImportDialog store={store} onClose={() => setDialog(undefined)} />
+        </Suspense>
+      ) : null}
       {dialog === "new" ? (
         <NewKeyDialog {...{ id, methods, prefix }} onClose={() => setDialog(undefined)} onCreated={select} />
       ) : null}

@@ -9,7 +9,7 @@ import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import { naturalForm, readBytes, writeBytes } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { VersionView } from "../value/version-view.tsx";

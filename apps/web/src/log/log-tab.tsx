@@ -12,7 +12,7 @@ import { Identity } from "../parts/identity.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { changeKept, useKept } from "../parts/use-kept.ts";
+import { changeKept, useKept } from "../inputs/use-kept.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";

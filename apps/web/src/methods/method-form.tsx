@@ -10,7 +10,7 @@ import { MessageView } from "../fields/message-view.tsx";
 import { parseDraft, type FieldPath } from "../fields/parse-draft.ts";
 import { Icon } from "../parts/icon.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import { timeText } from "../text/times.ts";
 import { StreamOutput } from "./stream-output.tsx";
 

@@ -11,8 +11,8 @@ export interface Conclusion {
 }
 
 const FAILURES: Readonly<Record<string, string>> = {
-  address: "cannot be reached",
-  dial: "cannot be reached",
+  address: "is unreachable",
+  dial: "is unreachable",
   identity: "is no longer at its address",
   membership: "refuses to sync with this device",
   frontier: "has not finished syncing",

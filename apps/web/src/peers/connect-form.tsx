@@ -5,7 +5,7 @@ import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { Button } from "../parts/button.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
-import { TextField } from "../parts/text-field.tsx";
+import { TextField } from "../inputs/text-field.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { equalBytes } from "../text/compare-bytes.ts";
 import { memberName } from "./member-name.ts";

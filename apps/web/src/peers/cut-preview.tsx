@@ -5,7 +5,7 @@ import { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
-import { CheckField } from "../parts/check-field.tsx";
+import { CheckField } from "../inputs/check-field.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { shortHex, toHex } from "../text/hex.ts";

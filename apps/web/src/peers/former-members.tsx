@@ -6,7 +6,7 @@ import { reloadStores, useFormerMembers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Identity } from "../parts/identity.tsx";
-import { SelectField } from "../parts/select-field.tsx";
+import { SelectField } from "../inputs/select-field.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";

@@ -8,7 +8,7 @@ import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { SelectField } from "../parts/select-field.tsx";
+import { SelectField } from "../inputs/select-field.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";

@@ -8,7 +8,7 @@ import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";

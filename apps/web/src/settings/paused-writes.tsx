@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
-import { ConfirmButton } from "../parts/confirm-button.tsx";
+import { ConfirmButton } from "../inputs/confirm-button.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 
 export function PausedWrites({ id, reason }: { readonly id: string; readonly reason: string }): ReactNode {

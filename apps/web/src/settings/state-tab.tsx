@@ -6,7 +6,7 @@ import { lattice } from "../connection/lattice.ts";
 import { keys, useStoreStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
-import { ConfirmButton } from "../parts/confirm-button.tsx";
+import { ConfirmButton } from "../inputs/confirm-button.tsx";
 import { Hash } from "../parts/hash.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Loading } from "../parts/loading.tsx";

@@ -5,7 +5,7 @@ import { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
-import { CheckField } from "../parts/check-field.tsx";
+import { CheckField } from "../inputs/check-field.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";

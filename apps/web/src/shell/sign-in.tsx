@@ -9,7 +9,7 @@ import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
-import { TextField } from "../parts/text-field.tsx";
+import { TextField } from "../inputs/text-field.tsx";
 import "./sign-in.css";
 
 const NAME_LENGTH_MAX = 64;

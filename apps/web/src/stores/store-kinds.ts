@@ -1,6 +1,9 @@
 /** The built-in store types in plain words. */
+
+export const KEYS_TYPE = "core:kvstore";
+
 const KINDS: Readonly<Record<string, { readonly name: string; readonly use: string }>> = {
-  "core:kvstore": {
+  [KEYS_TYPE]: {
     name: "Keys and files",
     use: "Text, JSON and files, each under a name. Choose this if you are unsure.",
   },

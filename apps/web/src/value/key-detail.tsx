@@ -9,7 +9,7 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { useKept } from "../parts/use-kept.ts";
+import { useKept } from "../inputs/use-kept.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { bytesLine, printableText } from "../text/bytes-text.ts";
