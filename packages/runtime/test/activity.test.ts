@@ -29,8 +29,12 @@ async function founder(directory = dataDirectory()): Promise<Runtime> {
 
 async function guestOf(host: Runtime, directory = dataDirectory()): Promise<Runtime> {
   const ben = await open("ben", directory);
-  await Array.fromAsync(ben.client.node.join({ token: (await host.client.store.invite({ store })).token }));
+  await drain(ben.client.node.join({ token: (await host.client.store.invite({ store })).token }));
   return ben;
+}
+
+async function drain(stream: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of stream);
 }
 
 function keysOf({ client }: Runtime, name = store) {
@@ -195,7 +199,7 @@ describe("the holders of a write", () => {
     await expect.poll(() => holders(ann), SOON).toEqual([["ann", "ben"], []]);
     for (const node of [ann, ben])
       await expect.poll(() => holders(node, { file }), SOON).toEqual([["ann"], ["ben"]]);
-    await Array.fromAsync(downloadFile(ben.client, { store, file }));
+    await drain(downloadFile(ben.client, { store, file }));
     const { timestamp } = (await ann.client.store.history({ store, limit: 1 })).intentions[0]!;
     expect(await holders(ann, { file, timestamp })).toEqual([["ann", "ben"], []]);
     await expect(holders(ann, { timestamp: hlcFromMs(1) })).rejects.toThrow("no write with this hash");

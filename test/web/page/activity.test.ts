@@ -58,8 +58,8 @@ describeOnScreens("the activity of a store", (screen) => {
   it("filters by member and time, and shows new changes while it is open", async () => {
     const page = await screen.open(ann.node, `/stores/${id}/activity?by=ben&since=1h`);
     await expectSoon(() => rows().count()).toBe(2);
-    await ben.node.answer("put", "stolen", "yes");
-    await expectShown(row("ben added stolen"));
+    await ben.node.answer("put", "orders", "yes");
+    await expectShown(row("ben added orders"));
     await screen.type(page.getByLabel("Key starts with"), "nothing");
     await expectShown(page.getByRole("heading", { name: "No changes match" }));
     await screen.check("activity-none");
@@ -75,7 +75,7 @@ describeOnScreens("the activity of a store", (screen) => {
     await (screen.isPhone ? drawing.focus() : screen.reach(drawing));
     await page.keyboard.press("End");
     const detail = page.getByRole("complementary", { name: "Selected change" });
-    await expectShown(detail.getByRole("heading", { name: "ben added stolen" }));
+    await expectShown(detail.getByRole("heading", { name: "ben added orders" }));
     await page.keyboard.press("ArrowLeft");
     await expectShown(detail.getByRole("heading", { name: "Followed by" }));
     expect(await detail.innerText()).not.toMatch(/[{}]|[\da-f]{8}/);
@@ -86,10 +86,10 @@ describeOnScreens("the activity of a store", (screen) => {
   });
 
   it("marks changes that a removal has cut", async () => {
-    await screen.open(ann.node, `/stores/${id}/activity?key=stolen`);
-    await expectShown(row("ben added stolen"));
+    await screen.open(ann.node, `/stores/${id}/activity?key=orders`);
+    await expectShown(row("ben added orders"));
     await ann.node.answer("peer", "revoke", "ben", "--since", "1h", "--yes");
-    await expectShown(row("ben added stolen").getByText("No effect"));
+    await expectShown(row("ben added orders").getByText("No effect"));
     await screen.check("activity-cut");
   });
 

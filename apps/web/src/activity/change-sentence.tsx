@@ -6,6 +6,7 @@ import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { KEYS_TYPE } from "../stores/store-kinds.ts";
+import { printableText } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import "./activity.css";
@@ -21,7 +22,9 @@ const END_CHARACTERS = 36;
 
 export function ChangeSentence({ change, type }: ChangeSentenceProps): ReactNode {
   const { storeId, author, authorName, action, subject, text, moreCount, cut } = change;
-  const rest = <UserText text={shortened(text.slice(action.length + 1))} />;
+  // The node cuts the end off a long sentence, but similar keys differ at their ends.
+  const whole = (text.endsWith("…") && printableText(subject)) || text.slice(action.length + 1);
+  const rest = <UserText text={shortened(whole)} />;
   const isKey = hasKeys(type) && subject.length > 0;
   return (
     <span className="change">
@@ -45,7 +48,7 @@ export function changeName({ hash, subject }: daemon.Change): string {
   return `${toHex(hash)} ${toHex(subject)}`;
 }
 
-/** Omits the middle, because similar keys differ at their ends. */
+/** Omits the middle. */
 function shortened(text: string): string {
   const characters = Array.from(text);
   if (characters.length <= START_CHARACTERS + END_CHARACTERS + 1) return text;
