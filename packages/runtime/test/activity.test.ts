@@ -4,14 +4,15 @@ import { KvStoreClient } from "@lattice/kvstore";
 import { LogStoreClient } from "@lattice/logstore";
 import { CHUNK_BYTES, hlcFromMs, utf8 } from "@lattice/model";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { daemon } from "../../proto/src/index.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const store = "team";
 const SOON = { timeout: 60_000 };
 
-type Request = Partial<daemon.ActivityRequest>;
+type StoreCalls = Runtime["client"]["store"];
+type Request = NonNullable<Parameters<StoreCalls["activity"]>[0]>;
+type Reply = Awaited<ReturnType<StoreCalls["activity"]>>;
 
 async function open(name: string, directory = dataDirectory()): Promise<Runtime> {
   const listen = [{ host: "127.0.0.1" }];
@@ -45,14 +46,14 @@ function put(runtime: Runtime, key: string, name = store) {
   return keysOf(runtime, name).put({ key: utf8(key), value: utf8("v") });
 }
 
-function lineOf({ authorName, text, moreCount, cut }: daemon.Change): string {
+function lineOf({ authorName, text, moreCount, cut }: Reply["changes"][number]): string {
   return `${authorName} ${text}${moreCount > 0 ? ` +${moreCount}` : ""}${cut ? " (cut)" : ""}`;
 }
 
 /** Reads all pages, and calls `between` after each. */
 async function read({ client }: Runtime, request: Request = {}, between = async (): Promise<unknown> => 0) {
   const lines: string[] = [];
-  let page: daemon.ActivityReply | undefined;
+  let page: Reply | undefined;
   do {
     page = await client.store.activity({ store, ...request, ...(page && { cursor: page.next }) });
     lines.push(...page.changes.map(lineOf));
@@ -192,7 +193,7 @@ describe("the holders of a write", () => {
     await ben.client.store.setFileFetching({ store, fetch: "on-demand" });
     const file = await uploadFile(ann.client, { store, content: [new Uint8Array(CHUNK_BYTES + 1).fill(7)] });
     const { hash } = await keysOf(ann).put({ key: utf8("photo"), file });
-    const holders = async ({ client }: Runtime, request: Partial<daemon.HoldersRequest> = {}) => {
+    const holders = async ({ client }: Runtime, request: object = {}) => {
       const { have, lack } = await client.store.holders({ store, hash, ...request });
       return [have.toSorted(), lack];
     };
