@@ -27,7 +27,7 @@ async function team() {
   await ann.client.store.create({ name: "team" });
   await ann.client.store.create({ name: "docs", parent: "team" });
   const { token } = await ann.client.store.invite({ store: "team" });
-  await Array.fromAsync(ben.client.node.join({ token }));
+  for await (const _ of ben.client.node.join({ token }));
   for (const each of [ann, ben]) await expect.poll(() => isInSync(each), SOON).toBe(true);
   return { ann, ben, directories };
 }

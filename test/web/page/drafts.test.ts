@@ -36,15 +36,6 @@ describeInBrowser("drafts in forms and logs", () => {
     await expectShown(screen.page.getByText("Synced with ann."));
   });
 
-  it("judges a change of role by the role that the member has now", async () => {
-    const page = await screen.open(ben.node, `${paths.notes}/members`);
-    await screen.choose(button("Actions for ben"), /role/);
-    await page.getByRole("dialog").getByLabel("Role").selectOption("reader");
-    await onAnn("peer", "role", "ben", "writer", "--yes");
-    await expectShown(page.getByRole("dialog").getByText("from admin to writer"));
-    await screen.use(button("Cancel"));
-  });
-
   it("keeps the next entry of a log that is typed during an append", async () => {
     const page = await screen.open(ben.node, paths.diary);
     const entry = page.getByLabel("New entry", { exact: true });

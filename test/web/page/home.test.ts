@@ -117,8 +117,11 @@ describeOnScreens("the home page", (screen) => {
         .getByText(/^ben lacks 1 change, offline for/)
         .first(),
     );
-    await screen.use(main().getByText(/^Good to know/));
+    await screen.page.reload();
+    await expectShown(main().getByText("later"));
     await screen.check("home");
+    await screen.use(main().getByText(/^Good to know/));
+    await screen.check();
     expect(await ann.node.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 change/);
     expect(await main().getByRole("link", { name: "Why?" }).getAttribute("href")).toMatch(
       /\/members\/[0-9a-f]{64}$/,

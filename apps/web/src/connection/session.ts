@@ -4,11 +4,6 @@ import { LatticeError } from "@lattice/model/errors";
 const SESSION = "/api/session";
 const HTTP_UNAUTHORIZED = 401;
 
-/** A node speaks HTTPS only to other devices. */
-export function isOtherDevice(): boolean {
-  return location.protocol === "https:";
-}
-
 /** Takes the token or a login link. Throws `unauthenticated` if it is wrong. */
 export async function signIn(text: string): Promise<void> {
   const code = /[?&]token=([^&#\s]+)/.exec(text)?.[1];
