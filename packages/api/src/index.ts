@@ -1,5 +1,5 @@
 export { nodeHandlers } from "./node-handlers.ts";
-export type { ProcessFacts, WebAccess } from "./node-service.ts";
+export type { DeviceAccess, ProcessFacts } from "./node-service.ts";
 export {
   callError,
   callStream,

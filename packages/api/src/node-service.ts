@@ -17,16 +17,16 @@ export interface ProcessFacts {
   readonly warnings?: readonly Reason[];
   /** The state of port mapping and discovery. */
   readonly network?: () => WithReasons<daemon.WhyStep>[];
+  /** Returns a link that opens the web page once; undefined if the node has no page. */
+  readonly webLink?: () => string | undefined;
   /** Returns undefined if the node has no web page. */
-  readonly web?: () => WebAccess | undefined;
+  readonly devices?: () => DeviceAccess | undefined;
   /** Undefined if no cluster is configured. */
   readonly clusters?: ClusterView | undefined;
 }
 
-/** Gives and takes access to the node's web page. */
-export interface WebAccess {
-  /** Returns a link that opens the page once. */
-  link(): string;
+/** Gives and takes the access of other devices to the node's web page. */
+export interface DeviceAccess {
   pairDevice(): daemon.PairDeviceReply;
   listDevices(): daemon.ListDevicesReply;
   removeDevice(idOrName: string): void;
@@ -64,19 +64,19 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
     join: ({ token }, { signal }) => toProgress(node, node.join(token, { signal })),
     connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
-    webLink: async () => ({ link: webOf(facts).link() }),
-    pairDevice: async () => webOf(facts).pairDevice(),
-    listDevices: async () => webOf(facts).listDevices(),
+    webLink: async () => ({ link: ofWebPage(facts.webLink?.()) }),
+    pairDevice: async () => ofWebPage(facts.devices?.()).pairDevice(),
+    listDevices: async () => ofWebPage(facts.devices?.()).listDevices(),
     removeDevice: async ({ device }) => {
-      webOf(facts).removeDevice(device);
+      ofWebPage(facts.devices?.()).removeDevice(device);
       return {};
     },
     clusterStatus: async () => {
       if (facts.clusters === undefined) return {};
       return { endpoints: [...facts.clusters.endpoints], members: [...(await facts.clusters.members())] };
     },
-    searchCluster: async (request, { signal }) => await clustersOf(facts).search(request, signal),
-    getClusterKey: async (request, { signal }) => await clustersOf(facts).get(request, signal),
+    searchCluster: async (request, { signal }) => await (clustersOf(facts).search?.(request, signal) ?? refuseClusterKeys()),
+    getClusterKey: async (request, { signal }) => await (clustersOf(facts).get?.(request, signal) ?? refuseClusterKeys()),
   });
 }
 
@@ -85,9 +85,12 @@ function clustersOf({ clusters }: ProcessFacts): ClusterView {
   return clusters;
 }
 
-function webOf(facts: ProcessFacts): WebAccess {
-  const web = facts.web?.();
-  if (web !== undefined) return web;
+function refuseClusterKeys(): never {
+  throw new LatticeError("failed-precondition", "this node cannot read the keys of its clusters");
+}
+
+function ofWebPage<Part>(part: Part | undefined): Part {
+  if (part !== undefined) return part;
   throw new LatticeError(
     "failed-precondition",
     reason`this node has no web page: ${advice("serve-web", "start it with HTTP on")}`,

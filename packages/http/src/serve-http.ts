@@ -74,7 +74,7 @@ export interface HttpServer extends AsyncDisposable {
   /** Returns a link that opens the page once, within a day. */
   link(): string;
   /** Undefined if only this machine can connect. */
-  readonly remote: Pick<RemoteListener, "addresses" | "fingerprint" | "code"> | undefined;
+  readonly remote?: Pick<RemoteListener, "addresses" | "fingerprint" | "code"> | undefined;
   /** Ends all calls with `closed`, then closes the connections. Can be called twice. */
   close(): Promise<void>;
 }

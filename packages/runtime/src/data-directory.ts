@@ -33,12 +33,15 @@ export interface DataPaths {
   readonly socket: string;
   /** Anyone who can read it can use the node over HTTP. */
   readonly token: string;
+}
+
+export interface WebPaths extends Pick<DataPaths, "token"> {
   /** The TLS certificate that the node makes for other devices, with its key. */
   readonly certificate: string;
   readonly devices: string;
 }
 
-export function dataPaths(directory: string): DataPaths {
+export function dataPaths(directory: string): DataPaths & WebPaths {
   return {
     identity: join(directory, "identity.key"),
     inventory: join(directory, "meta.db"),

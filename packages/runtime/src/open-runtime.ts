@@ -12,7 +12,7 @@ import {
   tracedHandlers,
   type LatticeClient,
   type LatticeHandlers,
-  type WebAccess,
+  type DeviceAccess,
 } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
 import { DirectoryStorage } from "@lattice/files/directory";
@@ -103,7 +103,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
     const { tracing, log, wording } = options;
     if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, { log, wording }, signal)));
     if (tracing !== undefined) opened.add(inBackground((signal) => traceSyncs(node, tracing, signal)));
-    let web: (HttpServer & WebAccess) | undefined;
+    let web: (HttpServer & DeviceAccess) | undefined;
     const services = nodeHandlers(node, {
       dataDirectory,
       version: VERSION,
@@ -111,7 +111,8 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       hostName: hostname(),
       warnings,
       network: () => report.steps,
-      web: () => web,
+      webLink: () => web?.link(),
+      devices: () => web,
       clusters: options.clusters,
     });
     const handlersFor = (wording?: Wording): LatticeHandlers => {

@@ -1,10 +1,10 @@
 /** Serves a node over HTTP. Loaded only if needed. */
-import type { LatticeHandlers, Tracing, WebAccess } from "@lattice/api";
+import type { DeviceAccess, LatticeHandlers, Tracing } from "@lattice/api";
 import { Histogram, PairedDevices, serveHttp, type HttpServer } from "@lattice/http";
 import { advice, LatticeError, reason, systemClock, type Log, type Wording } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
-import type { DataPaths } from "./data-directory.ts";
+import type { WebPaths } from "./data-directory.ts";
 import type { WebOptions } from "./runtime-options.ts";
 import { nodeMetrics } from "./telemetry/node-metrics.ts";
 import { nodeProblems } from "./telemetry/node-problems.ts";
@@ -17,7 +17,7 @@ export interface WebSurfaceOptions {
   readonly port: number;
   readonly pageDirectory: string | undefined;
   readonly remote: WebOptions["remote"];
-  readonly paths: DataPaths;
+  readonly paths: WebPaths;
   readonly node: Node;
   readonly handlers: LatticeHandlers;
   readonly types: readonly StoreType[];
@@ -34,7 +34,7 @@ export class WebSurface {
   readonly onFlush = (durationMs: number): void => this.#flushes.observeMs(durationMs);
 
   /** Throws `in-use` if the port is taken. */
-  async serve({ paths, node, remote, ...options }: WebSurfaceOptions): Promise<HttpServer & WebAccess> {
+  async serve({ paths, node, remote, ...options }: WebSurfaceOptions): Promise<HttpServer & DeviceAccess> {
     const token = loadWebToken(paths.token);
     const devices = new PairedDevices(deviceFile({ path: paths.devices, token }), () => systemClock.now());
     const server = await serveHttp({
@@ -59,7 +59,7 @@ export class WebSurface {
 }
 
 /** Devices can be listed and removed while the listener is off, because they would return with it. */
-function deviceCalls({ remote }: HttpServer, devices: PairedDevices): Omit<WebAccess, "link"> {
+function deviceCalls({ remote }: HttpServer, devices: PairedDevices): DeviceAccess {
   return {
     pairDevice() {
       if (remote === undefined) {

@@ -1,11 +1,12 @@
 import { chmodSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inProcessClient, nodeHandlers } from "@lattice/api";
 import { httpClient } from "@lattice/http-client";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { openRuntime, type Runtime, type RuntimeOptions } from "../src/index.ts";
+import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { openRuntime, type DataPaths, type Runtime, type RuntimeOptions } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const document = readFileSync(new URL("../../../docs/http-reference.md", import.meta.url), "utf8");
@@ -144,6 +145,17 @@ test("the node reports the clusters that it was given, or none", async () => {
   const { node } = clientOf(await open());
   expect(await node.clusterStatus({})).toEqual({ endpoints: [], members: [] });
   await expect(node.searchCluster({})).rejects.toThrow("this node knows no clusters");
+});
+
+test("a program may give only a link and the members of its clusters, as in release 0.3", async () => {
+  const { node } = await open();
+  const clusters = { endpoints: [], members: async () => [] };
+  const facts = { dataDirectory: "", version: "", pid: 0, webLink: () => "link", clusters };
+  const calls = inProcessClient(nodeHandlers(node, facts)).node;
+  expect(await calls.webLink({})).toEqual({ link: "link" });
+  const refusals = [calls.listDevices({}), calls.searchCluster({}), calls.getClusterKey({})].map(failureOf);
+  for (const { code } of await Promise.all(refusals)) expect(code).toBe("failed-precondition");
+  expectTypeOf<Record<"identity" | "inventory" | "types" | "socket" | "token", string>>().toExtend<DataPaths>();
 });
 
 describe("the client over HTTP", () => {

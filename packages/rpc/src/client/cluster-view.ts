@@ -6,6 +6,7 @@ export interface ClusterView {
   readonly endpoints: readonly string[];
   /** Returns the configured members and all members that they know, reachable or not. */
   members(): Promise<readonly daemon.ClusterMember[]>;
-  search(request: daemon.SearchClusterRequest, signal?: AbortSignal): Promise<daemon.SearchClusterReply>;
-  get(request: daemon.GetClusterKeyRequest, signal?: AbortSignal): Promise<daemon.ClusterKey>;
+  /** Without `search` and `get`, the calls for keys fail with `failed-precondition`. */
+  search?(request: daemon.SearchClusterRequest, signal?: AbortSignal): Promise<daemon.SearchClusterReply>;
+  get?(request: daemon.GetClusterKeyRequest, signal?: AbortSignal): Promise<daemon.ClusterKey>;
 }

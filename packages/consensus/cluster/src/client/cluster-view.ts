@@ -32,7 +32,7 @@ export interface ClusterViewOptions {
   readonly user?: UserPassword | undefined;
 }
 
-export interface OpenClusterView extends ClusterView, AsyncDisposable {
+export interface OpenClusterView extends Required<ClusterView>, AsyncDisposable {
   /** Later calls fail with `closed`. Can be called twice. */
   close(): Promise<void>;
 }

@@ -53,8 +53,10 @@ export interface MadeInvite {
   readonly token: string;
   readonly secretHash: Hash;
   readonly expiresMs: number;
+  /** The token has private addresses, but no public one. */
+  readonly isLocal: boolean;
   /** The widest scope of the addresses in the token. Undefined if it has none. */
-  readonly scope: Scope | undefined;
+  readonly scope?: Scope | undefined;
   /** The other members in the token, as far as they fit. Each admits the newcomer once it has the invite, or only relays. */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
 }
@@ -104,7 +106,8 @@ export async function createInvite(
     canAdmit: admits || (membersAdmit && store.roster.can(peer, "write")),
   }));
   const scopes = [contacts, ...helpers].flatMap(({ addresses }) => addresses.map(scopeOf));
-  return { token, secretHash, expiresMs, scope: SCOPES.find((each) => scopes.includes(each)), helpers };
+  const scope = SCOPES.find((each) => scopes.includes(each));
+  return { token, secretHash, expiresMs, isLocal: scope === "private", scope, helpers };
 }
 
 function assertMayInvite(store: Store, role: Role): void {
