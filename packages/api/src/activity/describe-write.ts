@@ -83,12 +83,20 @@ function describeAppOp({ type }: Store, app: weaver.AppOp): Description {
   if (binaryExcess(type.payload, app.payload) !== undefined) return UNKNOWN_CHANGE;
   const payload = decodePayload(type, app);
   try {
-    const effects = payload === undefined ? [] : type.describe(payload);
-    return effects.length === 0 ? UNKNOWN_CHANGE : { kind: "data", effects };
+    const result: unknown = payload === undefined ? [] : type.describe(payload);
+    // Nobody waits for an async hook, so its rejection would end the process.
+    if (result instanceof Promise) result.catch(() => undefined);
+    const effects: unknown[] = Array.isArray(result) ? [...result] : [];
+    return effects.length > 0 && effects.every(isEffect) ? { kind: "data", effects } : UNKNOWN_CHANGE;
   } catch {
     // Nothing has checked a cut operation, and one that the type cannot describe must not hide all others.
     return UNKNOWN_CHANGE;
   }
+}
+
+function isEffect(value: unknown): value is Effect {
+  const { action, subject } = (value ?? {}) as Partial<Effect>;
+  return typeof action === "string" && (typeof subject === "string" || subject instanceof Uint8Array);
 }
 
 function describeSystemOp(

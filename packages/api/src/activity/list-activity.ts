@@ -31,7 +31,7 @@ export async function listActivity(
   request: daemon.ActivityRequest,
   signal: AbortSignal,
 ): Promise<daemon.ActivityReply> {
-  const stores = await storesOf(node, request.store, signal);
+  const stores = await storesOf(node, request, signal);
   const author = authorOf(node, stores, request.member);
   const since = sinceOf(request, stores);
   const places =
@@ -55,13 +55,20 @@ export async function listActivity(
 }
 
 /** One store that cannot be read is an error. A list of all stores leaves it out. */
-async function storesOf(node: Node, text: string, signal: AbortSignal): Promise<Store[]> {
+async function storesOf(node: Node, request: daemon.ActivityRequest, signal: AbortSignal): Promise<Store[]> {
+  const text = request.store;
+  const action = actionOf(request.since.length > 0);
   if (text === "")
-    return node.entries().flatMap(({ store }) => (store && !store.gate.check("stale-read") ? [store] : []));
+    return node.entries().flatMap(({ store }) => (store && !store.gate.check(action) ? [store] : []));
   const store = node.open(text);
   await store.state?.readComplete(() => undefined, { signal });
-  store.gate.assert("stale-read");
+  store.gate.assert(action);
   return [store];
+}
+
+/** A store that needs an update cannot describe its newest writes, so a reader of changes must not move past them. */
+function actionOf(hasSince: boolean): "read" | "stale-read" {
+  return hasSince ? "read" : "stale-read";
 }
 
 function authorOf(node: Node, stores: readonly Store[], word: string): Uint8Array | undefined {
@@ -126,7 +133,7 @@ async function openSources(
 }
 
 function assertReadable({ store, storeName, range: { since, until } }: Source): void {
-  store.gate.assert("stale-read");
+  store.gate.assert(actionOf(since !== undefined));
   const { local } = store.history;
   if (since !== undefined && since.length > 0 && !local.hasPosition(since))
     throw new LatticeError(

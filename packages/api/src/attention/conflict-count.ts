@@ -1,12 +1,27 @@
 /** Counts the conflicts of any store whose type has a query `Conflicts` that returns pages of `conflicts`. */
 import type { Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
-import { counted } from "@lattice/model";
+import { counted, LatticeError, reason, reasonOf } from "@lattice/model";
 import type { Concern } from "@lattice/rpc/checks";
 import { CONFLICT_COUNT_MAX, CONFLICT_PAGES_MAX } from "../limits.ts";
 
+/** A query that needs an argument or a role refuses with one of these codes. It is not a list for everyone. */
+const REFUSALS = new Set(["invalid-argument", "not-found", "permission-denied"]);
+
+/** A failure of the query is one more concern, so that it hides no other. */
 export async function conflictsOf(store: Store, signal: AbortSignal): Promise<Concern[]> {
   if (store.type.methods.get("conflicts")?.kind !== "query") return [];
+  try {
+    return await countConflicts(store, signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (REFUSALS.has(LatticeError.from(error).code)) return [];
+    const text = reason`its conflicts could not be counted: ${reasonOf(error)}`;
+    return [{ kind: "unchecked", verdict: "warning", text }];
+  }
+}
+
+async function countConflicts(store: Store, signal: AbortSignal): Promise<Concern[]> {
   const pacer = store.pacer(signal);
   let [count, cursor] = [0, new Uint8Array(0) as Uint8Array];
   for (let page = 0; page < CONFLICT_PAGES_MAX && count < CONFLICT_COUNT_MAX; page++) {

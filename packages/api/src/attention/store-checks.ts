@@ -84,7 +84,7 @@ export class StoreChecks {
       forks: Map.groupBy(forkCount === 0 ? [] : local.forks(), ({ author }) => bytesKey(author)),
       conflicts: block === undefined ? await conflictsOf(store, signal) : [],
     };
-    this.#known.set(store, facts);
+    if (!facts.conflicts.some(({ kind }) => kind === "unchecked")) this.#known.set(store, facts);
     return facts;
   }
 }
