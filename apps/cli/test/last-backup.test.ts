@@ -15,7 +15,7 @@ it("counts only a whole export that ran to its end, for all stores in it", async
   for await (const _ of store.export({ store: "main" })) break;
   await node.run(["store", "export", "-", "--format", "jsonl"]);
   await node.run(["--store", "child", "store", "export", join(temporaryDirectory(), "child")]);
-  expect(await lastOf("main")).toBe(0n);
+  expect([await lastOf("main"), await lastOf("child")]).toEqual([0n, 0n]);
   expect((await node.run(["store", "status"])).out).not.toContain("backup");
 
   await node.run(["store", "export", full]);

@@ -36,7 +36,8 @@ async function* exportParts(
   signal: AbortSignal,
 ): AsyncIterable<Partial<daemon.ExportPart>> {
   await node.noticeClock();
-  const { header, parts, batches, signer, warnings } = await node.exporter.begin(node.open(store), {
+  const top = node.open(store);
+  const { header, parts, batches, signer, warnings } = await node.exporter.begin(top, {
     ...options,
     signal,
   });
@@ -65,6 +66,8 @@ async function* exportParts(
     }
   }
   yield { data: writer.signature(signer), intentionCount, totalCount };
-  if (options.since === undefined && missing.length === 0 && !signal.aborted)
+  // A child store cannot be restored without its parent.
+  const isRoot = top.parent === undefined;
+  if (isRoot && options.since === undefined && missing.length === 0 && !signal.aborted)
     await node.exporter.noteBackup(parts, Number(header.createdMs));
 }
