@@ -5,7 +5,7 @@
  * Invariants
  *  1. The file is the export whose state the page has seen, and can be fetched once.
  *  2. A failure cuts the connection, so that the browser does not keep a part of the file.
- *  3. An export that nobody fetches ends after `stallMs`.
+ *  3. An export that nobody fetches ends after `stallMs`. So does one that nobody asks for while it is prepared.
  */
 import { randomBytes } from "node:crypto";
 import { LatticeError } from "@lattice/model";
@@ -40,7 +40,7 @@ export class Backups implements Disposable {
     if (id === undefined) return sendJson(exchange, { id: this.#begin(exchange.query) });
     const backup = this.#all.get(id);
     if (backup === undefined) throw new LatticeError("not-found", "no such backup: begin a new one");
-    if (file === undefined) sendJson(exchange, backup.status);
+    if (file === undefined) sendJson(exchange, backup.poll());
     else await backup.send(exchange, signal);
   }
 
@@ -78,7 +78,7 @@ interface BackupStatus {
 }
 
 class Backup {
-  readonly status: BackupStatus = { state: "preparing", bytes: 0, missing: [] };
+  readonly #status: BackupStatus = { state: "preparing", bytes: 0, missing: [] };
   readonly #limits: HttpLimits;
   readonly #ending = new AbortController();
   #first: daemon.ExportPart | undefined;
@@ -93,39 +93,40 @@ class Backup {
     return this.#ending.signal.aborted;
   }
 
+  /** A preparation may take any time while somebody waits for it. */
+  poll(): BackupStatus {
+    if (this.#status.state === "preparing") this.#expiry?.refresh();
+    return this.#status;
+  }
+
   /** Reads the first part, which says what the export lacks. Never rejects. */
   async prepare(
     begin: (signal: AbortSignal) => AsyncIterable<daemon.ExportPart>,
     { acceptsIncomplete }: { acceptsIncomplete: boolean },
   ): Promise<void> {
+    this.#expire("nobody waited for the backup: begin a new one");
     try {
       this.#rest = begin(this.#ending.signal)[Symbol.asyncIterator]();
       const first = (await this.#rest.next()).value as daemon.ExportPart;
       if (this.hasEnded) return;
-      this.status.missing = first.missing;
+      this.#status.missing = first.missing;
       if (first.missing.length > 0 && !acceptsIncomplete) return this.#end("incomplete");
       this.#first = first;
-      this.status.state = "ready";
-      this.#expiry = setTimeout(
-        () =>
-          this.fail(
-            new LatticeError("timeout", "the download did not start: allow downloads, and try again"),
-          ),
-        this.#limits.stallMs,
-      );
+      this.#status.state = "ready";
+      this.#expire("the download did not start: allow downloads, and try again");
     } catch (error) {
       this.fail(error);
     }
   }
 
   async send({ response }: Exchange, signal: AbortSignal): Promise<void> {
-    if (this.status.state !== "ready")
+    if (this.#status.state !== "ready")
       throw new LatticeError(
         "failed-precondition",
-        `the state of this backup is "${this.status.state}": fetch it once, when it is "ready"`,
+        `the state of this backup is "${this.#status.state}": fetch it once, when it is "ready"`,
       );
     clearTimeout(this.#expiry);
-    this.status.state = "sending";
+    this.#status.state = "sending";
     const onAbort = (): void => this.fail(new LatticeError("cancelled", "the download was interrupted"));
     signal.addEventListener("abort", onAbort);
     if (signal.aborted) return onAbort();
@@ -134,7 +135,7 @@ class Backup {
       contentType: "application/octet-stream",
       event: (part) => {
         const { data } = part as daemon.ExportPart;
-        this.status.bytes += data.length;
+        this.#status.bytes += data.length;
         return data;
       },
       end: () => {
@@ -153,7 +154,7 @@ class Backup {
   /** Does nothing after the end. */
   fail(error: unknown): void {
     if (this.hasEnded) return;
-    this.status.problem = problemOf(error);
+    this.#status.problem = problemOf(error);
     this.#end("failed");
   }
 
@@ -167,9 +168,14 @@ class Backup {
     this.#ending.signal.throwIfAborted();
   }
 
+  #expire(text: string): void {
+    clearTimeout(this.#expiry);
+    this.#expiry = setTimeout(() => this.fail(new LatticeError("timeout", text)), this.#limits.stallMs);
+  }
+
   #end(state: BackupStatus["state"]): void {
     if (this.hasEnded) return;
-    this.status.state = state;
+    this.#status.state = state;
     clearTimeout(this.#expiry);
     this.#ending.abort();
     void this.#rest?.return?.();

@@ -1,6 +1,6 @@
 /** Downloads of signed exports. */
 import { LatticeError, utf8 } from "@lattice/model";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { BACKUPS_MAX } from "../src/limits.ts";
 import { aborted, serve, TOKEN, type Served } from "./fake-node.ts";
 
@@ -98,4 +98,32 @@ test.each(["cancelled", "timeout"])("an export that is not read to its end stops
   }
   await stopped.promise;
   await expectStatus(served, path).toMatchObject({ state: "failed", problem: { code } });
+});
+
+test("a preparation goes on while somebody asks for it, and stops afterwards", async () => {
+  const stopped = Promise.withResolvers<void>();
+  const stallMs = 1_000_000;
+  const served = await serve(
+    {
+      store: {
+        async *export(_request, { signal }) {
+          await aborted(signal);
+          stopped.resolve();
+          yield { data: utf8("late") };
+        },
+      },
+    },
+    { limits: { stallMs } },
+  );
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const path = await begin(served);
+  const statusAfter = async (ms: number) => {
+    vi.advanceTimersByTime(ms);
+    return (await served.ask(path, { headers })).json;
+  };
+  for (let count = 0; count < 3; count++)
+    expect(await statusAfter(stallMs - 1)).toMatchObject({ state: "preparing" });
+  expect(await statusAfter(stallMs)).toMatchObject({ state: "failed", problem: { code: "timeout" } });
+  await stopped.promise;
 });
