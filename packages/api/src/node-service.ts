@@ -75,8 +75,10 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       if (facts.clusters === undefined) return {};
       return { endpoints: [...facts.clusters.endpoints], members: [...(await facts.clusters.members())] };
     },
-    searchCluster: async (request, { signal }) => await (clustersOf(facts).search?.(request, signal) ?? refuseClusterKeys()),
-    getClusterKey: async (request, { signal }) => await (clustersOf(facts).get?.(request, signal) ?? refuseClusterKeys()),
+    searchCluster: async (request, { signal }) =>
+      await (clustersOf(facts).search?.(request, signal) ?? refuseClusterKeys()),
+    getClusterKey: async (request, { signal }) =>
+      await (clustersOf(facts).get?.(request, signal) ?? refuseClusterKeys()),
   });
 }
 

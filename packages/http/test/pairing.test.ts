@@ -1,9 +1,9 @@
 import { IncomingMessage, ServerResponse } from "node:http";
 import { Socket } from "node:net";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { PairedDevices, type PairedDevice } from "../src/access/paired-devices.ts";
 import { PairingCode } from "../src/access/pairing-code.ts";
-import { COOKIE_S, DEVICES_MAX, PAIRING_MS, PAIRING_TRIES_MAX } from "../src/limits.ts";
+import { COOKIE_S, DEVICE_RENEWAL_MS, DEVICES_MAX, PAIRING_MS, PAIRING_TRIES_MAX } from "../src/limits.ts";
 
 test("a code works once, until it expires or is replaced", () => {
   let nowMs = 1;
@@ -69,4 +69,21 @@ test("the number of devices is limited, and a name removes a device only if it i
   expect(() => devices.remove("tablet")).toThrow('no paired device "tablet"');
   devices.remove(devices.list()[0]!.id);
   expect(devices.list()).toHaveLength(DEVICES_MAX - 1);
+});
+
+test.each(["a list", "time"])("the streams of an expired device end through %s", (cause) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { world, devices } = setUp();
+  const stream = new ServerResponse(new IncomingMessage(new Socket()));
+  devices.admit(devices.find(devices.add("phone"))!, stream);
+  const endsAfter = (ms: number): boolean => {
+    world.nowMs += ms;
+    if (cause === "time") vi.advanceTimersByTime(DEVICE_RENEWAL_MS);
+    else devices.list();
+    return stream.destroyed;
+  };
+  expect([endsAfter(COOKIE_S * 1000), endsAfter(1)]).toEqual([false, true]);
+  stream.emit("close");
+  expect(vi.getTimerCount()).toBe(0);
 });

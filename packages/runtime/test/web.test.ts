@@ -155,7 +155,9 @@ test("a program may give only a link and the members of its clusters, as in rele
   expect(await calls.webLink({})).toEqual({ link: "link" });
   const refusals = [calls.listDevices({}), calls.searchCluster({}), calls.getClusterKey({})].map(failureOf);
   for (const { code } of await Promise.all(refusals)) expect(code).toBe("failed-precondition");
-  expectTypeOf<Record<"identity" | "inventory" | "types" | "socket" | "token", string>>().toExtend<DataPaths>();
+  expectTypeOf<
+    Record<"identity" | "inventory" | "types" | "socket" | "token", string>
+  >().toExtend<DataPaths>();
 });
 
 describe("the client over HTTP", () => {

@@ -4,7 +4,7 @@
  * Invariants
  *  1. Only the hash of a device's cookie is kept.
  *  2. A device is saved before it gets its cookie. A removed device loses access even if saving fails.
- *  3. Removing a device ends its running requests.
+ *  3. Removing a device ends its running requests. So does its expiry, before a list leaves it out or within `DEVICE_RENEWAL_MS`.
  */
 import { randomBytes } from "node:crypto";
 import type { ServerResponse } from "node:http";
@@ -48,6 +48,7 @@ export class PairedDevices {
 
   /** Oldest first. A device that was away for as long as a cookie lasts is no longer paired. */
   list(): PairedDevice[] {
+    for (const entry of this.#entries.values()) this.#endIfExpired(entry);
     return [...this.#entries.values()]
       .map(({ device }) => device)
       .filter((device) => this.#isCurrent(device));
@@ -98,7 +99,11 @@ export class PairedDevices {
     const nowMs = this.#now();
     entry.device = { ...entry.device, seenMs: nowMs };
     entry.responses.add(response);
-    response.once("close", () => entry.responses.delete(response));
+    const watch = setInterval(() => this.#endIfExpired(entry), DEVICE_RENEWAL_MS).unref();
+    response.once("close", () => {
+      clearInterval(watch);
+      entry.responses.delete(response);
+    });
     if (nowMs - entry.renewedMs < DEVICE_RENEWAL_MS) return false;
     entry.renewedMs = nowMs;
     try {
@@ -117,6 +122,10 @@ export class PairedDevices {
         .map((device) => [device.cookieHash, { device, renewedMs: 0, responses: new Set() }]),
     );
     return this.#loaded;
+  }
+
+  #endIfExpired({ device, responses }: Entry): void {
+    if (!this.#isCurrent(device)) for (const response of responses) response.destroy();
   }
 
   #isCurrent({ seenMs }: PairedDevice): boolean {
