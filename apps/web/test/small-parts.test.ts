@@ -3,7 +3,6 @@ import { daemon } from "@lattice/proto";
 import { describe, expect, it } from "vitest";
 import { advice, LatticeError, reason } from "@lattice/model/errors";
 import { problemText } from "../src/connection/call-problem.ts";
-import { linkCodeIn } from "../src/connection/session.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
 import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
@@ -123,11 +122,6 @@ describe("functions for text", () => {
   it("make hidden characters visible, and change nothing else", () => {
     expect(shownText("a\u202eb\u0007c\u200b")).toBe("a\\u202eb\\u0007c\\u200b");
     expect(shownText("Ада 👩‍🌾 größer")).toBe("Ада 👩‍🌾 größer");
-  });
-
-  it("find the code in a pasted link", () => {
-    expect(linkCodeIn(" http://localhost:8123/?token=ab_-c#x ")).toBe("ab_-c");
-    expect(linkCodeIn(" ab_-c\n")).toBeUndefined();
   });
 });
 

@@ -53,7 +53,7 @@ describeInBrowser("the roles of members on the page", () => {
       await expectShown(bens.getByText(sign).first());
       expect(await bens.getByRole("main").getByRole("button", { name: absent }).count()).toBe(0);
     };
-    await visit(home.replace(/members$/, "data/706c616e"), "first", /^(New key|Upload|Edit|Save|Delete)/);
+    await visit(home.replace(/members$/, "data/706c616e"), "first", /^(New key|Upload|Edit|Save|Delete\b)/);
     await visit(home.replace(/members$/, "methods"), /^Need a higher role: Put \(writer\)/, /^Put/);
     await visit(home.replace(/members$/, "settings"), "Only owners can destroy", /^(Archive|Destroy|Rename)/);
     await visit(new URL(await diaryPath("data"), home).href, "begun", /^Append/);

@@ -6,6 +6,7 @@ import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { KEYS_TYPE } from "../stores/store-kinds.ts";
+import { printableText } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import "./activity.css";

@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { useRef, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { signOut } from "../connection/session.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
@@ -26,9 +27,12 @@ export function ThisDevice({ status, offersName }: ThisDeviceProps): ReactNode {
     <section className="stack this-device" aria-labelledby="home-device">
       <div className="section-head">
         <h2 id="home-device">This device</h2>
-        <Button variant="quiet" isBusy={leave.isPending} onClick={() => leave.mutate()}>
-          Sign out
-        </Button>
+        {/* Another device signs out under Devices, which says that this ends its pairing. */}
+        {isOtherDevice() ? null : (
+          <Button variant="quiet" isBusy={leave.isPending} onClick={() => leave.mutate()}>
+            Sign out
+          </Button>
+        )}
       </div>
       <Problem what="Could not sign out" error={leave.error} />
       {offersName ? <DeviceName status={status} /> : null}
