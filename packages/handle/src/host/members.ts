@@ -49,10 +49,13 @@ export function isOutside(node: Node, store: Store): boolean {
   return kind === "left" || kind === "removed";
 }
 
-/** A node accepts the writes of a former member with a warning, which the user of an app would not see. */
+/**
+ * A node accepts the writes of a former member with a warning, which the user of an app would not see.
+ * The root decides, because the session of a child can end a moment later.
+ */
 export function assertMember(node: Node, store: Store): void {
   const state = node.departures.stateOf(store);
   const isOutside =
-    state?.kind === "left" || (state?.kind === "removed" && node.livePeers(store).length === 0);
+    state?.kind === "left" || (state?.kind === "removed" && node.livePeers(node.rootOf(store)).length === 0);
   if (isOutside) throw new LatticeError("permission-denied", `${state.text}; ask for a new invite`);
 }
