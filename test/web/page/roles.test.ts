@@ -136,7 +136,9 @@ describeInBrowser("the roles of members on the page", () => {
     expect(await ann.node.answer("get", "plan")).toBe("first");
     await log.page.getByText("forged").waitFor({ state: "detached" });
     await log.goTo(await diaryPath("activity"));
-    await expectShown(log.page.getByText("No effect: role revoked"));
+    await expectShown(
+      log.page.getByRole("list", { name: "Changes, latest first" }).getByText("No effect: role revoked"),
+    );
     await log.page.close();
   });
 

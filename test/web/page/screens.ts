@@ -47,7 +47,11 @@ export class Screen {
         await this.page.addInitScript('addEventListener("focusin", () => (window.hadFocus = true))');
     }
     const isSignedIn = this.#node === node;
-    if (!isSignedIn) await this.watched.signIn(node);
+    if (!isSignedIn) {
+      // The page of another node would go on polling.
+      await this.page.goto("about:blank");
+      await this.watched.signIn(node);
+    }
     this.#node = node;
     if (isSignedIn || path !== "/") await this.watched.goTo(path);
     return this.page;
