@@ -81,8 +81,8 @@ export class Copies {
   }
 
   /** The files that are complete here, and that no other member is known to hold. */
-  async onlyHere(): Promise<FileRef[]> {
-    const files = await this.here();
+  async onlyHere(here?: readonly FileRef[]): Promise<FileRef[]> {
+    const files = here ?? (await this.here());
     const members = files.length === 0 ? [] : this.#options.host.storeHolders();
     return files.filter((file) => this.holdersOf(file, members).length === 0);
   }

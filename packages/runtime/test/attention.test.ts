@@ -84,11 +84,17 @@ it.each(["team", "docs"])("is not in sync while a file of %s exists only here", 
   const { ann, ben } = await team();
   const file = await uploadFile(ann.client, { store, content: [randomBytes(200_000)] });
   await keysOf(ann, store).put({ key: utf8("photo"), file });
+  const elsewhere = async (): Promise<bigint[]> =>
+    (await ben.client.node.attention({})).concerns.flatMap(({ kind, count }) =>
+      kind === "files-elsewhere" ? count : [],
+    );
+  await expect.poll(elsewhere, SOON).toEqual([1n]);
   await expect.poll(() => isInSync(ben), SOON).toBe(true);
   await ann.client.store.receipts({ store: "team", refresh: true });
   expect(await needs(ann)).toEqual(["1 file may exist only on this node"]);
   expect(await isInSync(ann)).toBe(false);
   await ann.client.store.wait({ store, members: ["2"] });
+  expect(await elsewhere()).toEqual([]);
   await expect.poll(() => isInSync(ann), SOON).toBe(true);
 });
 

@@ -31,7 +31,7 @@ describeOnScreens("the home page", (screen) => {
     await screen.use(button("Create a store"));
     await screen.type(dialog().getByLabel("Name"), "team");
     await screen.use(dialog().getByRole("button", { name: "Create" }));
-    await expectShown(heading("team"));
+    await expectShown(heading("team").first());
     await screen.open(ann.node);
     await expectShown(heading("ann"));
     await expectShown(heading("Your data exists only on this device"));
@@ -58,7 +58,7 @@ describeOnScreens("the home page", (screen) => {
   it("creates an example, renames the device, and signs out", async () => {
     await screen.open(ben.node);
     await screen.use(button("Look at an example"));
-    await expectShown(heading("example"));
+    await expectShown(heading("example").first());
     expect(await ben.node.answer("get", "customers/1001", "--store", "example")).toContain("Ada Lovelace");
     expect(await ben.node.answer("list", "--store", "example")).toContain("photos/hills.png");
     await screen.open(ben.node);
@@ -77,8 +77,10 @@ describeOnScreens("the home page", (screen) => {
     await ben.node.answer("join", await ann.node.answer("peer", "invite", "--store", "team"));
     const folder = mkdtempSync(join(tmpdir(), "lattice-home-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeFileSync(join(folder, "photo"), randomBytes(200_000));
+    writeFileSync(join(folder, "photo"), randomBytes(600_000));
     await put(ann, "photo", `@${join(folder, "photo")}`);
+    await screen.open(ben.node);
+    await expectShown(main().getByText(/ 1 file is not on this device\./));
     await screen.open(ann.node);
     await expectShown(main().getByText("1 file may exist only on this device"));
     await expectSoon(() => screen.page.title()).toBe("(1) ann · Lattice");

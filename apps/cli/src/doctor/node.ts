@@ -15,7 +15,15 @@ import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "./finding.ts";
 import { toFinding } from "./steps.ts";
 
-const QUIET_NOTES = new Set(["alone", "left", "not-kept", "member-behind", "member-ahead", "member-unknown"]);
+const QUIET_NOTES = new Set([
+  "alone",
+  "left",
+  "not-kept",
+  "files-elsewhere",
+  "member-behind",
+  "member-ahead",
+  "member-unknown",
+]);
 
 export async function examineNode(context: Context): Promise<Finding[]> {
   let client: LatticeClient;

@@ -95,7 +95,7 @@ function linkOf({ kind, peer }: daemon.Concern, id: string): { label: string; to
   if (kind.startsWith("member-")) return { label: "Why?", to: storePath(id, "members", toHex(peer)) };
   if (["one-owner", "only-here", "fork"].includes(kind) || peer.length > 0)
     return { label: "Members", to: storePath(id, "members") };
-  if (["lost-files", "files-unknown", "not-kept"].includes(kind))
+  if (["lost-files", "files-unknown", "files-elsewhere", "not-kept"].includes(kind))
     return { label: "Settings", to: storePath(id, "settings") };
   if (["held-back", "no-effect", "clock"].includes(kind))
     return { label: "History", to: storePath(id, "history") };

@@ -38,11 +38,16 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
     offlineCount === 0
       ? ""
       : ` ${countOf(offlineCount, "member is", "members are")} offline, and may have newer changes.`;
+  const elsewhereCount = concerns
+    .filter(({ kind }) => kind === "files-elsewhere")
+    .reduce((sum, { count }) => sum + Number(count), 0);
+  const elsewhere =
+    elsewhereCount === 0 ? "" : ` ${countOf(elsewhereCount, "file is", "files are")} not on this device.`;
   if (inSync)
     return {
-      tone: "good",
-      children: "Everything is in sync",
-      note: `Every member has all changes of this device.${offline}`,
+      tone: elsewhereCount === 0 ? "good" : undefined,
+      children: elsewhereCount === 0 ? "Everything is in sync" : "All changes are in sync",
+      note: `Every member has all changes of this device.${elsewhere}${offline}`,
     };
   const rootCount = stores.filter(
     ({ parentId, status }) => parentId.length === 0 && status !== "destroyed",
@@ -55,9 +60,9 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
     };
   if (aloneCount > 0 && aloneCount + inSyncRoots.length === rootCount)
     return {
-      tone: "good",
+      tone: elsewhereCount === 0 ? "good" : undefined,
       children: "Your shared stores are in sync",
-      note: `${countOf(aloneCount, "other store exists", "other stores exist")} only on this device.${offline}`,
+      note: `${countOf(aloneCount, "other store exists", "other stores exist")} only on this device.${elsewhere}${offline}`,
     };
   return {
     children: "Nothing needs you",

@@ -44,5 +44,5 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
 
 function outcomeText({ peer, name, error }: daemon.PeerSync): string {
   const who = name || shortHex(peer);
-  return error === "" ? `Synced with ${who}.` : `Could not sync with ${who}: ${error}.`;
+  return error === "" ? `Exchanged changes with ${who}.` : `Could not sync with ${who}: ${error}.`;
 }

@@ -118,7 +118,7 @@ function Holders({
         ? null
         : lack.map((name, at) => (
             <span key={at}>
-              {at === 0 ? "; waiting for " : ", "}
+              {at === 0 ? "; not on " : ", "}
               <UserText text={name} clip />
             </span>
           ))}

@@ -14,8 +14,15 @@ import { SYNC_STALL_MS } from "../limits.ts";
 import { isKeptOnlyHere, MemberLag, partConcerns, storesText } from "./copy-concerns.ts";
 import { StoreChecks } from "./store-checks.ts";
 
-/** These kinds do not mean that copies differ. */
-const HARMLESS = new Set(["conflicts", "no-effect", "fork", "one-owner", "member-offline"]);
+/** These kinds do not mean that logs differ, or that data depends on this node alone. */
+const HARMLESS = new Set([
+  "conflicts",
+  "no-effect",
+  "fork",
+  "one-owner",
+  "member-offline",
+  "files-elsewhere",
+]);
 const URGENCY: readonly Concern["verdict"][] = ["problem", "warning", "syncing", "note"];
 
 type Placed = Concern & { readonly storeId?: StoreId };

@@ -96,6 +96,14 @@ export function* partConcerns(part: PartReport, { isShared }: { isShared: boolea
       verdict: "warning",
       text: reason`its files cannot be counted: ${filesProblem}`,
     };
+  const elsewhereCount = part.absentFileCount - lostFileCount;
+  if (elsewhereCount > 0)
+    yield {
+      kind: "files-elsewhere",
+      verdict: "note",
+      count: elsewhereCount,
+      text: `${counted(elsewhereCount, "file is", "files are")} not on this node, and can be read only while a member with a copy is online`,
+    };
   if (isKeptOnlyHere(part))
     yield {
       kind: "only-here",

@@ -63,6 +63,8 @@ export interface SingleReport extends PartReport {
 interface FileCounts {
   /** They are complete here, and no other member is known to hold them. */
   readonly onlyHereFileCount: number;
+  /** They are not complete here. This includes the lost ones. */
+  readonly absentFileCount: number;
   /** They were complete here, and are damaged or missing now. */
   readonly lostFileCount: number;
   /** Why the files cannot be counted; empty if they can. */
@@ -177,13 +179,15 @@ export class Custody {
   async #countFiles(store: Store): Promise<FileCounts> {
     try {
       const files = await this.#filesOf(store);
+      const here = (await files?.copies.here()) ?? [];
       return {
-        onlyHereFileCount: (await files?.copies.onlyHere())?.length ?? 0,
+        onlyHereFileCount: (await files?.copies.onlyHere(here))?.length ?? 0,
+        absentFileCount: Math.max(0, (files?.referenced().length ?? 0) - here.length),
         lostFileCount: (await files?.audit.lost())?.length ?? 0,
         filesProblem: files?.isUncounted === true ? "the state is incomplete" : "",
       };
     } catch (error) {
-      return { onlyHereFileCount: 0, lostFileCount: 0, filesProblem: reasonOf(error) };
+      return { onlyHereFileCount: 0, absentFileCount: 0, lostFileCount: 0, filesProblem: reasonOf(error) };
     }
   }
 
