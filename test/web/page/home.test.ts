@@ -79,6 +79,7 @@ describeOnScreens("the home page", (screen) => {
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, "photo"), randomBytes(600_000));
     await put(ann, "photo", `@${join(folder, "photo")}`);
+    await screen.watched.signIn(ben.node);
     await screen.open(ben.node);
     await expectShown(main().getByText(/ 1 file is not on this device\./));
     await screen.open(ann.node);

@@ -46,14 +46,14 @@ export class Screen {
       if (!this.isPhone)
         await this.page.addInitScript('addEventListener("focusin", () => (window.hadFocus = true))');
     }
-    const isSignedIn = this.#node === node;
-    if (!isSignedIn) {
+    if (this.#node !== node) {
       // The page of another node would go on polling.
       await this.page.goto("about:blank");
       await this.watched.signIn(node);
     }
+    // Signing in again returns to the last place.
+    if (this.#node !== undefined || path !== "/") await this.watched.goTo(path);
     this.#node = node;
-    if (isSignedIn || path !== "/") await this.watched.goTo(path);
     return this.page;
   }
 
