@@ -72,6 +72,22 @@ describeOnScreens("the frame of the page", (screen) => {
       await expectSoon(() => new URL(page.url()).pathname).toBe("/");
     });
 
+    it("submits the last letter, however soon Enter follows it", async () => {
+      const page = await screen.open(ada.node);
+      await screen.use(page.getByRole("complementary").getByRole("button", { name: "Create a store" }));
+      await expectShown(page.getByRole("dialog").locator("input:focus"));
+      // One script types and submits, so the browser cannot paint in between.
+      await page.evaluate(`(async () => {
+        for (const letter of "diary") {
+          document.execCommand("insertText", false, letter);
+          await null;
+        }
+        document.activeElement.form.requestSubmit();
+      })()`);
+      await page.waitForURL(/stores/);
+      expect(await ada.node.answer("store", "list")).toContain("diary");
+    });
+
     it("offers to reload if a part of it is missing after an update of the node", async () => {
       const page = await screen.open(ada.node);
       await page.route("**/assets/store-methods-*.js", (route) => route.fulfill({ status: 404 }));
