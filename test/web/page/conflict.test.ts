@@ -39,6 +39,13 @@ describeOnScreens("a conflict", (screen) => {
     );
   });
 
+  if (screen.isPhone)
+    it("has a badge in the top bar that leads to the home page", async () => {
+      const page = await key.open("motto");
+      await screen.use(page.getByRole("banner").getByRole("link", { name: /to look at/ }));
+      await expectSoon(() => new URL(page.url()).pathname).toBe("/");
+    });
+
   it("marks what each side changed, and combines different fields of JSON", async () => {
     await key.open("customers/1003");
     await expectShown(

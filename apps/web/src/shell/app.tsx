@@ -9,7 +9,7 @@ import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { toggleTheme } from "../parts/theme.ts";
-import { navigate, useRoute } from "../routing/navigation.tsx";
+import { Link, navigate, useRoute } from "../routing/navigation.tsx";
 import { ConnectionBar } from "./connection-bar.tsx";
 import { PageBoundary } from "./page-boundary.tsx";
 import { RoutedPage } from "./routed-page.tsx";
@@ -131,7 +131,9 @@ function PhoneBar({
         <Icon name={isNavOpen ? "close" : "menu"} />
       </button>
       <strong className="clip">{shownText(status?.name ?? "") || "Lattice"}</strong>
-      <AttentionBadge />
+      <Link to="/" className="button button-quiet phone-attention" onClick={isNavOpen ? onToggle : undefined}>
+        <AttentionBadge />
+      </Link>
       <Button
         variant="quiet"
         icon="search"
