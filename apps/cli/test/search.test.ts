@@ -16,6 +16,7 @@ test("search prints a line for each key or folder", async () => {
   expect((await node.run(["search", "--folders"])).out).toBe("city/  (2 keys)\nlogo   (binary, 2 B)\n");
   expect((await node.run(["search", "only=deleted"])).out).toMatch(/^old {2}\(deleted by ann at 20\S+\)\n$/);
   expect(await node.run(["search", "Lima"])).toEqual({ code: 0, out: "", err: "note: nothing found\n" });
+  expect((await node.run(["search", "--help"])).out).toMatch(/match\s+only\s+by\s+their\s+key/);
   expect(JSON.parse((await node.run(["search", "oslo", "--json"])).out)).toMatchObject({
     found: [{ excerpt: "Oslo" }],
   });

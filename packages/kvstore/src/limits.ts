@@ -58,5 +58,3 @@ export const SEARCH_KEY_BYTES = 256;
 export const SEARCH_STEPS_MAX = 32;
 /** Keys of a folder that a search reads to count them. */
 export const FOLDER_COUNT_MAX = 1000;
-/** The index of files is not in the order of keys. A search sorts it up to this size, and otherwise reads all keys. */
-export const SORTED_FILE_COUNT_MAX = 2000;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareBytes, sha256, utf8 } from "@lattice/model";
 import type { Found, SearchRequest } from "../src/gen/lattice/kvstore/v1/kvstore.ts";
-import { FOLDER_COUNT_MAX, SEARCH_STEP_COUNT_MAX, SORTED_FILE_COUNT_MAX } from "../src/limits.ts";
+import { FOLDER_COUNT_MAX, SEARCH_STEP_COUNT_MAX } from "../src/limits.ts";
 import { editedAndRemoved, put, remove, replica, text, type KvReplica } from "./replica.ts";
 
 async function searchAll(on: KvReplica, request: Partial<SearchRequest>) {
@@ -72,7 +72,7 @@ describe("compared with a simple search", () => {
           const kinds = {
             "": value !== undefined,
             conflicts: heads.length > 1,
-            files: file,
+            files: file !== undefined || value?.includes(0),
             deleted: !value,
           };
           const texts = [key, text(value) ?? ""].filter((each) => !each.includes("\0"));
@@ -123,6 +123,8 @@ test("results describe files, binary values and who deleted a key", async () => 
     { binary: true, excerpt: "", size: 2n },
     { binary: false, file: { size: 7n }, size: 7n },
   ]);
+  await put(alice, "x/text", "ü");
+  expect((await searchAll(alice, { only: "files" })).keys).toEqual(["x/bin", "x/file"]);
 });
 
 test("a call is bounded by keys, and counting stops in a large folder", async () => {
@@ -140,15 +142,6 @@ test("a call is bounded by bytes", async () => {
   const on = replica("alice");
   for (const key of "abcdef") await put(on, key, "x".repeat(512 << 10));
   expect(await searchAll(on, { text: "needle" })).toMatchObject({ keys: [], callCount: 6 });
-});
-
-test("more files than it sorts are found in order too", async () => {
-  const on = replica("alice");
-  await fill(on, SORTED_FILE_COUNT_MAX + 1, (at) => ({ key: utf8(at), file: fileOf(at) }));
-  await put(on, "00001x", "no file");
-  const { keys } = await searchAll(on, { only: "files", limit: 10_000 });
-  expect(keys).toHaveLength(SORTED_FILE_COUNT_MAX + 1);
-  expect(keys).toEqual(keys.toSorted());
 });
 
 test("invalid requests say what is allowed", async () => {

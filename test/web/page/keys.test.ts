@@ -72,6 +72,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await expectSoon(names).toEqual(["customers/1002", "notes/2026/launch"]);
     expect(await page.locator("mark").allInnerTexts()).toEqual(["Arlington", "Arlington"]);
     await expectShown(page.getByText("2 results"));
+    await expectShown(page.getByText("Search finds files and large values only by their key."));
     await screen.use(button("customers/1002"));
     await expectShown(page.getByRole("region", { name: "Selected key" }).getByText("Grace Hopper").first());
     expect(await page.getByRole("searchbox").isVisible()).toBe(!screen.isPhone);

@@ -117,6 +117,9 @@ export function KeyBrowser<Row extends Found>(props: KeyBrowserProps<Row>): Reac
             }}
           />
           {isNothing ? <Nothing request={request} /> : null}
+          {text === "" || page.next !== undefined ? null : (
+            <p className="keys-scope muted">Search finds files and large values only by their key.</p>
+          )}
         </div>
       </section>
       {selected === undefined ? null : (

@@ -66,7 +66,7 @@ export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode 
       <Lead
         note={
           filter === "files" &&
-          `Files of up to ${sizeText(INLINE_BYTES_MAX)} count as values and are not listed.`
+          `Text files of up to ${sizeText(INLINE_BYTES_MAX)} count as values and are not listed.`
         }
         actions={
           mayWrite &&

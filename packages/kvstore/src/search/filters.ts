@@ -1,9 +1,10 @@
 /** Which keys a search reads, and which of them it shows. Core; no I/O. */
-import { compareBytes, equalBytes, LatticeError } from "@lattice/model";
+import { isText, LatticeError } from "@lattice/model";
 import { damagedState } from "@lattice/store";
-import { SORTED_FILE_COUNT_MAX } from "../limits.ts";
 import type { Register } from "../registers/read-registers.ts";
 import type { RegisterReader } from "../registers/register-tables.ts";
+
+const decoder = /* @__PURE__ */ new TextDecoder();
 
 export interface Bounds {
   readonly gte?: Uint8Array;
@@ -27,7 +28,7 @@ export function filterOf(only: string): Filter {
     case "deleted":
       return { open: indexedBy("removed"), accepts: ({ shown }) => shown.value === undefined };
     case "files":
-      return { open: fileRows, accepts: ({ shown }) => shown.file !== undefined };
+      return { open: allRows, accepts: isFile };
     default:
       throw new LatticeError("invalid-argument", "`only` must be conflicts, files or deleted");
   }
@@ -44,17 +45,9 @@ function indexedBy(index: "conflicts" | "removed"): Filter["open"] {
     };
 }
 
-function fileRows(registers: RegisterReader): (bounds: Bounds) => StoredRows {
-  if (registers.files.count() > SORTED_FILE_COUNT_MAX) return allRows(registers);
-  const keys = Array.from(registers.files.range(), ([, key]) => key)
-    .sort(compareBytes)
-    .filter((key, at, all) => at === 0 || !equalBytes(key, all[at - 1]!));
-  return function* ({ gte, lt }) {
-    for (const key of keys) {
-      if (lt !== undefined && compareBytes(key, lt) >= 0) return;
-      if (gte === undefined || compareBytes(key, gte) >= 0) yield [key, rowOf(registers, key)];
-    }
-  };
+/** A small upload is stored as a value, but people still look for it among the files. */
+function isFile({ shown: { file, value } }: Register): boolean {
+  return file !== undefined || (value !== undefined && !isText(decoder.decode(value)));
 }
 
 function rowOf({ rows }: RegisterReader, key: Uint8Array): Uint8Array {

@@ -317,7 +317,7 @@ export interface SearchRequest {
      */
     prefix: Uint8Array;
     /**
-     * Empty: all keys that exist.
+     * Empty: all keys that exist. Binary values count as files.
      *
      * @generated from protobuf field: string only = 3
      */
@@ -1904,7 +1904,7 @@ export const Entry = /* @__PURE__ */ new Entry$Type();
 class SearchRequest$Type extends MessageType<SearchRequest> {
     constructor() {
         super("lattice.kvstore.v1.SearchRequest", [
-            { no: 1, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 1, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "files, binary values and values over 512 KiB match only by their key" } },
             { no: 2, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true, "lattice.options.v1.values": "List prefix entries.key" } },
             { no: 3, name: "only", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "conflicts, files or deleted", "lattice.options.v1.named": true } },
             { no: 4, name: "folders", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "group keys by the next / after the prefix", "lattice.options.v1.named": true } },
