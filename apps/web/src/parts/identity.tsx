@@ -1,6 +1,7 @@
-/** Shows a member's name and color, or the first digits of its key. */
+/** Shows a member's initial and name, or the first digits of its key. */
 import type { ReactNode } from "react";
 import { shortHex, toHex } from "../text/hex.ts";
+import { initialOf } from "../text/initial.ts";
 import { authorHue } from "./author-colour.ts";
 import { UserText } from "./user-text.tsx";
 
@@ -14,7 +15,11 @@ export interface IdentityProps {
 export function Identity({ publicKey, name, isSelf }: IdentityProps): ReactNode {
   return (
     <span className="identity" title={toHex(publicKey)}>
-      <span className={`dot dot-hue-${authorHue(publicKey)}`} aria-hidden="true" />
+      <span
+        className={`initial hue-${authorHue(publicKey)}`}
+        data-initial={initialOf(name || shortHex(publicKey))}
+        aria-hidden="true"
+      />
       {name === undefined || name === "" ? <code>{shortHex(publicKey)}</code> : <UserText text={name} clip />}
       {isSelf === true ? <span className="muted"> (you)</span> : null}
     </span>
