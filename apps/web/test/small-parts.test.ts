@@ -7,9 +7,15 @@ import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
 import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
 import { storeTitle, storeTree } from "../src/stores/store-tree.ts";
+import { areAllBack, withPlainError } from "../src/stores/sync-failures.ts";
+import { initialOf } from "../src/text/initial.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
+
+it("takes the first letter or digit of a name as its initial", () => {
+  expect(["ann", " (émile)", "ßa", "3b78", "😀"].map(initialOf)).toEqual(["A", "É", "S", "3", "?"]);
+});
 
 describe("routes", () => {
   it("reads the path of any view and item", () => {
@@ -130,4 +136,20 @@ it("the page words advice for its own users", () => {
   expect(problemText(new LatticeError("failed-precondition", text))).toBe(
     "nobody knows yet: sync it, or select the checkbox to continue anyway",
   );
+});
+
+it("leaves multiaddresses out of errors", () => {
+  const text =
+    "no answer (/ip4/10.0.0.2/tcp/1, relay); no route (relay, /dns4/a.example/tcp/1); retry (twice)";
+  expect(problemText(new LatticeError("unavailable", text))).toBe("no answer; no route; retry (twice)");
+});
+
+it("ends a failed sync only when an unreachable member is connected again", () => {
+  const peer = Uint8Array.of(1);
+  const away = daemon.PeerSync.create({ peer, error: "the peer is unreachable: no answer (/ip6/::1/tcp/1)" });
+  const slow = daemon.PeerSync.create({ peer, error: "the peer did not answer in time" });
+  expect([away, slow].map((each) => withPlainError(each).error)).toEqual(["it is unreachable", slow.error]);
+  expect(areAllBack([away], [daemon.Peer.create({ peer })])).toBe(false);
+  expect(areAllBack([away], [daemon.Peer.create({ peer, live: true })])).toBe(true);
+  expect(areAllBack([slow], [daemon.Peer.create({ peer, live: true })])).toBe(false);
 });

@@ -48,6 +48,37 @@ describeInBrowser("drafts in forms and logs", () => {
     await expectSoon(() => entry.inputValue()).toBe("second");
   });
 
+  it("reports a failed sync in plain words, until the member is back", async () => {
+    await ann.stop();
+    await screen.use(button("Sync now"));
+    const notices = screen.page.locator(".toast-text");
+    await expectSoon(() => notices.allInnerTexts()).toEqual(["Could not sync with ann: it is unreachable."]);
+    await ann.start();
+    await onAnn("store", "sync");
+    await expectSoon(() => notices.count()).toBe(0);
+  });
+
+  it("reports a stopped node once, and shows no error after it is back", async () => {
+    const page = await screen.open(ben.node, paths.notes);
+    const alerts = (): Promise<string[]> => page.locator("[role=alert], .toast-text").allInnerTexts();
+    await onAnn("put", "a", "b");
+    await expectShown(button("a"));
+    await expectShown(button("Sync now"));
+    await ben.stop();
+    const failed = page.waitForEvent(
+      "requestfailed",
+      (request) => request.postData()?.includes("lost") === true,
+    );
+    await page.getByRole("searchbox").fill("lost");
+    await failed;
+    await expectSoon(alerts).toEqual([expect.stringContaining("The node is unreachable")]);
+    await screen.use(button("Sync now"));
+    await expectShown(page.getByText("Could not sync"));
+    await ben.start();
+    await expectSoon(alerts).toEqual([]);
+    await ben.node.answer("store", "sync", "--store", "notes");
+  });
+
   it("shows the drafts that it may no longer save", async () => {
     const page = await screen.open(ben.node, `${paths.diary}/methods`);
     await expectShown(page.getByRole("heading", { name: "Append" }));

@@ -224,7 +224,9 @@ describeInBrowser("the value of a key", () => {
     await screen.type(key.editor, "typed");
     await key.press("Save");
     await expectShown(key.detail.getByText("Could not save the value"));
+    await expectShown(page.getByText("the connection to the node was lost"));
     await ben.start();
+    await expectSoon(() => page.getByText("Could not save the value").count()).toBe(0);
     await put(ben, "plan", PHOTO);
     await expectShown(changed().getByText(/PNG image/));
     expect(await key.editor.textContent()).toBe("typed");

@@ -2,13 +2,12 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { problemText } from "../connection/call-problem.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { keyLabel } from "../keys/key-label.ts";
 import { Button } from "../parts/button.tsx";
-import { toast } from "../parts/toast.ts";
+import { toast, toastProblem } from "../parts/toast.ts";
 import { toHex } from "../text/hex.ts";
 import { restoreBefore } from "../value/restore.ts";
 
@@ -32,7 +31,7 @@ export function RestoreButton({ change, methods, isPrimary, onRestored }: Restor
       toast({ text: `Restored ${keyLabel(key)}`, action: { label: "Undo", run: () => undo(hash) } });
       onRestored();
     },
-    onError: (error) => toast({ text: `Could not restore ${keyLabel(key)}: ${problemText(error)}` }),
+    onError: (error) => toastProblem(`Could not restore ${keyLabel(key)}`, error),
   });
   return (
     <Button

@@ -6,7 +6,12 @@ import { PAGE_WORDING } from "../text/wording.ts";
 /** Returns one line: what is wrong and, if possible, what to do. */
 export function problemText(error: unknown): string {
   const message = say(reasonOf(error), PAGE_WORDING);
-  return message === "" ? "something went wrong" : shownText(message);
+  return message === "" ? "something went wrong" : shownText(withoutAddresses(message));
+}
+
+/** Removes lists of multiaddresses in parentheses. The page shows addresses only under Advanced. */
+export function withoutAddresses(text: string): string {
+  return text.replace(/ \((relay, )*\/(ip[46]|dns\w*)\/[^()]*\)/g, "");
 }
 
 export function isSignedOut(error: unknown): boolean {

@@ -1,7 +1,19 @@
 /** Configures caching of the node's data. */
-import { QueryClient } from "@tanstack/react-query";
+import { MutationCache, QueryClient } from "@tanstack/react-query";
+
+const actionErrors = new WeakSet<object>();
+
+/** Whether the error is from something that the user has done, and not from loading data. */
+export function isOfAction(error: object): boolean {
+  return actionErrors.has(error);
+}
 
 export const queryClient = new QueryClient({
+  mutationCache: new MutationCache({
+    onError: (error: unknown) => {
+      if (error instanceof Error) actionErrors.add(error);
+    },
+  }),
   defaultOptions: {
     queries: {
       // The page shows errors immediately. It asks again by polling and when the node is back.

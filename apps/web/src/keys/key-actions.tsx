@@ -1,11 +1,10 @@
 /** What a row offers for its key. Each write replaces only the version that the row shows. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
 import { Menu } from "../parts/menu.tsx";
-import { toast } from "../parts/toast.ts";
+import { toast, toastProblem } from "../parts/toast.ts";
 import { toHex } from "../text/hex.ts";
 import type { PutReply } from "../value/kv-messages.ts";
 import { inPlainWords, restoreBefore } from "../value/restore.ts";
@@ -35,7 +34,7 @@ export function KeyActions({
   const action = useMutation({
     mutationFn: ({ run }: { verb: string; run: () => Promise<void> }) => run(),
     // The row may be gone when the answer comes, so the error shows in a toast.
-    onError: (error, { verb }) => toast({ text: `Could not ${verb} ${label}: ${problemText(error)}` }),
+    onError: (error, { verb }) => toastProblem(`Could not ${verb} ${label}`, error),
     onSettled: onChanged,
   });
   const offerUndo = (text: string, written: Uint8Array): void =>

@@ -26,6 +26,7 @@ export function UploadList({ id }: { readonly id: string }): ReactNode {
         <Problem
           what={`Could not upload ${keyLabel(failure.key)}${failed.length > 1 ? ` and ${countOf(failed.length - 1, "other file")}` : ""}`}
           error={failure.error}
+          isLasting
           onRetry={retry}
           actions={<Button onClick={() => dropUploads(failed)}>Dismiss</Button>}
         />

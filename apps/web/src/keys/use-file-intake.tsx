@@ -1,10 +1,9 @@
 /** Takes files that are dropped or chosen into the open folder. It asks before a file replaces a key. */
 import { useMutation } from "@tanstack/react-query";
 import { useRef, useState, type ComponentProps, type DragEvent, type ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastProblem } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { countOf } from "../text/numbers.ts";
 import type { InspectReply } from "../value/kv-messages.ts";
@@ -46,7 +45,7 @@ export function useFileIntake({ id, methods, prefix, isAllowed }: IntakeOptions)
       startUploads({ id, methods }, fresh);
       setTaken((earlier) => [...earlier, ...existing]);
     },
-    onError: (error) => toast({ text: `Could not upload the files: ${problemText(error)}` }),
+    onError: (error) => toastProblem("Could not upload the files", error),
   });
   const dropTarget: ComponentProps<"div"> = {
     onDragOver: (event) => {

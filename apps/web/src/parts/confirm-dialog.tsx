@@ -1,10 +1,9 @@
 /** A dialog that explains an action, runs it on request, and stays open if it fails. */
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
 import { Button } from "./button.tsx";
 import { Dialog } from "./dialog.tsx";
-import { Notice } from "./notice.tsx";
+import { Problem } from "./notice.tsx";
 
 export interface ConfirmDialogProps {
   readonly title: string;
@@ -28,7 +27,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
     <Dialog title={title} onClose={onClose}>
       <form onSubmit={onSubmit} onChange={() => action.isError && action.reset()}>
         {children}
-        {action.error === null ? null : <Notice kind="problem">{problemText(action.error)}</Notice>}
+        <Problem error={action.error} />
         <div className="form-end">
           <Button onClick={onClose}>Cancel</Button>
           <Button

@@ -1,6 +1,8 @@
 /** A message at the place that it concerns, such as an error instead of a result. */
 import type { ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
+import { isAway, problemText } from "../connection/call-problem.ts";
+import { useOutage } from "../connection/outage.ts";
+import { isOfAction } from "../data/query-client.ts";
 import { Icon } from "./icon.tsx";
 
 export interface NoticeProps {
@@ -26,11 +28,36 @@ export interface ProblemProps {
   readonly what?: string;
   readonly onRetry?: (() => void) | undefined;
   readonly actions?: ReactNode;
+  /** Stays after the node is back, because nothing else shows that the work is incomplete. */
+  readonly isLasting?: boolean;
 }
 
 /** Shows nothing if there is no error. */
-export function Problem({ error, what, onRetry, actions }: ProblemProps): ReactNode {
+export function Problem(props: ProblemProps): ReactNode {
+  const { error } = props;
   if (error === null || error === undefined) return null;
+  return isAway(error) ? (
+    <AwayProblem {...props} error={error} />
+  ) : (
+    <ProblemNotice {...props} text={problemText(error)} />
+  );
+}
+
+/** The connection bar explains why data does not load. An action still needs an answer, until the node is back. */
+function AwayProblem(props: ProblemProps & { readonly error: object }): ReactNode {
+  const { error, isLasting = false } = props;
+  const outage = useOutage(error);
+  if (outage === "none") return <ProblemNotice {...props} text={problemText(error)} />;
+  const isShown = isLasting || (outage === "current" && isOfAction(error));
+  return isShown ? <ProblemNotice {...props} text="the connection to the node was lost" /> : null;
+}
+
+function ProblemNotice({
+  text,
+  what,
+  onRetry,
+  actions,
+}: ProblemProps & { readonly text: string }): ReactNode {
   const retry =
     onRetry === undefined ? null : (
       <button type="button" className="button" onClick={onRetry}>
@@ -50,7 +77,7 @@ export function Problem({ error, what, onRetry, actions }: ProblemProps): ReactN
       }
     >
       {what === undefined ? null : <strong>{what}: </strong>}
-      {problemText(error)}
+      {text}
     </Notice>
   );
 }

@@ -3,10 +3,15 @@
  * a keyboard or a screen reader need time to reach it.
  */
 import { useSyncExternalStore } from "react";
+import { problemText } from "../connection/call-problem.ts";
 
 export interface Toast {
   readonly text: string;
   readonly action?: { readonly label: string; readonly run: () => Promise<unknown> } | undefined;
+  /** The failure that it reports. If the node was unreachable, the toast closes when the node is back. */
+  readonly error?: unknown;
+  /** Called repeatedly. The toast closes when its cause is gone. */
+  readonly isOver?: (() => Promise<boolean>) | undefined;
 }
 
 let shown: (Toast & { readonly id: number }) | undefined;
@@ -16,6 +21,10 @@ const listeners = new Set<() => void>();
 export function toast(next: Toast): void {
   shown = { ...next, id: ++count };
   for (const listener of listeners) listener();
+}
+
+export function toastProblem(what: string, error: unknown): void {
+  toast({ text: `${what}: ${problemText(error)}`, error });
 }
 
 /** Does nothing if another toast has replaced that one. */

@@ -75,7 +75,7 @@ function Outcome({
   readonly onAccept: () => void;
 }): ReactNode {
   const { state, bytes, missing, error } = download;
-  if (state === "failed") return <Problem what="The backup failed" error={error} />;
+  if (state === "failed") return <Problem what="The backup failed" error={error} isLasting />;
   if (state !== "done" && state !== "incomplete")
     return (
       <Notice kind="note">

@@ -111,7 +111,7 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
           </label>
         ) : null}
         <Problem what="Cannot import this file" error={check.error} />
-        <Problem what="The import stopped" error={write.error} />
+        <Problem what="The import stopped" error={write.error} isLasting />
         <div className="form-end">
           <Button onClick={onClose}>Cancel</Button>
           <Button

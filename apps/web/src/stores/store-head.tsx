@@ -2,16 +2,16 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { problemText } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
-import { toast } from "../parts/toast.ts";
+import { toast, toastProblem } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { shortHex, toHex } from "../text/hex.ts";
 import { isOutside } from "./store-access.ts";
 import { storeTitle } from "./store-tree.ts";
+import { areAllBack, withPlainError } from "./sync-failures.ts";
 
 interface StoreHeadProps {
   readonly store: daemon.Store;
@@ -21,8 +21,15 @@ interface StoreHeadProps {
 export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
   const sync = useMutation({
     mutationFn: () => lattice.store.sync({ store: toHex(store.id) }),
-    onSuccess: ({ peers }) => toast({ text: peers.map(outcomeText).join(" ") }),
-    onError: (error) => toast({ text: `Could not sync: ${problemText(error)}` }),
+    onSuccess: ({ peers }) => {
+      const isOver = async (): Promise<boolean> =>
+        areAllBack(peers, (await lattice.store.listPeers({ store: toHex(store.id) })).peers);
+      toast({
+        text: peers.map(withPlainError).map(outcomeText).join(" "),
+        isOver: peers.some(({ error }) => error !== "") ? isOver : undefined,
+      });
+    },
+    onError: (error) => toastProblem("Could not sync", error),
     onSettled: reloadStores,
   });
   usePageTitle(storeTitle(store));

@@ -1,9 +1,8 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { Button } from "../parts/button.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastProblem } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { sizeText } from "../text/numbers.ts";
 import type { FileField } from "./row-messages.ts";
@@ -29,7 +28,7 @@ export function FieldValue({ store, value, file, clip }: FieldValueProps): React
 function FileButton({ store, file }: { readonly store: string; readonly file: FileField }): ReactNode {
   const download = useMutation({
     mutationFn: () => saveFile(store, file),
-    onError: (error) => toast({ text: `Could not download ${file.name}: ${problemText(error)}` }),
+    onError: (error) => toastProblem(`Could not download ${file.name}`, error),
   });
   return (
     <Button variant="quiet" icon="download" isBusy={download.isPending} onClick={() => download.mutate()}>

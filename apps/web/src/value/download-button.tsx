@@ -1,9 +1,8 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { problemText } from "../connection/call-problem.ts";
 import { download } from "../keys/download.ts";
 import { Button } from "../parts/button.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastProblem } from "../parts/toast.ts";
 import type { Head } from "./kv-messages.ts";
 import type { OpenKey } from "./open-key.ts";
 
@@ -11,7 +10,7 @@ import type { OpenKey } from "./open-key.ts";
 export function DownloadButton({ of, version }: { readonly of: OpenKey; readonly version: Head }): ReactNode {
   const { mutate, isPending } = useMutation({
     mutationFn: () => download(of.id, { ...version, key: of.key }),
-    onError: (error) => toast({ text: `Could not download the file: ${problemText(error)}` }),
+    onError: (error) => toastProblem("Could not download the file", error),
   });
   if (version.value === undefined) return null;
   return (

@@ -1,0 +1,21 @@
+/** Explains why a sync with a member has failed, and checks whether the cause is gone. */
+import type { daemon } from "@lattice/proto";
+import { withoutAddresses } from "../connection/call-problem.ts";
+import { equalBytes } from "../text/compare-bytes.ts";
+
+/** The node reports the failure only as text. */
+const UNREACHABLE = /^(it is unreachable|the peer is unreachable|the connection was closed)/;
+
+export function withPlainError(result: daemon.PeerSync): daemon.PeerSync {
+  const { error } = result;
+  return { ...result, error: UNREACHABLE.test(error) ? "it is unreachable" : withoutAddresses(error) };
+}
+
+/** Whether all members that failed were unreachable and are connected now. */
+export function areAllBack(results: readonly daemon.PeerSync[], members: readonly daemon.Peer[]): boolean {
+  return results.every(
+    ({ peer, error }) =>
+      error === "" ||
+      (UNREACHABLE.test(error) && members.some((each) => each.live && equalBytes(each.peer, peer))),
+  );
+}
