@@ -67,7 +67,7 @@ it("keeps the position of a store that needs an update, and lists its changes af
   const { token } = await ann.client.store.invite({ store });
   const old = await open({}, bens);
   const { position } = await old.client.store.activity({});
-  await Array.fromAsync(old.client.node.join({ token }));
+  for await (const _ of old.client.node.join({ token }));
   await ann.client.store.upgrade({ store });
   await put(ann, "a");
   await old.client.store.sync({ store });

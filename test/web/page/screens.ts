@@ -5,6 +5,15 @@ import type { NodeProcess } from "../../e2e/daemon.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { Browser, describeInBrowser, expectSoon, type WatchedPage } from "../browser.ts";
 
+/** What the tests use of an element. They compile without the browser's types. */
+interface PageElement {
+  readonly host?: PageElement;
+  readonly ownerDocument: { readonly activeElement: PageElement };
+  matches(selector: string): boolean;
+  getRootNode(): PageElement;
+  compareDocumentPosition(other: PageElement): number;
+}
+
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 /** A control that takes more presses of Tab counts as unreachable. */
 const TAB_COUNT_MAX = 150;
@@ -61,7 +70,7 @@ export class Screen {
   async use(control: Locator): Promise<void> {
     if (this.isPhone) return control.tap();
     await this.reach(control);
-    const isToggle = await control.evaluate((element: any) =>
+    const isToggle = await control.evaluate((element: PageElement) =>
       element.matches("[type=checkbox], [type=radio]"),
     );
     await this.page.keyboard.press(isToggle ? "Space" : "Enter");
@@ -87,7 +96,7 @@ export class Screen {
   async reach(control: Locator, key = "Tab"): Promise<void> {
     await expectSoon(() => control.isEnabled()).toBe(true);
     const place = (): Promise<string> =>
-      control.evaluate((element: any) => {
+      control.evaluate((element: PageElement) => {
         if (element.matches(":focus-within")) return "here";
         const root = element.getRootNode();
         // The bit says that the control precedes the focus.

@@ -2,18 +2,17 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
-import { problemText } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
-import { toast } from "../parts/toast.ts";
+import { toast, toastProblem } from "../parts/toast.ts";
 import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 
 export function CopyFiles({ store }: { readonly store: string }): ReactNode {
   const copy = useMutation({
-    mutationFn: () =>
-      copyFiles(store).catch((error: unknown) => `Could not copy the files: ${problemText(error)}`),
+    mutationFn: () => copyFiles(store),
+    onError: (error) => toastProblem("Could not copy the files", error),
     onSuccess: (text) => {
       toast({ text });
       return reloadStores();
