@@ -1,4 +1,4 @@
-/** Runs `search` of a kvstore. It can take seconds, so people see each result as soon as it is found. */
+/** Runs a method that searches keys and values. It can take seconds, so people see each result as soon as it is found. */
 import { counted, hlcToMs, sizeText } from "@lattice/model";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
@@ -10,7 +10,17 @@ import type { StoreMethod } from "./store-methods.ts";
 
 const COUNT_DEFAULT = 100;
 
-/** `Found` of kvstore.proto. */
+const FOUND_FIELDS = [
+  "key",
+  "hasMoreKeys",
+  "excerpt",
+  "size",
+  "author",
+  "timestamp",
+  "conflicted",
+  "deleted",
+];
+
 interface Found {
   readonly key: Uint8Array;
   readonly keyCount?: bigint;
@@ -25,8 +35,11 @@ interface Found {
   readonly binary: boolean;
 }
 
+/** Goes by the shape of the reply, because the command line knows no store type. */
 export function isSearch({ reply }: StoreMethod): boolean {
-  return reply.typeName === "lattice.kvstore.v1.SearchReply";
+  const found = reply.fields.find(({ name }) => name === "found");
+  if (found?.kind !== "message" || !found.repeat) return false;
+  return FOUND_FIELDS.every((name) => found.T().fields.some(({ localName }) => localName === name));
 }
 
 /** Returns the answer if it has not printed it. */
