@@ -23,7 +23,10 @@ const BUNDLES = [
     ],
   },
   // Its client has a method under that symbol, which the page does not call.
-  { files: "apps/web/dist/assets/*.js", harmless: [".use(", "Symbol.asyncDispose"] },
+  {
+    files: "apps/web/dist/assets/*.js",
+    harmless: [".use(", ".handler(", "Symbol.asyncDispose", "Uint8Array.fromHex", ".toHex(", ".fromHex("],
+  },
   { files: "packages/{logstore,types/*,http-client}/src/**/*.ts", harmless: [] },
 ];
 
