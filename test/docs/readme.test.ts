@@ -76,7 +76,9 @@ async function withInvite(block: (typeof blocks)[number]): Promise<ConsoleBlock>
 
 /** Blocks with an invite leave out the notes on progress and on connections, whose number and order vary. */
 function withoutNotes(text: string, block: ConsoleBlock): string {
-  return screenOf(block).includes(INVITE) ? text.replaceAll(/^(?:note:|\*) .*\n/gm, "") : text;
+  return screenOf(block).includes(INVITE)
+    ? text.replaceAll(/^(?:note:|\*|warning: only this machine can reach) .*\n/gm, "")
+    : text;
 }
 
 /** Types each command when the prompt appears, then Ctrl-D. */

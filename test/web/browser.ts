@@ -119,6 +119,8 @@ export class WatchedPage {
 
   /** Opens the page without the token of the link. */
   async goToOrigin(link: string): Promise<void> {
+    // The page before may still ask its own origin.
+    await this.page.goto("about:blank");
     this.#origin = new URL(link).origin;
     await this.page.goto(this.#origin);
   }

@@ -5,9 +5,8 @@ import { expectTranscriptOf } from "../shell-transcript.ts";
 
 const example = join(import.meta.dirname, "../../../examples/counter-store");
 
-it("the counter example works on two nodes as its README shows", { timeout: 60_000 }, () =>
-  expectTranscriptOf("examples/counter-store/README.md"),
-);
+it("the counter example works on two nodes as its README shows", () =>
+  expectTranscriptOf("examples/counter-store/README.md"));
 
 it("the counter example lists many counters in pages", async () => {
   const node = newNode();

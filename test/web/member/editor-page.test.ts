@@ -100,6 +100,8 @@ describeInBrowser("the editor", () => {
     const openTab = async (name: string): Promise<WatchedPage> => {
       const tab = await browsers[1]!.open();
       await tab.goToOrigin(bob.page.url());
+      // The page puts the last name into the field when it has loaded.
+      await expectSoon(() => tab.page.getByLabel("Your name").inputValue()).not.toBe("");
       await tab.page.getByLabel("Your name").fill(name);
       await type(tab.page, ["Control+End"], "");
       await expectSoon(names).toContain(name);

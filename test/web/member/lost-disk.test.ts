@@ -47,7 +47,7 @@ describeInBrowser("the page after a lost disk", () => {
     await page.getByRole("button", { name: "Open the store" }).click();
     await expectShown(page.getByText(/^Read-only: .* connect to cat/));
     await page.getByRole("link", { name: "Members" }).click();
-    await expectShown(page.getByText("creator"));
+    await expectShown(page.getByText("owner", { exact: true }));
     expect((await ann.node.run(["put", "k", "v"])).err).toContain("connect to cat");
     await page.getByRole("button", { name: "Resume writes" }).click();
     await page.getByRole("button", { name: "Accept" }).click();

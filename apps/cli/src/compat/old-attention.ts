@@ -1,4 +1,4 @@
-/** Finds the concerns of a node that is too old for `NodeService.Attention`, with the calls that it has. */
+/** Finds the concerns of a node of release 0.1 or 0.2, which lacks `NodeService.Attention`. */
 import { counted, hlcToMs, say } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/rpc";

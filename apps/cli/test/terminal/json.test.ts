@@ -14,6 +14,7 @@ const WORDS: Readonly<Record<string, string>> = {
   key: "color",
   invite: "cd",
   token: "good",
+  device: "phone",
   address: "host:1",
   member: "alice",
   role: "reader",

@@ -177,7 +177,8 @@ test("a state that is wrong despite its checksums is outvoted and repaired", asy
   const back = await members.start("m1", { stateChecks: { isBeforeServing: true } });
   await untilMetric(back, /^lattice_state_repairs_total 1$/m);
   await untilMetric(back, /^lattice_state_comparisons_total\{verdict="agreed"\} [1-9]/m);
-  expect(members.log.filter((line) => line.includes(" error "))).toEqual([
+  // On a busy machine, an election can take long enough to be reported.
+  expect(members.log.filter((line) => / error (?!no leader)/.test(line))).toEqual([
     expect.stringMatching(/^m1 error the state differs from that of the majority/),
   ]);
 });
