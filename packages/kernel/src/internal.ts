@@ -2,7 +2,9 @@
 export { RootRoles } from "./core/root-roles.ts";
 export { changesMembers } from "./core/roster.ts";
 export { assertAdmin } from "./driver/assert-admin.ts";
-export { isWithinCut } from "./driver/revoke.ts";
+export { joinTypeName, splitTypeName } from "./base/window.ts";
+export { checkpointIn } from "./prune/checkpoints.ts";
+export { cutTipIds, isWithinCut } from "./driver/revoke.ts";
 export type { SharedStore } from "./driver/shared-store.ts";
 export { stateOf } from "./driver/state.ts";
 export { blockError, blockReason, listNames } from "./gate/block-error.ts";
@@ -11,6 +13,7 @@ export type { ExportContent } from "./history/export-content.ts";
 export type { Feed, Greeting } from "./history/feed.ts";
 export type { Mark, SharedHistory } from "./history/history.ts";
 export type { HistoryRecord, HistoryStep, LocalHistory } from "./history/local-history.ts";
+export { isMerge } from "./log/citations.ts";
 export { lostLog } from "./log/lost-log.ts";
 export { decodePayload } from "./state/payload.ts";
 export { MissingType } from "./state/missing-type.ts";

@@ -9,6 +9,7 @@ export type RejectReason =
   | "bad-signature"
   | "wrong-seq"
   | "prev-of-another"
+  | "wrong-citation"
   | "timestamp-not-after-parent";
 
 /** Why an intention cannot be witnessed yet. */

@@ -98,3 +98,14 @@ export const APPEAL_SESSION_MS = 20_000;
 export const COPY_NAMED_COUNT_MAX = 20;
 /** For this long after a start, only the child stores that calls need are opened. */
 export const START_DELAY_MS = 400;
+
+/** A node looks this often in each window for a checkpoint to write and for archives to delete, and at least once a minute. */
+export const TENDS_PER_WINDOW = 4;
+export const TEND_MS_MAX = 60_000;
+/** Fewer bytes of old writes are not worth a checkpoint, which the root keeps for ever. */
+export const CHECKPOINT_BYTES_MIN = 64 << 10;
+/** The pause after a switch that has failed, and after one that is unlikely to work next time. */
+export const SWITCH_RETRY_MS = 10_000;
+export const REFUSED_SWITCH_MS = 10 * 60_000;
+/** The time to undo an erasure, unless the window is shorter. */
+export const ERASURE_DELAY_MS = 7 * 86_400_000;

@@ -60,6 +60,8 @@ import { SystemChanges } from "./stores/system-changes.ts";
 import { ClockWarnings } from "./features/clocks/clock-warnings.ts";
 import { CutWork } from "./features/members/cut-work.ts";
 import { Rebuilds } from "./features/recovery/rebuilds.ts";
+import type { PruningLimits } from "./features/pruning/checkpointer.ts";
+import { Pruning } from "./features/pruning/pruning.ts";
 import { Adoption } from "./stores/adoption.ts";
 import { Repairs } from "./stores/repairs.ts";
 import { NameClashes } from "./stores/name-clashes.ts";
@@ -87,6 +89,7 @@ export interface NodeOptions {
   readonly openFiles?: ((host: FilesHost) => Files) | undefined;
   /** Gets the errors of work that nobody waits for. */
   readonly log?: Log | undefined;
+  readonly pruningLimits?: PruningLimits | undefined;
   /** Puts one more feature at the end of the list, for a test or an experiment. */
   readonly lastFeature?: ((parts: NodeParts) => NodeFeature) | undefined;
 }
@@ -172,6 +175,7 @@ export class NodeParts extends NodePorts {
   readonly departures: Departures = new Departures(this);
   readonly lifecycle: Lifecycle = new Lifecycle(this);
   readonly rebuilds: Rebuilds = new Rebuilds(this);
+  readonly pruning: Pruning = new Pruning({ ...(this as NodeParts), limits: this.options.pruningLimits });
   readonly returns: Returns = new Returns(this);
   readonly restores: Restores = new Restores(this);
   readonly clockRepair: ClockRepair = new ClockRepair(this);
@@ -212,6 +216,7 @@ export class NodeParts extends NodePorts {
       filesFeature(this),
       sessionEvents(this),
       rebuildHolds(this),
+      this.pruning,
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       options.lastFeature?.(this) ?? {},

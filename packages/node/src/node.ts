@@ -35,6 +35,7 @@ import type { NameClashes } from "./stores/name-clashes.ts";
 import { checkNodeName } from "./node-name.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
 import type { Holdings } from "./features/receipts/holdings.ts";
+import type { Pruning } from "./features/pruning/pruning.ts";
 import type { Returns } from "./features/recovery/returns.ts";
 import type { Entry } from "./stores/store-catalog.ts";
 import type { NewStore } from "./stores/store-factory.ts";
@@ -67,6 +68,8 @@ export class Node implements AsyncDisposable {
   readonly lifecycle: Lifecycle;
   /** Warns of names that are taken. */
   readonly nameClashes: NameClashes;
+  /** Writes checkpoints and erasures. */
+  readonly pruning: Pruning;
   readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
@@ -86,6 +89,7 @@ export class Node implements AsyncDisposable {
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
     this.nameClashes = parts.nameClashes;
+    this.pruning = parts.pruning;
     this.exporter = parts.exporter;
     this.importer = parts.importer;
     this.files = parts.files;
@@ -322,12 +326,14 @@ export class Node implements AsyncDisposable {
     return filesToWrite(store, this.#parts);
   }
 
-  /** Compares a store with every member and exchanges what differs. */
+  /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, `store` is closed afterwards. */
   async sync(store: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
     this.#parts.connector.retryNow(store);
     const peers = this.#parts.membership.peersOf(store);
     const ports = { clock: this.#parts.clock, connector: this.#parts.connector, signal };
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
+    const switched = await this.pruning.settled(store);
+    if (switched !== store) return await this.sync(switched, signal && { signal });
     for (const { peer, error } of synced)
       if (error === "" && store.gate.find("returning")) await this.returns.fetchFrom(store, peer, signal);
     return Promise.all(synced.map((each) => this.#parts.peerStates.check(store, each)));

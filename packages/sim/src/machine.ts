@@ -138,6 +138,7 @@ export class Machine {
         clock,
         random: random.fork(`life ${running.number}`),
         openFiles: this.#options.openFiles,
+        pruningLimits: { spansMax: 4, checkpointBytesMin: 1 },
       });
       if (this.#running !== running) return undefined;
       running.node = node;

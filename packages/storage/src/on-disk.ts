@@ -2,7 +2,7 @@
 export { claimDirectory, directoryError, type ClaimedDirectory } from "./claim-directory.ts";
 export { createLmdbStorage } from "./lmdb/background-merge.ts";
 export { LmdbLoader } from "./lmdb/lmdb-loader.ts";
-export { openLmdbStorage, removeLmdbStorage } from "./lmdb/lmdb-storage.ts";
+export { openLmdbStorage, removeLmdbJournal, removeLmdbStorage } from "./lmdb/lmdb-storage.ts";
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
 export { makeDirectory, renameDurably, replaceFile, syncDirectory } from "./durable-files.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";

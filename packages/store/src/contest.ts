@@ -2,7 +2,7 @@
  * Concurrent writes that compete for one thing, such as a key. `explain` of a store type returns it; the node
  * adds the authors.
  */
-import type { IntentionId } from "@lattice/model";
+import type { IntentionId, PubKey } from "@lattice/model";
 
 export interface Contest {
   /** The current versions, the one that counts first. Empty if the thing does not exist. */
@@ -15,6 +15,8 @@ export interface Contest {
 
 export interface ContestHead {
   readonly id: IntentionId;
+  /** Needed only in a store with a window, where the write may be gone. */
+  readonly author?: PubKey | undefined;
   /** Undefined for a removal. */
   readonly value: Uint8Array | undefined;
 }

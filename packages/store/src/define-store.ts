@@ -27,6 +27,7 @@ import type { Effect } from "./effect.ts";
 import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
+import type { PruningHooks } from "./pruning.ts";
 import type { AppliedOp, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
@@ -42,7 +43,7 @@ type PartialField<T> = T extends Uint8Array | { oneofKind: string | undefined }
       ? PartialReply<T>
       : T;
 
-export interface StoreDefinition<Client, Payload extends object, Event> {
+export interface StoreDefinition<Client, Payload extends object, Event> extends PruningHooks<Payload> {
   /** `namespace:name`, such as `example:counter`. */
   readonly type: string;
   /**
@@ -169,7 +170,7 @@ export type StoreMethod =
     };
 
 /** A defined store type. `Client` only carries the types of its methods. */
-export interface StoreType<Client = unknown> {
+export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly type: string;
   readonly schema: number;
   /** Undefined if every operation needs `schema`, as in types made by older copies of this package. */
@@ -275,6 +276,10 @@ export function defineStore<Client, Payload extends object, Event>(
     methods,
     explain: definition.explain,
     describe: definition.describe,
+    idsInState: definition.idsInState,
+    asksSeen: definition.asksSeen,
+    isObsolete: definition.isObsolete,
+    convertRow: definition.convertRow,
   };
   return Object.assign(defined, { [BRAND]: tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT });
 }

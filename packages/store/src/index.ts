@@ -47,6 +47,7 @@ export {
   type Presence,
   type PresenceEntry,
 } from "./presence.ts";
+export type { PruningHooks, StateRow } from "./pruning.ts";
 export {
   Refusal,
   type AppliedOp,

@@ -45,6 +45,8 @@ export interface SessionPort<Given extends SharedStore = Store> {
   readonly software: PeerSoftware | undefined;
   /** Whether this session is outside the spanning tree, so that new intentions travel through others. */
   readonly isLazy: boolean;
+  /** Set if the peer is on another checkpoint. No extension with a flag is active then. */
+  readonly apart: { readonly checkpoint: Uint8Array | undefined } | undefined;
   readonly isClosed: boolean;
   /** The intentions that the peer gets without asking. */
   readonly feed: Pick<Feed, "pause" | "resume">;

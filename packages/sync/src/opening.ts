@@ -3,7 +3,8 @@
  *
  *   new → greeting --(hello)--> frontiers --(frontier)--> catching up --(drained, both ways)--> done
  *
- * If both hellos have the same fingerprint, nobody sends a frontier, and the opening is done at once.
+ * If both hellos have the same fingerprint, nobody sends a frontier, and the opening is done at once. If they name different
+ * checkpoints, the two sides are *apart* until one of them switches, which ends the session.
  */
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
 import { STORE_LEVEL, type Tip } from "@lattice/kernel";
@@ -14,6 +15,8 @@ import { appendTips, toFrontierFrames } from "./frontier.ts";
 import { HELLO_WAIT_MS, OWN_CHAIN_WAIT_MS, PROTOCOL_VERSION } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
+const NONE = new Uint8Array(0);
+
 type Phase =
   | { readonly kind: "new" }
   /** This node waits for the peer's hello. */
@@ -21,6 +24,7 @@ type Phase =
   /** The sets differ. The peer's frontier may come in several parts. */
   | { readonly kind: "frontiers"; readonly tips: Tip[] }
   | CatchingUp
+  | { readonly kind: "apart"; readonly checkpoint: Uint8Array | undefined }
   | { readonly kind: "done" };
 
 /** Each side sends what follows the other's frontier. */
@@ -68,6 +72,11 @@ export class Opening {
     return this.#phase.kind === "done";
   }
 
+  /** Set if the peer's log begins at another checkpoint, or at none. */
+  get apart(): { readonly checkpoint: Uint8Array | undefined } | undefined {
+    return this.#phase.kind === "apart" ? this.#phase : undefined;
+  }
+
   start(): void {
     const { store, outbox, ownMs, send, onSilence } = this.#options;
     const ownGreeting = outbox.feed.greet();
@@ -81,6 +90,7 @@ export class Opening {
       timeMs: ownMs(),
       level: STORE_LEVEL,
       schema: store.type.schema,
+      ...(store.history.snapshot && { checkpoint: store.history.snapshot.ref.name }),
       ...this.#options.features,
     };
     send({ oneofKind: "hello", hello });
@@ -93,8 +103,11 @@ export class Opening {
     }
     const { ownGreeting } = this.#phase;
     checkHello(hello, store);
-    this.#enter({ kind: "frontiers", tips: [] });
+    const checkpoint = hello.checkpoint?.slice();
+    const isApart = !equalBytes(checkpoint ?? NONE, store.history.snapshot?.ref.name ?? NONE);
+    this.#enter(isApart ? { kind: "apart", checkpoint } : { kind: "frontiers", tips: [] });
     onHello(hello);
+    if (isApart) return;
     // Both sides compare the same two hellos, so both reach the same decision.
     if (!equalBytes(hello.fingerprint, ownGreeting.fingerprint)) {
       for (const frame of toFrontierFrames(store.history.tips())) send(frame);

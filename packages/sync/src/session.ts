@@ -163,6 +163,11 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     return this.#opening.isDone;
   }
 
+  /** Set if the peer is on another checkpoint. The session then never becomes live. */
+  get apart(): SessionPort["apart"] {
+    return this.#opening.apart;
+  }
+
   /** Whether this node has witnessed nothing since both sides held the same set. */
   get isSame(): boolean {
     return this.#lastSame !== undefined && this.#hasFingerprint(this.#lastSame.fingerprint);
@@ -316,6 +321,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       throw new LatticeError("invalid-argument", `the peer sent ${frame.oneofKind} before its hello`);
     }
     if (this.#options.onlyReceives === true && !OPENING.has(frame.oneofKind)) return;
+    if (this.apart !== undefined && frame.oneofKind !== "refused") return this.#pass(frame);
     switch (frame.oneofKind) {
       case "hello":
         return this.#opening.receiveHello(frame.hello);
@@ -358,7 +364,8 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     this.#options.onHello?.(this.#software);
     for (const extension of this.#extensions) {
       const { flag } = extension;
-      if (this.isClosed || (flag !== undefined && hello[flag] !== true)) continue;
+      if (this.isClosed || (flag !== undefined && (hello[flag] !== true || this.apart !== undefined)))
+        continue;
       if (flag !== undefined) this.#active.push(extension);
       extension.open?.();
     }

@@ -7,6 +7,10 @@ export interface Ancestry {
   /** Whether all of these are parents of the intention. */
   cites(id: IntentionId, parents: readonly Uint8Array[]): boolean;
   positionOf(id: IntentionId): ChainPosition;
+  /** Whether a snapshot has replaced this op. Its verdict is then final, and the other methods cannot be asked about it. */
+  isCovered?(id: IntentionId): boolean;
+  /** Leaves out those parents of the intention that a snapshot has replaced. */
+  uncovered?(id: IntentionId, parents: readonly Uint8Array[]): readonly Uint8Array[];
 }
 
 /**

@@ -57,6 +57,8 @@ export interface Folded {
 }
 
 const NOTHING = new Uint8Array(0);
+/** The authority of an op that had an effect when a snapshot replaced it. */
+const COVERED: Authority = { granted: Role.OWNER, role: Role.OWNER, isInRoot: false };
 const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut", "redeem"]);
 const GRANTING_KINDS: ReadonlySet<string | undefined> = new Set(["admit", "invite"]);
 
@@ -122,6 +124,10 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
   const changed: (readonly [key: Uint8Array, reason: string])[] = [];
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
+    if (options.ancestry.isCovered?.(at.id) === true) {
+      if (at.void === "") applyOp(draft, at, COVERED);
+      continue;
+    }
     const reason = verdicts?.get(bytesKey(key)) ?? applyOp(draft, at, authorityOf(draft, at, options));
     if (reason === "" && at.op.op.oneofKind === "redeem") applyRedeem(draft, at, at.op.op.redeem);
     if (reason !== at.void) changed.push([key, reason]);
@@ -143,6 +149,7 @@ function settle(
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
     if (isLevelOp(at.op)) draft.put(LEVEL_OPS_KEY, NOTHING);
+    if (at.void !== "" && ancestry.isCovered?.(at.id) === true) continue;
     if (GRANTING_KINDS.has(at.op.op.oneofKind) || SETTLED_KINDS.has(at.op.op.oneofKind)) settling.push(at);
   }
   if (!draft.has(LEVEL_OPS_KEY)) return undefined;

@@ -33,6 +33,7 @@ export {
   compareRanks,
   rankOf,
   RevocationKind,
+  roleOfSystemOp,
   roleOfWrite,
   withCuts,
   type ChainPosition,

@@ -23,11 +23,19 @@ export interface SettledCuts {
   readonly verdicts: ReadonlyMap<string, "">;
 }
 
-/** `ops` must be in the order of their ids. */
+/** `ops` must be in the order of their ids. Those that a snapshot covers must count. */
 export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancestry: Ancestry): SettledCuts {
   const cuts = new Map<string, weaver.CutRow>();
   const verdicts = new Map<string, "">();
-  const authors = [...Map.groupBy(ops, ({ author }) => bytesKey(author)).values()].flatMap((written) => {
+  const { covered = [], open = [] } = Object.groupBy(ops, ({ id }) =>
+    ancestry.isCovered?.(id) === true ? "covered" : "open",
+  );
+  // The tips of a covered cut are covered too, so it keeps none of the writes in the log.
+  for (const { op, ...by } of covered) {
+    const name = op.op.oneofKind === "cut" && bytesKey(op.op.cut.revocation);
+    if (name) cuts.set(name, extend(cuts.get(name), [], by));
+  }
+  const authors = [...Map.groupBy(open, ({ author }) => bytesKey(author)).values()].flatMap((written) => {
     const standing = roles.standingOf?.(written[0]!.author);
     return standing === undefined || standing.terms.length === 0 ? [] : { standing, written };
   });
@@ -42,7 +50,8 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
       const { revocation, tips } = op.cut;
       if (!isSoundCut(ancestry, id, tips) || isOwn(here, revocation)) continue;
       if (!mayAdminister(roleOfSystemOp(here, ancestry.positionOf(id)))) continue;
-      cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), tips, { id, author }));
+      const kept = ancestry.uncovered?.(id, tips) ?? tips;
+      cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), kept, { id, author }));
       verdicts.set(bytesKey(id), "");
     }
   }

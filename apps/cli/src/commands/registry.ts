@@ -13,6 +13,7 @@ import { filesCommand } from "./files.ts";
 import { identityCommands } from "./identity.ts";
 import { joinCommand } from "./join.ts";
 import { lifecycleCommands } from "./lifecycle.ts";
+import { pruningCommands } from "./pruning.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
@@ -29,6 +30,7 @@ export const COMMANDS: readonly Command[] = [
   doctorCommand,
   ...storeCommands,
   ...lifecycleCommands,
+  ...pruningCommands,
   ...transferCommands,
   explainCommand,
   activityCommand,

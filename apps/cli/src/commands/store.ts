@@ -9,6 +9,7 @@ import type { Context } from "../line/context.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS, writeAndWait } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
+import { WINDOW_FLAG, windowField } from "./pruning.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { upgradeCommand } from "./upgrade.ts";
 
@@ -23,6 +24,7 @@ export const storeCommands: readonly Command[] = [
       { name: "root", help: "create a root store with its own members" },
       { name: "type", value: "TYPE", help: "store type, such as rows (see: node types)", completes: "type" },
       { name: "parent", value: "STORE", help: "create it below this store", completes: "store" },
+      WINDOW_FLAG,
       ...WAIT_FLAGS,
     ],
     run: createStore,
@@ -228,7 +230,12 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     name: args.maybeText("name") ?? "",
     type: await typeNamed(context, args.value("type") ?? ""),
     parent: parent ?? (selected === undefined ? "" : storeKey(selected)),
+    ...(await windowField(context, args)),
   };
+  if (request.parent === "" && request.windowMs !== undefined)
+    throw new UsageError(
+      'a root store keeps its whole history: create one with "store create --root" first, then a store with --window below it',
+    );
   if (request.parent === "" && args.values("wait").length > 0)
     throw new UsageError("a new root store has no other members to wait for; leave out --wait");
   // The parent's log has the genesis of the child.

@@ -6,13 +6,14 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
   d: 86_400_000,
   w: 604_800_000,
+  y: 365 * 86_400_000,
 };
 
 const DIGITS_MAX = 6;
 
 /** Parses a duration such as 90s, 30m, 12h, 7d or 2w. */
 export function parseDurationMs(text: string): number {
-  const match = /^(\d+)([smhdw])$/.exec(text);
+  const match = /^(\d+)([smhdwy])$/.exec(text);
   if (match !== null && match[1]!.length > DIGITS_MAX)
     throw new UsageError(`"${text}" has over ${DIGITS_MAX} digits; use a larger unit: s, m, h, d or w`);
   const ms = match === null ? 0 : Number(match[1]) * UNIT_MS[match[2]!]!;

@@ -7,6 +7,7 @@ import { blockRows, type RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText, oneLine } from "./text.ts";
 import { peerName } from "./value.ts";
+import { windowRows } from "./window.ts";
 
 /** Shows the store itself, then its status, without fields that are empty or 0. */
 export function statusLines(status: daemon.StoreStatus, options: RenderOptions): string[] {
@@ -25,12 +26,13 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
           .filter((row) => row[1] !== "")
           .map(([label, text]) => [(options.paint ?? plainPaint)("faint", label!), text!]);
   const rest = blockRows(
-    daemon.StoreStatus.fields.filter((field) => field.name !== "store" && field.name !== "receipts"),
+    daemon.StoreStatus.fields.filter((field) => !["store", "receipts", "window"].includes(field.name)),
     { ...status, warnings: status.warnings.filter((text) => text !== store?.statusText) },
     options,
   );
   const copies = status.receipts === undefined ? [] : copiesRows(status.receipts, options);
-  return alignRows([...own, ...rest, ...copies]);
+  const window = status.window === undefined ? [] : windowRows(status.window, options);
+  return alignRows([...own, ...rest, ...window, ...copies]);
 }
 
 /** Returns an error if the sync failed with every member, for their reasons or those of this node; undefined otherwise. */

@@ -127,7 +127,7 @@ function formatScalar(field: FieldInfo, value: unknown, options: ValueOptions): 
   return time === undefined ? String(value) : formatTime(BigInt(value as bigint), time);
 }
 
-function formatTime(value: bigint, form: "ms" | "hlc"): string {
+export function formatTime(value: bigint, form: "ms" | "hlc"): string {
   const ms = form === "hlc" ? hlcToMs(value) : Number(value);
   if (ms === 0) return "";
   const date = new Date(ms);

@@ -35,6 +35,10 @@ export const COMMAND_WORDING: Required<Wording> = {
   "choose-export": 'a file made by "store export"',
   import: 'use "store import"',
   "import-identity": 'use "node identity import"',
+  prune: (from) => `run "store prune${from === "" ? "" : ` --from ${from}`}"`,
+  erase: 'run "store erase"',
+  "archive-for": (duration) => `run "store archive-for ${duration}"`,
+  "copy-with-window": 'copy its data into one with "store copy NAME --into ROOT --window 30d"',
 
   sync: 'run "store sync"',
   "await-sync": '"store sync" waits',

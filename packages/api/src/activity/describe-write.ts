@@ -1,6 +1,6 @@
 /** Says in words what a write does. The store's type describes its own operations. */
 import { decodeOps, PoisonReason, type Store } from "@lattice/kernel";
-import { decodePayload } from "@lattice/kernel/internal";
+import { checkpointIn, decodePayload } from "@lattice/kernel/internal";
 import {
   cutText,
   equalBytes,
@@ -100,9 +100,13 @@ function isEffect(value: unknown): value is Effect {
 }
 
 function describeSystemOp(
-  { op }: weaver.SystemOp,
+  system: weaver.SystemOp,
   { node, store, author }: { node: Node; store: Store; author: PubKey },
 ): Description | undefined {
+  const { op } = system;
+  const checkpoint = checkpointIn(system);
+  if (checkpoint?.isErasure === true && store.roster.can(author, "admin"))
+    return sentence("store", "erased", `the past of ${storeText(node, store, checkpoint.store)}`);
   const nameOf = (member: Uint8Array, given = ""): string => {
     const key = member as PubKey;
     return memberLabel({ key, name: node.membersOf(store).memberName(key) || given });

@@ -18,6 +18,7 @@ export async function call(
   const opened = node.open(store);
   const { info, kind } = methodOf(opened, name);
   await node.noticeClock();
+  const wasOpen = opened.isOpen;
   let reply: object;
   try {
     reply = await stateOf(opened).call(info.localName, decodeStoreRequest(info.I, message, name), {
@@ -25,7 +26,9 @@ export async function call(
       stale,
     });
   } catch (error) {
-    const switched = isRepaired(LatticeError.from(error), kind) && node.whenSwitched(store);
+    const known = LatticeError.from(error);
+    const isUntouched = known.code === "closed" && (kind === "query" || !wasOpen);
+    const switched = (isUntouched || isRepaired(known, kind)) && node.whenSwitched(store);
     if (!switched) throw error;
     await switched;
     return await call(node, request, signal);

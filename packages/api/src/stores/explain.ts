@@ -2,7 +2,15 @@
  * Implements `StoreService.Explain`. The store's type provides the conflicting values; the DAG shows what
  * each author had seen.
  */
-import { bytesKey, idHash, LatticeError, parentsOf, type IntentionId } from "@lattice/model";
+import {
+  bytesKey,
+  idHash,
+  idTimestamp,
+  LatticeError,
+  parentsOf,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
 import type { Node } from "@lattice/node";
@@ -26,23 +34,24 @@ function explainHead(
 ): daemon.ExplainedHead {
   const { id, value } = head;
   const { local } = store.history;
-  const witnessed = local.get(id);
-  if (witnessed === undefined) throw new LatticeError("internal", "a head is not in the log");
-  const { author, seq, timestamp } = witnessed.intention;
+  const intention = local.get(id)?.intention;
+  const author = intention?.author ?? head.author ?? (new Uint8Array(0) as Uint8Array as PubKey);
   const members = node.membersOf(store);
   const others = ids.filter((other) => bytesKey(other) !== bytesKey(id));
-  const seen = local.inPastOf(id, others);
+  // A checkpoint leaves no record of what an author had seen.
+  const seen = ids.every((each) => store.history.has(each)) ? local.inPastOf(id, others) : undefined;
   return {
     hash: idHash(id),
     author,
     authorName: members.memberName(author),
-    seq: BigInt(seq),
-    timestamp,
+    seq: BigInt(intention?.seq ?? 0),
+    timestamp: idTimestamp(id),
     ...(value !== undefined && { value }),
-    seen: parentsOf(witnessed.intention).map((parent) => {
-      const { intention } = local.get(parent)!;
-      const name = members.memberName(intention.author);
-      return { author: intention.author, name, seq: BigInt(intention.seq) };
+    seen: (intention ? parentsOf(intention) : []).flatMap((parent) => {
+      const cited = local.get(parent)?.intention;
+      return cited
+        ? { author: cited.author, name: members.memberName(cited.author), seq: BigInt(cited.seq) }
+        : [];
     }),
     // If the search took too long, both lists stay empty.
     seenHashes: (seen ?? []).map(idHash),

@@ -10,10 +10,16 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { decodeOps, describePoison, type Store } from "@lattice/kernel";
-import { blockReason, decodePayload, type HistoryRecord } from "@lattice/kernel/internal";
+import {
+  blockReason,
+  checkpointIn,
+  decodePayload,
+  isMerge,
+  type HistoryRecord,
+} from "@lattice/kernel/internal";
 import type { Entry, Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
-import { describeVoid, isLevel, LEVEL_BASE, roleName } from "@lattice/systemstore";
+import { describeVoid, isLevel, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
 import { isCut, writeText } from "../activity/describe-write.ts";
 
@@ -56,7 +62,7 @@ export function toIntentionInfo(
     timestamp: intention.timestamp,
     storePrev: intention.storePrev,
     condition: [...intention.condition],
-    kind: intention.ops.length === 0 ? "merge" : (ops?.oneofKind ?? "undecodable"),
+    kind: isMerge(intention, store.log) ? "merge" : (ops?.oneofKind ?? "undecodable"),
     summary: summaryOf(store, ops),
     text: writeText(node, store, intention),
     witnessSeq: BigInt(witnessed?.ordinal ?? 0),
@@ -71,6 +77,7 @@ export function toIntentionInfo(
 /** Returns why the intention has no effect; empty if it has one. */
 function noteOf(store: Store, id: IntentionId): string {
   const reason = store.system.voidReason(id);
+  if (reason === VoidReason.unknownOp && checkpointIn(store.system.op(id)!.op!) !== undefined) return "";
   return reason ? describeVoid(reason) : describePoison(store.state?.poisonReason(id) ?? "");
 }
 
@@ -101,7 +108,8 @@ function summaryOf(store: Store, ops: weaver.Ops["op"] | undefined): string {
   }
 }
 
-function systemSummary({ op }: weaver.SystemOp): string {
+function systemSummary(system: weaver.SystemOp): string {
+  const { op } = system;
   switch (op.oneofKind) {
     case "admit":
       return `admit ${op.admit.name || short(op.admit.member)} as ${roleName(op.admit.role)}`;
@@ -132,8 +140,15 @@ function systemSummary({ op }: weaver.SystemOp): string {
     case "setStatus":
       return `${STATUS_VERBS[op.setStatus.status] ?? "change"} store ${short(op.setStatus.genesisHash)}`;
     case undefined:
-      return "unknown system operation";
+      return checkpointSummary(system) ?? "unknown system operation";
   }
+}
+
+function checkpointSummary(system: weaver.SystemOp): string | undefined {
+  const checkpoint = checkpointIn(system);
+  return (
+    checkpoint && `${checkpoint.isErasure ? "erase the past of" : "prune"} store ${short(checkpoint.store)}`
+  );
 }
 
 function payloadSummary({ type }: Store, app: weaver.AppOp): string {

@@ -28,6 +28,7 @@ import { memberHandlers } from "../members/member-handlers.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
 import { pipeline } from "../calls/pipeline.ts";
+import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
 import { toIntentionInfo, toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
@@ -45,9 +46,14 @@ const CURSOR_TEXT = "invalid cursor; pass `next` of the previous page";
 
 export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
   return implementService(StoreServiceClient, {
-    create: async ({ name, type, parent }) => {
+    create: async ({ name, type, parent, windowMs }) => {
       const above = parent === "" ? undefined : node.open(parent);
-      const entry = await node.createStore({ name, type, parent: above });
+      const entry = await node.createStore({
+        name,
+        type,
+        parent: above,
+        windowMs: windowMs === undefined ? undefined : Number(windowMs),
+      });
       return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
     },
     copy: async ({ store, name, acceptIncomplete }, { signal }) => {
@@ -59,6 +65,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     ...fileHandlers(node),
     ...memberHandlers(node),
     ...lifecycleHandlers(node),
+    ...pruningHandlers(node),
     list: async ({ rootsOnly, ...paging }) => {
       const entries = node.entries().filter(({ row }) => rootsOnly !== true || row.parentHash === undefined);
       const { items, next } = pageOf(entries, ({ row }) => row.id, paging);
@@ -75,10 +82,11 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       return { warnings: node.nameClashes.of(node.entryOf(opened)) };
     },
     sync: async ({ store }, { signal }) => {
-      const opened = node.open(store);
-      const members = node.membersOf(opened);
+      const before = node.open(store);
       await node.noticeClock();
-      const results = await node.sync(opened, { signal });
+      const results = await node.sync(before, { signal });
+      const opened = await node.pruning.settled(before);
+      const members = node.membersOf(opened);
       // Sends intentions that were held back until the members' clocks were known.
       await node.settleTimes(opened);
       // The caller may stop the node next.
@@ -193,6 +201,7 @@ function statusOf(
   const store = node.open(text);
   const { system, gate } = store;
   const status = store.status();
+  const window = toWindow(node, store);
   return {
     store: toStore(node, entry),
     schema: system.schemaNow(),
@@ -215,6 +224,7 @@ function statusOf(
     writesPaused: blockReason(gate.find("returning")),
     lastBackupMs: BigInt(node.exporter.lastBackupMs(entry.row.id)),
     receipts,
+    ...(window && { window }),
     level: system.levelNow(),
     rebuilding: gate.find("rebuilding") !== undefined,
     rejected: Object.fromEntries([...status.rejected].map(([reason, count]) => [reason, BigInt(count)])),

@@ -20,6 +20,7 @@ import {
 import { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import type { Offered } from "../ingest/ingest-context.ts";
+import { joinTypeName } from "./window.ts";
 
 const NONCE_BYTES = 16;
 
@@ -30,12 +31,21 @@ export interface NewGenesis {
   readonly random: Random;
   /** Genesis hash of the parent; undefined for a root store. */
   readonly parent?: Hash | undefined;
+  /** How long a child store keeps its writes before a checkpoint may replace them. Default: for ever. */
+  readonly windowMs?: number | undefined;
 }
 
 /** Creates and signs the genesis of a new store. */
-export function createGenesis({ type, signer, hlc, random, parent }: NewGenesis): Offered & { hash: Hash } {
+export function createGenesis({
+  type,
+  signer,
+  hlc,
+  random,
+  parent,
+  windowMs,
+}: NewGenesis): Offered & { hash: Hash } {
   const genesis = {
-    storeType: type.type,
+    storeType: joinTypeName(type, windowMs),
     schema: type.firstSchema ?? type.schema,
     nonce: random.bytes(NONCE_BYTES),
     parent: parent ?? new Uint8Array(0),

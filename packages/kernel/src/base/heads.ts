@@ -1,4 +1,5 @@
 import { bytesKey, compareBytes, equalBytes, type IntentionId } from "@lattice/model";
+import type { Coverage } from "../log/coverage.ts";
 import type { Witnessed } from "../log/records.ts";
 
 /** The intentions of a log that no other one cites, in memory. Core. */
@@ -16,10 +17,11 @@ export class Heads {
     return this.#others.size === 0 ? latest : [...this.#others.values(), ...latest].sort(compareBytes);
   }
 
-  advance(appended: readonly Witnessed[]): void {
+  advance(appended: readonly Witnessed[], coverage?: Coverage): void {
     for (const { intention } of appended) {
-      this.#remove(intention.storePrev);
-      for (const parent of intention.condition) this.#remove(parent);
+      const { storePrev, condition } = coverage?.linksOf(intention) ?? intention;
+      this.#remove(storePrev);
+      for (const parent of condition) this.#remove(parent);
       if (this.#latest !== undefined) this.#others.set(bytesKey(this.#latest), this.#latest);
       this.#latest = intention.id;
     }

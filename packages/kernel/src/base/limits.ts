@@ -80,3 +80,7 @@ export const PASSPHRASE_COST = 17;
 export const PASSPHRASE_COST_MAX = 19;
 /** The concurrent runs of writes that one row of `SeenIndex` names. */
 export const SEEN_CHAINS_MAX = 256;
+/** The spans that a snapshot keeps for each author. */
+export const SPANS_MAX = 1_000;
+/** A part of a snapshot has rows of up to this size in total, or a single larger one. */
+export const PART_BYTES = 128 << 10;

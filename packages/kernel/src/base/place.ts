@@ -24,6 +24,8 @@ export interface StorePlace {
   removeNewLog(): void;
   /** Atomically replaces the log with the new one. Both must be closed. `keepOld` renames the old one. */
   replaceLog(options: { keepOld: boolean }): void;
+  /** Without it, a store with a window cannot follow checkpoints. */
+  readonly archives?: Archives;
   /** The disk space that the store uses. */
   bytes(): number;
   /** Creates an empty state beside the real one. Without this method, a verification builds its state in memory. */
@@ -34,6 +36,18 @@ export interface StorePlace {
   remove?(): void;
   /** Removes the new log and the drafts that a dead process left. Requires that the log is open. */
   removeLeftovers?(): void;
+}
+
+/** The logs that checkpoints have replaced. Each is named by the time of its switch, in milliseconds. */
+export interface Archives {
+  /** Oldest first. */
+  list(): number[];
+  open(name: number): Storage;
+  remove(name: number): void;
+  /** Like `StorePlace.replaceLog`, but the old log becomes an archive, and no other file keeps any of it. */
+  replaceLog(name: number): Promise<void>;
+  /** Removes what rebuilds and restores have kept of damaged logs and states. */
+  removeSetAside?(): void;
 }
 
 /** Options of `StorePlace.openState`. */

@@ -17,13 +17,17 @@ export const LOG_TABLES = [
   "forks",
   "fingerprints",
   "meta",
+  "snapshot",
 ] as const;
 
 /** Holds the cursor of the state and the digests of its tables. */
 export const META_TABLE = "meta";
 export const POISON_TABLE = "poison";
-/** See `SeenIndex`. The digest does not cover it. */
+/** See `SeenIndex`, or `citedSeeing` in a store with a window. The digest does not cover it. */
 export const SEEN_TABLE = "seen";
+export const SYSTEM_OPS_TABLE = "system-ops";
+/** Not a table: the parts of a snapshot that say what it covers. */
+export const SPANS_PART = "spans";
 /** Not a table: the sum over the hashes of those writes in `poison` that are cut. */
 export const CUT_SUM = "cut";
 

@@ -49,6 +49,8 @@ import type { Tip } from "../base/tips.ts";
 import { Withheld, type Redating } from "../unsent/withheld.ts";
 import { ReplicaOf02 } from "../compat/replica-of-0-2.ts";
 import { Gate } from "../gate/gate.ts";
+import { withCitations } from "../log/citations.ts";
+import { asksSeen, cite } from "./cite.ts";
 import { notWriter } from "./not-writer.ts";
 import { OwnChain } from "./own-chain.ts";
 import { Roster } from "./roster.ts";
@@ -159,12 +161,7 @@ export class Replica extends ReplicaOf02 {
     options: { sign: boolean; cites?: readonly IntentionId[] | undefined },
   ): { intention: Intention; outcome: Outcome } {
     const bytes = encodeMessage(weaver.Ops, ops);
-    if (bytes.length > OPS_BYTES_MAX) {
-      throw new LatticeError(
-        "too-large",
-        `a write of ${bytes.length} bytes is over the limit of ${OPS_BYTES_MAX}`,
-      );
-    }
+    assertFits(bytes);
     // The fence of a level has the form of a write, but belongs to the system.
     this.gate.assert(ops.op.oneofKind === "app" && !isLevel(ops.op.app.schema) ? "write" : "system-write");
     const written: Intention[] = [];
@@ -192,13 +189,14 @@ export class Replica extends ReplicaOf02 {
         prev,
         cited.length === 0 ? others : [...others, ...cited].sort(compareBytes),
         bytes,
+        { listsSeen: this.log.coverage !== undefined && asksSeen(this.#options.type, ops) },
       );
       return append(last, options.sign ? signIntention(this.#options.signer, last.hash) : undefined);
     });
     if (unoffered !== undefined) this.offered.refresh();
     this.ownChain.noteWritten(intention.id);
     if (options.sign) this.#noteSigned();
-    else this.#noteUnsigned(bytes.length);
+    else this.#noteUnsigned(intention.ops.length);
     const report = this.#matchFloating(written);
     report.witnessed.unshift(...written);
     return { intention, outcome: this.#settled(report) };
@@ -320,7 +318,14 @@ export class Replica extends ReplicaOf02 {
     this.#options.hlc.witness(this.log.head.maxTimestamp);
   }
 
-  #build(prev: Tip, condition: readonly IntentionId[], ops: Uint8Array): Intention {
+  #build(
+    prev: Tip,
+    condition: readonly IntentionId[],
+    op: Uint8Array,
+    { listsSeen = false } = {},
+  ): Intention {
+    const ops = this.log.coverage ? withCitations(cite(this.log, { prev, condition, listsSeen }), op) : op;
+    assertFits(ops);
     return encodeIntention({
       storeId: this.storeId,
       author: this.self,
@@ -401,4 +406,9 @@ export class Replica extends ReplicaOf02 {
     while (projection.isRebuilding ? projection.isSystemBehind : projection.isBehind);
     return steps;
   }
+}
+
+function assertFits({ length }: Uint8Array): void {
+  if (length > OPS_BYTES_MAX)
+    throw new LatticeError("too-large", `a write of ${length} bytes is over the limit of ${OPS_BYTES_MAX}`);
 }

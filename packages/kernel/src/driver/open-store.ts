@@ -27,6 +27,7 @@ import type { Storage } from "@lattice/storage";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
 import { createGenesis, parseGenesis, verifyGenesis } from "../base/genesis.ts";
+import { splitTypeName } from "../base/window.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { WitnessLog } from "../log/log.ts";
 import { lostLog } from "../log/lost-log.ts";
@@ -162,7 +163,7 @@ function checkGenesis<Client>(log: Storage, { type, genesisHash, place }: OpenSt
     !equalBytes(intention.hash, idBytes("genesisHash", genesisHash, HASH_BYTES))
   )
     throw notThere(place, "belongs to another store");
-  const { storeType } = parseGenesis(intention);
+  const { type: storeType } = splitTypeName(parseGenesis(intention).storeType);
   if (storeType === type.type) return;
   throw new LatticeError("failed-precondition", `this is a ${storeType}, not a ${type.type}`);
 }

@@ -2,7 +2,9 @@
 import {
   equalBytes,
   hlcFromMs,
+  hlcToMs,
   idBytes,
+  idTimestamp,
   LatticeError,
   makeId,
   PUBKEY_BYTES,
@@ -12,7 +14,8 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { Submitted } from "@lattice/store";
-import { describeVoid, NONCE_BYTES, Role, roleName, STORE_LEVEL } from "@lattice/systemstore";
+import { CUT_TIPS_MAX, describeVoid, NONCE_BYTES, Role, roleName, STORE_LEVEL } from "@lattice/systemstore";
+import type { Tip } from "../base/tips.ts";
 import { parseRole, type RoleName } from "../embed/admit.ts";
 import type { Witnessed } from "../log/records.ts";
 import { assertAdmin } from "./assert-admin.ts";
@@ -93,6 +96,20 @@ export async function writeStepDown(
 export function cutTips({ replica }: Store, member: PubKey, sinceMs: number | undefined): Witnessed[] {
   const before = sinceMs === undefined ? undefined : makeId(hlcFromMs(sinceMs), new Uint8Array(32) as Hash);
   return replica.projection.lineage.tipsBefore(member, before);
+}
+
+/**
+ * The ids for a `Cut` in a child store. They include covered writes, which count anyway, because a repair may go back to
+ * before their checkpoint.
+ */
+export function cutTipIds(child: Store, member: PubKey, sinceMs: number | undefined): IntentionId[] {
+  const { lineage } = child.replica.projection;
+  const tips: Tip[] = cutTips(child, member, sinceMs).map(({ intention }) => intention);
+  for (const { last } of child.log.coverage?.spans(member).toReversed() ?? []) {
+    if (tips.length >= CUT_TIPS_MAX || hlcToMs(idTimestamp(last.id)) >= (sinceMs ?? Infinity)) continue;
+    if (!tips.some((tip) => lineage.precedes(last, tip))) tips.push(last);
+  }
+  return tips.map(({ id }) => id);
 }
 
 /** Whether a cut with these tips keeps an intention. */

@@ -251,6 +251,11 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     return this.#writer.write({ op: { oneofKind: "system", system } }, { cites });
   }
 
+  /** Like `submitSystem`, for an op with fields that the system table does not know, such as a checkpoint. */
+  submitNote(system: weaver.SystemOp): Promise<Submitted> {
+    return this.#writer.write({ op: { oneofKind: "system", system } });
+  }
+
   /** Takes intentions from a peer. Resolves when the accepted ones are on disk. */
   async ingest(offered: readonly Offered[]): Promise<IngestReport> {
     const { report, durable } = this.beginIngest(offered);

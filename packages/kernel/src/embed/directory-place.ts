@@ -5,6 +5,7 @@ import { LatticeError, systemRandom, toHex, type Random } from "@lattice/model";
 import {
   makeDirectory,
   openLmdbStorage,
+  removeLmdbJournal,
   removeLmdbStorage,
   renameDurably,
   syncInBackground,
@@ -22,6 +23,8 @@ const WHEN_IDLE = { closesIdleFile: true, residentTables: [...SYSTEM_TABLES, "ti
 /** Checking a larger state would delay the opening. Its rows are checked as they are read. */
 const VERIFIED_BYTES_MAX = 2 << 20;
 const DRAFT_PREFIX = "draft-";
+const ARCHIVE = /^archive-(\d+)\.db$/;
+const SET_ASIDE = /^(log\.db\.)?damaged-\d+$/;
 /** Smaller files are freed at once. */
 const LARGE_FILE_BYTES = 16 << 20;
 
@@ -84,6 +87,24 @@ export function directoryPlace(
       freeInBackground(paths.log, () => renameDurably(fresh, paths.log));
       removeLmdbStorage(fresh);
     },
+    archives: {
+      list: () => archiveNames(paths.log),
+      open: (name) => openLog(archivePath(paths.log, name)),
+      remove: (name) => remove(archivePath(paths.log, name)),
+      replaceLog: async (name) => {
+        // This merges the journal, which would otherwise keep old writes beside the new log.
+        await openLog(paths.log, { isMovedAfterClose: true }).close();
+        removeLmdbJournal(paths.log);
+        linkSync(paths.log, archivePath(paths.log, name));
+        renameDurably(fresh, paths.log);
+        removeLmdbStorage(fresh);
+      },
+      removeSetAside: () => {
+        for (const folder of [directory, dirname(paths.log)])
+          for (const name of readdirSync(folder).filter((each) => SET_ASIDE.test(each)))
+            rmSync(join(folder, name), { recursive: true, force: true });
+      },
+    },
     bytes: () => directoryBytes(directory),
     openDraftState: (tables) => openDraftState(paths.state, tables),
     setAside: () => {
@@ -102,6 +123,7 @@ export function directoryPlace(
     },
     removeLeftovers: () => {
       remove(fresh);
+      removeUnfinishedArchive(paths.log);
       const folder = dirname(paths.state);
       for (const name of readdirSync(folder).filter((each) => each.startsWith(DRAFT_PREFIX))) {
         const path = join(folder, name);
@@ -109,6 +131,26 @@ export function directoryPlace(
       }
     },
   };
+}
+
+function archivePath(log: string, name: number): string {
+  return join(dirname(log), `archive-${name}.db`);
+}
+
+function archiveNames(log: string): number[] {
+  const names = existsSync(dirname(log)) ? readdirSync(dirname(log)) : [];
+  return names
+    .flatMap((name) => ARCHIVE.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => a - b);
+}
+
+/** A crash in the middle of a switch leaves the log with a second name. */
+function removeUnfinishedArchive(log: string): void {
+  const name = archiveNames(log).at(-1);
+  if (name === undefined) return;
+  const inodeOf = (path: string): bigint => statSync(path, { bigint: true }).ino;
+  if (inodeOf(archivePath(log, name)) === inodeOf(log)) rmSync(archivePath(log, name));
 }
 
 function openDraftState(state: string, tables: readonly string[]): DraftState {

@@ -14,6 +14,7 @@ import { LOOKUP_STEP_COUNT } from "../base/limits.ts";
 import type { Tip } from "../base/tips.ts";
 import { durableTips } from "../log/durable-tips.ts";
 import type { FingerprintTree } from "../log/fingerprint-tree.ts";
+import type { Snapshot } from "../log/snapshot.ts";
 import { Feed } from "./feed.ts";
 import { LocalHistory } from "./local-history.ts";
 import { offeredBatches, type Batches } from "./missing.ts";
@@ -70,7 +71,22 @@ export class History {
     return this.#ports.replica.log.has(id);
   }
 
-  /** Equal on two nodes that show each other the same writes. */
+  /** Like `has`, but also true if the snapshot covers the write. */
+  holds(write: Tip): boolean {
+    return this.#ports.replica.log.holds(write);
+  }
+
+  /** How long the store keeps its writes before a checkpoint may replace them; undefined if it never prunes. */
+  get windowMs(): number | undefined {
+    return this.#ports.replica.log.windowMs;
+  }
+
+  /** What the history begins at; undefined if that is the genesis. */
+  get snapshot(): Snapshot | undefined {
+    return this.#ports.replica.log.snapshot;
+  }
+
+  /** Equal on two nodes that are on one checkpoint and show each other the same writes. */
   fingerprint(): Uint8Array {
     return this.#ports.replica.offered.setSum.encode();
   }

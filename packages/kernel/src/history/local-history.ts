@@ -44,7 +44,7 @@ export interface HistoryStep extends HistoryRecord {
 }
 
 export interface HistorySummary {
-  /** Includes the genesis. */
+  /** Includes the genesis, and the writes that a snapshot covers. */
   readonly count: number;
   readonly fingerprint: Uint8Array;
   /** Changes whenever a write is added, redated or taken back. */
@@ -65,7 +65,8 @@ export class LocalHistory {
 
   summary(): HistorySummary {
     const { wseq, setSum, chainHash, maxTimestamp } = this.#log.head;
-    return { count: wseq, fingerprint: setSum.encode(), version: chainHash, maxTimestamp };
+    const count = wseq + (this.#log.coverage?.count ?? 0);
+    return { count, fingerprint: setSum.encode(), version: chainHash, maxTimestamp };
   }
 
   /** Returns undefined if the write is not here. */
@@ -74,8 +75,16 @@ export class LocalHistory {
     return witnessed && toRecord(witnessed);
   }
 
-  isOnDisk(id: IntentionId): boolean {
-    return (this.#log.wseqOf(id) ?? Infinity) <= this.#ports.commits.durableWseq;
+  /** Whether the write is covered, or in the log with this author and sequence number. */
+  holds(write: Tip): boolean {
+    if (this.#log.coverage?.covers(write) === true) return true;
+    const intention = this.#log.get(write.id)?.intention;
+    return intention?.seq === write.seq && equalBytes(intention.author, write.author);
+  }
+
+  isOnDisk(write: Tip): boolean {
+    if (this.#log.coverage?.covers(write) === true) return true;
+    return (this.#log.wseqOf(write.id) ?? Infinity) <= this.#ports.commits.durableWseq;
   }
 
   /** The latest write of each author, or of one. An author that forked has several. */
@@ -99,8 +108,9 @@ export class LocalHistory {
 
   /** Returns a function that gives the present form of these writes. Their ids change if they are redated. */
   track(writes: readonly Tip[]): () => Tip[] {
-    const positions = writes.map(({ id }) => this.#log.wseqOf(id)!);
-    return () => positions.map((wseq) => this.#log.at(wseq).intention);
+    const positions = writes.map(({ id }) => this.#log.wseqOf(id));
+    return () =>
+      positions.map((wseq, at) => (wseq === undefined ? writes[at]! : this.#log.at(wseq).intention));
   }
 
   /** Returns those candidates that the author of `id` had seen; undefined if the search would take too long. */

@@ -26,7 +26,7 @@ export type Batches = Generator<Batch, undefined>;
  * - This node does not have one of the peer's tips: nothing. Either the peer is ahead, or the author forked, which the
  *   reconciliation will find.
  */
-export function missingAt(theirs: readonly Tip[], log: Pick<OfferedLog, "tips" | "has">): Missing[] {
+export function missingAt(theirs: readonly Tip[], log: Pick<OfferedLog, "tips" | "holds">): Missing[] {
   const theirsByAuthor = Map.groupBy(theirs, ({ author }) => bytesKey(author));
   const mineByAuthor = Map.groupBy(log.tips(), ({ author }) => bytesKey(author));
   const missing: Missing[] = [];
@@ -35,7 +35,7 @@ export function missingAt(theirs: readonly Tip[], log: Pick<OfferedLog, "tips" |
     const their = theirsByAuthor.get(key);
     // The genesis, of seq 0, is what both started from.
     if (their === undefined) missing.push({ author, fromSeq: 1 });
-    else if (!isSame(mine, their) && their.every(({ id }) => log.has(id))) {
+    else if (!isSame(mine, their) && their.every((tip) => log.holds(tip))) {
       // Not spread into the arguments of a call: a peer may repeat a tip as often as it likes.
       missing.push({ author, fromSeq: their.reduce((least, { seq }) => Math.min(least, seq), Infinity) + 1 });
     }

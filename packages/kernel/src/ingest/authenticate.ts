@@ -29,8 +29,12 @@ import { Groups, type IdKeys, type InBatch } from "./groups.ts";
 import type { IngestContext, Offered } from "./ingest-context.ts";
 import { count, emptyReport, type IngestReport } from "./ingest-report.ts";
 import { BAD_SIGNATURES_MAX } from "../base/limits.ts";
+import { citationsOf, prevOf } from "../log/citations.ts";
 import type { LogWriter } from "../log/log-writer.ts";
 import type { Authentication } from "../log/records.ts";
+
+/** The `prevKey` of a write whose previous one is covered. It matches no intention, so the write vouches for none. */
+export const COVERED_PREV = "";
 
 /** An authenticated intention that is judged next. */
 export interface Candidate extends Floating, IdKeys {
@@ -104,12 +108,21 @@ function readBatch(
   const batch: InBatch[] = [];
   for (const { body, signature } of offered) {
     const intention = decodeIntention(body);
-    const fault = typeof intention === "string" ? intention : staticFault(intention, context);
+    const fault =
+      typeof intention === "string"
+        ? intention
+        : (staticFault(intention, context) ?? (writer.coverage && citationFault(intention)));
     if (fault !== undefined) count(report.rejectedByReason, fault);
     if (fault !== undefined || typeof intention === "string") continue;
+    if (writer.coverage?.covers(intention) === true) {
+      report.duplicateCount += 1;
+      continue;
+    }
     const { id, storePrev } = intention;
     const last = batch.at(-1);
-    const prev = last !== undefined && equalBytes(last.intention.id, storePrev) ? last : undefined;
+    const followsCovered = writer.coverage?.covers(prevOf(intention)) === true;
+    const prev =
+      last !== undefined && !followsCovered && equalBytes(last.intention.id, storePrev) ? last : undefined;
     // The log has no intention without its parents.
     const isHeld = prev?.isHeld !== false && writer.table("index").has(id);
     batch.push({
@@ -117,7 +130,7 @@ function readBatch(
       signature,
       authorKey: authorKey(intention.author),
       key: bytesKey(id),
-      prevKey: prev?.key ?? bytesKey(storePrev),
+      prevKey: followsCovered ? COVERED_PREV : (prev?.key ?? bytesKey(storePrev)),
       isHeld,
     });
   }
@@ -156,4 +169,13 @@ function staticFault(intention: Intention, { storeId }: IngestContext): RejectRe
   }
   const isAfter = (parent: IntentionId) => idTimestamp(parent) < intention.timestamp;
   return parentsOf(intention).every(isAfter) ? undefined : "timestamp-not-after-parent";
+}
+
+/** In a store with a window, a write must cite each of its conditions, and only older writes. */
+function citationFault(intention: Intention): RejectReason | undefined {
+  const cited = citationsOf(intention);
+  const isCited = (parent: IntentionId): boolean => cited.some(({ id }) => equalBytes(id, parent));
+  const isSound =
+    intention.condition.every(isCited) && cited.every(({ id }) => idTimestamp(id) < intention.timestamp);
+  return isSound ? undefined : "wrong-citation";
 }

@@ -32,6 +32,7 @@ import {
 } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
 import { FLOATING_BYTES_MAX, FLOATING_COUNT_MAX, FLOATING_PER_AUTHOR_MAX } from "../base/limits.ts";
+import { citationsOf } from "../log/citations.ts";
 import {
   corrupt,
   decodeFloating,
@@ -241,12 +242,18 @@ export class FloatingBuffer {
     const { intention } = floating;
     const candidates = [
       ...[intention.storePrev, ...intention.condition].map(awaitedParent),
+      ...citationsOf(intention).map(({ id }) => awaitedParent(id)),
       awaitedMember(intention.author),
       awaitedTime(intention),
       ...(floating.authentication.kind === "voucher" ? [awaitedSignature(floating.authentication.id)] : []),
     ];
     for (const awaited of candidates) table("waiting").delete(concatBytes(awaited, intention.id));
   }
+}
+
+/** Makes a floating intention one of those that are judged again as soon as their time has come. */
+export function markDue(waiting: Table, intention: Intention): void {
+  waiting.put(concatBytes(awaitedTime(intention), intention.id), NOTHING);
 }
 
 function awaitedBy(floating: Floating, hold: Hold): Uint8Array[] {

@@ -28,7 +28,8 @@ export function holdReason({ roles, self, log }: Holder, intention: Intention, n
     const wait = durationText(aheadMs - FUTURE_MS_MAX);
     return `its time is ${durationText(aheadMs)} ahead of this node's clock: it will be accepted in ${wait}`;
   }
-  const missing = parentsOf(intention).filter((id) => !log.has(id));
+  const parents = log.coverage?.neededBy(intention).map(({ id }) => id) ?? parentsOf(intention);
+  const missing = parents.filter((id) => !log.has(id));
   return missing.length > 0 ? `waits for ${missing.map(shortId).join(", ")}` : "waits for a signature";
 }
 

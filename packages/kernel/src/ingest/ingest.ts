@@ -5,7 +5,7 @@
  *
  *   witness   its parents are in the log, and it continues its author's chain. It is appended to the log.
  *   hold      a parent is missing, its author may not write yet, or it is dated ahead. It floats until that changes.
- *   reject    its sequence number or its predecessor is wrong. It is dropped.
+ *   reject    its sequence number, its predecessor or a citation is wrong. It is dropped.
  *
  * Intentions are judged in the order of their ids, which puts parents before their children. Witnessing one can release
  * floating ones, so this repeats until none is released. Ops are not looked at here: an invalid op is witnessed like any
@@ -37,9 +37,11 @@ import {
 import { mayBeWitnessed } from "@lattice/systemstore";
 import { authorKey } from "../base/author-key.ts";
 import type { Floating, Hold } from "./floating.ts";
-import { authenticate, type Candidate } from "./authenticate.ts";
+import { authenticate, COVERED_PREV, type Candidate } from "./authenticate.ts";
 import type { Offered, IngestContext } from "./ingest-context.ts";
 import { count, emptyReport, type IngestReport } from "./ingest-report.ts";
+import type { Tip } from "../base/tips.ts";
+import { citationsOf, prevOf } from "../log/citations.ts";
 import type { LogWriter } from "../log/log-writer.ts";
 
 /** Judges a batch and all floating intentions that it releases. */
@@ -48,7 +50,7 @@ export function ingest(writer: LogWriter, context: IngestContext, offered: reado
   const fresh = authenticate(writer, context, offered, report);
   if (fresh.length === 0) return report;
   const related = context.floating.count === 0 ? [] : relatedFloating(writer, context, fresh);
-  judge(writer, context, [...fresh, ...related.map(toCandidate)], report);
+  judge(writer, context, [...fresh, ...related.map((each) => toCandidate(writer, each))], report);
   judgeCitedByOwn(writer, context, report);
   report.missing = distinct(report.missing);
   return report;
@@ -63,7 +65,7 @@ function judgeCitedByOwn(writer: LogWriter, context: IngestContext, report: Inge
   judge(
     writer,
     { ...context, citedByOwn: new Set(cited.map(bytesKey)) },
-    floating.connected(table, cited).map(toCandidate),
+    floating.connected(table, cited).map((each) => toCandidate(writer, each)),
     report,
   );
 }
@@ -76,7 +78,12 @@ export function reconsider(
 ): IngestReport {
   const report = emptyReport();
   const connected = context.floating.connected((name) => writer.table(name), ids);
-  judge(writer, context, connected.map(toCandidate), report);
+  judge(
+    writer,
+    context,
+    connected.map((each) => toCandidate(writer, each)),
+    report,
+  );
   report.missing = distinct(report.missing);
   return report;
 }
@@ -103,7 +110,7 @@ function relatedFloating(
   const known = new Set(fresh.map(({ key }) => key));
   const isHere = (id: IntentionId) => known.has(bytesKey(id)) || writer.table("index").has(id);
   const touching = fresh.flatMap(({ intention }) => {
-    const parents = parentsOf(intention);
+    const parents = neededBy(writer, intention);
     if (!parents.every((id) => isHere(id) || floating.has(table, id))) return [];
     const waiting = floating.waitingForParent(table, intention.id);
     return vouchesForPrev(intention) ? [...waiting, intention.storePrev] : waiting;
@@ -111,13 +118,18 @@ function relatedFloating(
   return floating.connected(table, touching).filter(({ intention }) => !known.has(bytesKey(intention.id)));
 }
 
-function toCandidate(floating: Floating): Candidate {
+/** What must be in the log before this intention. */
+function neededBy({ coverage }: LogWriter, intention: Intention): readonly IntentionId[] {
+  return coverage?.neededBy(intention).map(({ id }) => id) ?? parentsOf(intention);
+}
+
+function toCandidate({ coverage }: LogWriter, floating: Floating): Candidate {
   const { author, id, storePrev } = floating.intention;
   return {
     ...floating,
     authorKey: authorKey(author),
     key: bytesKey(id),
-    prevKey: bytesKey(storePrev),
+    prevKey: coverage?.covers(prevOf(floating.intention)) === true ? COVERED_PREV : bytesKey(storePrev),
     spare: undefined,
     floats: true,
     unsigned: false,
@@ -147,7 +159,7 @@ function judge(
     const released = [...judged.accepted.values()].flatMap((candidate) =>
       context.floating.waitingForParent(table, candidate.intention.id),
     );
-    pending = context.floating.connected(table, released).map(toCandidate);
+    pending = context.floating.connected(table, released).map((each) => toCandidate(writer, each));
     if (released.length === 0) return;
   }
 }
@@ -203,7 +215,7 @@ function settle(writer: LogWriter, context: IngestContext, candidates: readonly 
   const judged = judgeOnce(writer, context, candidates);
   const { accepted } = judged;
   if (areVouchedFor(accepted)) return judged;
-  markUnsigned(accepted);
+  markUnsigned(writer, accepted);
   return judgeOnce(writer, context, candidates);
 }
 
@@ -223,17 +235,17 @@ function areVouchedFor(accepted: ReadonlyMap<string, Candidate>): boolean {
  * witnessed. Intentions that cite a marked one cannot be witnessed either, so they cannot vouch. The time is
  * linear in the number of citations.
  */
-function markUnsigned(accepted: ReadonlyMap<string, Candidate>): void {
+function markUnsigned(writer: LogWriter, accepted: ReadonlyMap<string, Candidate>): void {
   const citing = new Map<string, Candidate[]>();
   const voucherCount = new Map<Candidate, number>();
-  const previous = ({ intention }: Candidate) =>
-    vouchesForPrev(intention) ? accepted.get(bytesKey(intention.storePrev)) : undefined;
+  const previous = ({ intention, prevKey }: Candidate) =>
+    vouchesForPrev(intention) ? accepted.get(prevKey) : undefined;
   const addVouchers = (candidate: Candidate | undefined, change: 1 | -1) => {
     if (candidate !== undefined) voucherCount.set(candidate, (voucherCount.get(candidate) ?? 0) + change);
   };
   for (const candidate of accepted.values()) {
     addVouchers(previous(candidate), 1);
-    for (const parent of parentsOf(candidate.intention)) {
+    for (const parent of neededBy(writer, candidate.intention)) {
       const known = citing.get(bytesKey(parent));
       if (known === undefined) citing.set(bytesKey(parent), [candidate]);
       else known.push(candidate);
@@ -274,7 +286,8 @@ function judgeOnce(writer: LogWriter, context: IngestContext, candidates: readon
       judged.heldIds.add(key);
       continue;
     }
-    const fault = chainFault(writer, candidate, judged.accepted);
+    const fault =
+      chainFault(writer, candidate, judged.accepted) ?? numberFault(writer, candidate, judged.accepted);
     if (fault !== undefined) judged.rejected.set(candidate, fault);
     else judged.accepted.set(key, candidate);
   }
@@ -293,7 +306,8 @@ function holdOf(
   }
   // This comes first, so that a non-member cannot make this node fetch anything.
   if (!isWriter(context, candidate)) return { reason: "not-a-member", parents: [] };
-  const cited = accepted.has(candidate.prevKey) ? intention.condition : parentsOf(intention);
+  const followsAccepted = writer.coverage === undefined && accepted.has(candidate.prevKey);
+  const cited = followsAccepted ? intention.condition : neededBy(writer, intention);
   const parents = cited.filter((id) => !accepted.has(bytesKey(id)) && !writer.table("index").has(id));
   if (parents.length > 0) return { reason: "parent-missing", parents };
   return candidate.unsigned ? { reason: "unsigned", parents: [] } : undefined;
@@ -323,11 +337,28 @@ function chainFault(
   accepted: ReadonlyMap<string, Candidate>,
 ): RejectReason | undefined {
   const { author, seq, storePrev } = intention;
+  if (prevKey === COVERED_PREV) return undefined;
   const tipSeq = writer.tipSeq(author, storePrev);
   if (tipSeq !== undefined) return seq === tipSeq + 1 ? undefined : "wrong-seq";
   const prev = accepted.get(prevKey)?.intention ?? writer.intention(storePrev);
   if (!isGenesis(prev) && !equalBytes(prev.author, author)) return "prev-of-another";
   return seq === prev.seq + 1 ? undefined : "wrong-seq";
+}
+
+/** A citation must have the true author and number. Otherwise it would count as missing once its write is covered. */
+function numberFault(
+  writer: LogWriter,
+  { intention }: Candidate,
+  accepted: ReadonlyMap<string, Candidate>,
+): RejectReason | undefined {
+  const { coverage } = writer;
+  if (coverage === undefined) return undefined;
+  const isTrue = (tip: Tip): boolean => {
+    if (coverage.covers(tip)) return true;
+    const cited = accepted.get(bytesKey(tip.id))?.intention ?? writer.intention(tip.id);
+    return cited.seq === tip.seq && equalBytes(cited.author, tip.author);
+  };
+  return citationsOf(intention).every(isTrue) ? undefined : "wrong-citation";
 }
 
 function distinct(ids: readonly IntentionId[]): IntentionId[] {

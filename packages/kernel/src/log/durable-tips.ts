@@ -19,6 +19,10 @@ export function durableTips(log: WitnessLog, tips: readonly Tip[], durableWseq: 
       if (seq === 0 && !equalBytes(log.at(1).intention.author, author)) break;
       visited.add(bytesKey(id));
       const wseq = log.wseqOf(id);
+      if (log.coverage?.covers({ author, seq, id }) === true) {
+        durable.push({ author, seq, id });
+        break;
+      }
       if (wseq === undefined) break;
       if (wseq <= durableWseq) durable.push({ author, seq, id });
       else [id, seq] = [log.at(wseq).intention.storePrev, seq - 1];
@@ -30,7 +34,7 @@ export function durableTips(log: WitnessLog, tips: readonly Tip[], durableWseq: 
 /** Returns the first record of a chain without forks that is not durable, or else the tip. A sync runs far ahead of the disk. */
 function nearDurable(log: WitnessLog, tip: Tip, durableWseq: number): Pick<Tip, "seq" | "id"> {
   const pendingCount = (log.wseqOf(tip.id) ?? 0) - durableWseq;
-  if (pendingCount <= WALK_COUNT_MAX || log.forkCount() > 0) return tip;
+  if (pendingCount <= WALK_COUNT_MAX || log.forkCount() > 0 || log.snapshot !== undefined) return tip;
   const wseqAt = (seq: number): number => {
     const [first] = log.chain(tip.author, seq);
     return first?.wseq ?? 0;

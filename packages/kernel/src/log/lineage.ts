@@ -4,11 +4,13 @@
  *
  * Without a fork, comparing sequence numbers is enough. But a revoked member can fork its chain, to give a new write an
  * old number. So if two intentions have the same number, this follows `store_prev` down from the tip to see which of them
- * the cut means.
+ * the cut means. In a pruned log, it does so for every number that a covered write may have.
  */
 import { bytesKey, compareBytes, equalBytes, parentsOf, type IntentionId, type PubKey } from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import { CUT_TIPS_MAX, type Ancestry, type ChainPosition } from "@lattice/systemstore";
+import type { Tip } from "../base/tips.ts";
+import { prevOf } from "./citations.ts";
 import type { WitnessLog } from "./log.ts";
 import type { Witnessed } from "./records.ts";
 
@@ -37,6 +39,34 @@ export class Lineage implements Ancestry {
     return cited.every((each) => parents.some((parent) => equalBytes(parent, each)));
   }
 
+  isCovered(id: IntentionId): boolean {
+    return this.#log.snapshot?.hasSystemOp(id) === true;
+  }
+
+  uncovered(id: IntentionId, parents: readonly Uint8Array[]): readonly Uint8Array[] {
+    const needed = this.#log.coverage?.neededBy(this.#get(id).intention);
+    return needed ? parents.filter((parent) => needed.some((tip) => equalBytes(tip.id, parent))) : parents;
+  }
+
+  /** Whether `earlier` is `tip` or precedes it. Both must have the same author, and be covered or in the log. */
+  precedes(earlier: Tip, tip: Tip): boolean {
+    if (earlier.seq > tip.seq) return false;
+    if (!this.#covers(earlier)) return !this.#covers(tip) && this.#isWithin(this.#get(earlier.id), [tip.id]);
+    const last = this.lastCovered(tip);
+    return last !== undefined && this.#log.coverage!.precedes(earlier, last);
+  }
+
+  /** The latest covered write among the tip and its predecessors. */
+  lastCovered(tip: Tip): Tip | undefined {
+    if (this.#covers(tip)) return tip;
+    const topSeq = this.#topSeq(tip.author);
+    if (topSeq === 0) return undefined;
+    let record = this.#log.at(this.#predecessor(this.#branchOf(tip.id), Math.min(tip.seq, topSeq + 1))!);
+    for (; record.intention.seq > 1; record = this.#get(record.intention.storePrev))
+      if (this.#covers(prevOf(record.intention))) return prevOf(record.intention);
+    return undefined;
+  }
+
   positionOf(id: IntentionId): ChainPosition {
     return { id, isWithin: (tips) => this.#isWithin(this.#get(id), tips) };
   }
@@ -45,9 +75,12 @@ export class Lineage implements Ancestry {
     return { id: record.intention.id, isWithin: (tips) => this.#isWithin(record, tips) };
   }
 
-  /** The author's latest intentions with ids below `before`, one for each branch. The longest branches come first. */
+  /** The author's latest intentions with ids below `before`, one for each branch. The longest branches come first. None is covered. */
   tipsBefore(author: PubKey, before: IntentionId | undefined): Witnessed[] {
-    const tips = this.#log.tipsOf(author).sort((a, b) => b.seq - a.seq);
+    const tips = this.#log
+      .tipsOf(author)
+      .filter((tip) => !this.#covers(tip))
+      .sort((a, b) => b.seq - a.seq);
     const found = new Map<string, Witnessed>();
     for (const tip of tips.slice(0, CUT_TIPS_MAX)) {
       const last = before === undefined ? this.#get(tip.id) : this.#lastBefore(this.#get(tip.id), before);
@@ -56,7 +89,7 @@ export class Lineage implements Ancestry {
     return [...found.values()];
   }
 
-  /** The greatest sequence number whose first intention passes the test; 0 if none does. Those that pass must come first. */
+  /** The greatest sequence number whose first intention passes the test; 0 if none does. Those that pass must come first, and none of the author's writes may be covered. */
   lastSeqWhere(author: PubKey, test: (wseq: number) => boolean): number {
     let [low, high] = [0, this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0)];
     while (low < high) {
@@ -85,14 +118,15 @@ export class Lineage implements Ancestry {
   #lastBefore(tip: Witnessed, before: IntentionId): Witnessed | undefined {
     const top = tip.intention.seq;
     const at = (seq: number): Witnessed =>
-      this.#log.at(this.#predecessor(this.#branchOf(tip.intention.id), seq));
-    let [low, high] = [0, top];
+      this.#log.at(this.#predecessor(this.#branchOf(tip.intention.id), seq)!);
+    const bottom = this.lastCovered(tip.intention)?.seq ?? 0;
+    let [low, high] = [bottom, top];
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       if (compareBytes(at(middle).intention.id, before) < 0) low = middle;
       else high = middle - 1;
     }
-    return low === 0 ? undefined : at(low);
+    return low === bottom ? undefined : at(low);
   }
 
   #isWithin({ intention, wseq }: Witnessed, tips: readonly Uint8Array[]): boolean {
@@ -105,16 +139,19 @@ export class Lineage implements Ancestry {
     });
   }
 
-  /** The log position of the branch's intention with this sequence number. */
-  #predecessor({ author, wseqBySeq }: Branch, seq: number): number {
+  /** The log position of the branch's intention with this sequence number; undefined if it is covered. */
+  #predecessor({ author, wseqBySeq }: Branch, seq: number): number | undefined {
+    const topSeq = this.#topSeq(author);
     let from = seq;
     let wseq = wseqBySeq.get(from);
     while (wseq === undefined) {
-      const positions = this.positionsAt(author, from);
+      const positions = from > topSeq ? this.positionsAt(author, from) : [];
       wseq = positions.length === 1 ? positions[0] : wseqBySeq.get(++from);
     }
     for (; from > seq; from--) {
-      wseq = this.#log.wseqOf(this.#log.at(wseq).intention.storePrev)!;
+      const prev = prevOf(this.#log.at(wseq).intention);
+      if (this.#covers(prev)) return undefined;
+      wseq = this.#log.wseqOf(prev.id)!;
       wseqBySeq.set(from - 1, wseq);
     }
     return wseq;
@@ -129,6 +166,14 @@ export class Lineage implements Ancestry {
       this.#branches.set(bytesKey(tip), branch);
     }
     return branch;
+  }
+
+  #covers(write: Tip): boolean {
+    return this.#log.coverage?.covers(write) === true;
+  }
+
+  #topSeq(author: PubKey): number {
+    return this.#log.coverage?.topSeq(author) ?? 0;
   }
 
   #get(id: IntentionId): Witnessed {

@@ -21,6 +21,7 @@ import {
 } from "@lattice/model";
 import type { Table } from "@lattice/storage";
 import { authorKey } from "../base/author-key.ts";
+import { isAtCovered, type Coverage } from "./coverage.ts";
 import {
   chainHashAfter,
   corrupt,
@@ -60,10 +61,14 @@ export class LogWriter {
   #wseq: number;
   #chainHash: Hash;
   #maxTimestamp: bigint;
+  #hasBegun = false;
   /** Whether `sign` has changed a record. */
   hasSigned = false;
+  /** See `WitnessLog.coverage`. */
+  readonly coverage: Coverage | undefined;
 
-  constructor(table: (name: string) => Table, head: LogHead) {
+  constructor(table: (name: string) => Table, head: LogHead, coverage: Coverage | undefined) {
+    this.coverage = coverage;
     this.#table = table;
     this.#witness = table("witness");
     this.#index = table("index");
@@ -83,7 +88,8 @@ export class LogWriter {
     intention: Intention,
     options: { wallMs: number; signature: Uint8Array | undefined },
   ): { forked: boolean } {
-    const { author, seq, id, hash, storePrev, condition } = intention;
+    const { author, seq, id, hash } = intention;
+    const { storePrev, condition } = this.coverage?.linksOf(intention) ?? intention;
     const forked = this.#noteFork(intention);
     this.#wseq += 1;
     this.#chainHash = chainHashAfter(this.#chainHash, hash, options.wallMs);
@@ -95,7 +101,7 @@ export class LogWriter {
     );
     this.#index.put(id, wseq);
     this.#chain.put(chainKey(author, seq, this.#wseq), NOTHING);
-    this.#moveTip(intention);
+    this.#moveTip({ author, seq, id }, storePrev);
     this.#removeHead(storePrev);
     for (const parent of condition) this.#removeHead(parent);
     this.#putLatestHead();
@@ -110,6 +116,17 @@ export class LogWriter {
     });
     if (intention.timestamp > this.#maxTimestamp) this.#maxTimestamp = intention.timestamp;
     return { forked };
+  }
+
+  /** Makes the last covered writes the tips and heads of a log that has only its genesis. */
+  beginAt(coverage: Coverage, genesis: IntentionId): void {
+    for (const tip of coverage.tips()) {
+      this.#moveTip(tip, genesis);
+      this.#table("heads").delete(genesis);
+      this.#table("heads").put(tip.id, NOTHING);
+    }
+    if (coverage.latest > this.#maxTimestamp) this.#maxTimestamp = coverage.latest;
+    this.#hasBegun = true;
   }
 
   /** Adds a signature to a record of this or an earlier transaction. */
@@ -136,7 +153,7 @@ export class LogWriter {
 
   /** Returns undefined if nothing was appended. */
   finish(): Appended | undefined {
-    if (this.#appended.length === 0) return undefined;
+    if (this.#appended.length === 0 && !this.#hasBegun) return undefined;
     for (const main of this.#tips.values()) {
       if (main.isNew) this.#table("tips").put(main.tip.author, encodeTip(main.tip, main.hasBranches));
     }
@@ -183,8 +200,8 @@ export class LogWriter {
     return row && decodeTip(key, row);
   }
 
-  #moveTip({ author, seq, id, storePrev }: Intention): void {
-    const tip = { author, seq, id };
+  #moveTip(tip: Tip, storePrev: IntentionId): void {
+    const { author, id } = tip;
     const main = this.#mainTip(author);
     if (main === undefined) {
       this.#tips.set(authorKey(author), { tip, hasBranches: false, isNew: true });
@@ -214,7 +231,8 @@ export class LogWriter {
   /** The author forks only if it already cited `storePrev`, which is then not a tip any more. */
   #noteFork(intention: Intention): boolean {
     const { author, seq, storePrev } = intention;
-    if (seq === 0) return false;
+    // A fork at a covered write leaves no evidence in this log.
+    if (seq === 0 || isAtCovered(this.coverage, intention)) return false;
     if (this.tipSeq(author, storePrev) !== undefined) return false;
     if (!this.#isCitedAsPrev(intention)) return false;
     this.#table("forks").put(concatBytes(author, storePrev), NOTHING);

@@ -13,13 +13,14 @@
  *
  * Invariants
  *  1. The table `witness` is append-only and has no gaps: rows 1…head.wseq.
- *  2. Every record comes after all of its parents.
+ *  2. Every record comes after all of its parents, except those that the snapshot covers. No record is covered.
  *  3. `tips` has exactly the intentions that their author does not cite as store_prev; `heads`, those that
- *     no intention cites.
+ *     no intention cites. The last covered write of each branch counts as an intention here.
  *  4. At the end of every transaction, each unsigned record has a signed descendant in the log that vouches
  *     for it. This node's own records are an exception until `seal`, which always precedes a flush.
  */
 import {
+  bytesKey,
   compareBytes,
   concatBytes,
   equalBytes,
@@ -46,8 +47,13 @@ import {
   type LogHead,
   HEAD_KEY,
   toWitnessed,
+  vouches,
   type Witnessed,
 } from "./records.ts";
+import { splitTypeName } from "../base/window.ts";
+import { decodeOps } from "../state/decode-ops.ts";
+import { Coverage } from "./coverage.ts";
+import { readCheckpointRef, Snapshot } from "./snapshot.ts";
 import { LogWriter } from "./log-writer.ts";
 import { compareTips, decodeTip, frontierDigestOf, TIP_BYTES, type Tip } from "../base/tips.ts";
 
@@ -58,10 +64,17 @@ export interface Fork {
   readonly branches: readonly IntentionId[];
 }
 
+interface Window {
+  readonly ms?: number;
+  readonly snapshot?: Snapshot | undefined;
+  readonly coverage?: Coverage;
+}
+
 /** Reads the log, and writes to it through `LogWriter`. */
 export class WitnessLog {
   readonly #storage: Storage;
   #head: LogHead;
+  #window: Window | undefined;
   /** Cached, because heads change with every write, which makes ranges over them expensive. */
   #heads: Heads | undefined;
   /** The last records of the log, which the projection and the sessions read next. */
@@ -78,6 +91,45 @@ export class WitnessLog {
 
   get head(): LogHead {
     return this.#head;
+  }
+
+  /** How long the store keeps its writes; undefined if it is never pruned. */
+  get windowMs(): number | undefined {
+    return this.#readWindow().ms;
+  }
+
+  /** Undefined if the log begins at its genesis. */
+  get snapshot(): Snapshot | undefined {
+    return this.#readWindow().snapshot;
+  }
+
+  /** Defined in every store with a window, and empty before its first checkpoint. */
+  get coverage(): Coverage | undefined {
+    return this.#readWindow().coverage;
+  }
+
+  #readWindow(): Window {
+    if (this.#window !== undefined || this.#head.wseq === 0) return this.#window ?? {};
+    const genesis = decodeOps(this.at(1).intention)?.op;
+    const isChild = genesis?.oneofKind === "genesis" && genesis.genesis.parent.length > 0;
+    const ms = isChild ? splitTypeName(genesis.genesis.storeType).windowMs : undefined;
+    const ref = ms === undefined ? undefined : readCheckpointRef(this.#storage);
+    const snapshot = ref && new Snapshot(this.#storage, ref);
+    return (this.#window =
+      ms === undefined ? {} : { ms, snapshot, coverage: snapshot?.coverage ?? new Coverage() });
+  }
+
+  /** Whether the write is in the log, or covered by its snapshot. */
+  holds(write: Tip): boolean {
+    return this.coverage?.covers(write) === true || this.has(write.id);
+  }
+
+  /** Adds the author and sequence number to the id of a record, or of the last write of a span. */
+  numbered(id: IntentionId): Tip {
+    const found =
+      this.get(id)?.intention ?? this.coverage?.spans().find(({ last }) => equalBytes(last.id, id))?.last;
+    if (found === undefined) throw corrupt("heads", id, "a head that is not in the log");
+    return found;
   }
 
   /** Must be called after the storage was rolled back. */
@@ -175,7 +227,8 @@ export class WitnessLog {
   /** Checks that the log has them, because the next write cites them. */
   #readHeads(): IntentionId[] {
     const ids = [...this.#table("heads").range()].map(([key]) => key as IntentionId);
-    const stray = ids.find((id) => id.length !== ID_BYTES || !this.has(id));
+    const covered = new Set(this.coverage?.tips().map(({ id }) => bytesKey(id)));
+    const stray = ids.find((id) => id.length !== ID_BYTES || !(this.has(id) || covered.has(bytesKey(id))));
     if (stray !== undefined) throw corrupt("heads", stray, "a head that is not in the log");
     return ids;
   }
@@ -250,7 +303,7 @@ export class WitnessLog {
     if (last.signature !== undefined) return;
     for (const { wseq } of this.chain(last.intention.author, last.intention.seq + 1)) {
       const next = this.at(wseq);
-      if (!vouchesForPrev(next.intention) || !equalBytes(next.intention.storePrev, last.intention.id)) return;
+      if (!vouches(next, last)) return;
       yield next;
       if (next.signature !== undefined) return;
       last = next;
@@ -287,14 +340,15 @@ export class WitnessLog {
 
   /** Runs `body` in one storage transaction. If it throws, the log is unchanged. */
   write<T>(body: (writer: LogWriter) => T): T {
+    const { coverage } = this;
     const { value, appended, hasSigned } = this.#storage.transaction((table) => {
-      const writer = new LogWriter(table, this.#head);
+      const writer = new LogWriter(table, this.#head, coverage);
       return { value: body(writer), appended: writer.finish(), hasSigned: writer.hasSigned };
     });
     if (appended !== undefined) {
       this.#head = appended.head;
       this.#recent = appended.records;
-      this.#heads?.advance(appended.records);
+      this.#heads?.advance(appended.records, coverage);
     }
     if (hasSigned) this.#recent = [];
     return value;

@@ -156,10 +156,14 @@ export class OfferedLog {
     const tips = this.#log.tips();
     if (this.#shown === undefined) return tips;
     const first = this.#log.at(this.#shown.wseq).intention;
-    const before = this.#log.get(first.storePrev)!.intention;
-    const isOwn = equalBytes(before.author, this.#self);
-    const last = isOwn ? [{ author: this.#self, seq: before.seq, id: before.id }] : [];
-    return [...tips.filter(({ id }) => this.has(id)), ...last].sort(compareTips);
+    const isOwn = first.seq > 1 || equalBytes(this.#log.at(1).intention.author, this.#self);
+    const last = isOwn ? [{ author: this.#self, seq: first.seq - 1, id: first.storePrev }] : [];
+    return [...tips.filter((tip) => this.holds(tip)), ...last].sort(compareTips);
+  }
+
+  /** Like `has`, but true for covered writes too. */
+  holds(write: Tip): boolean {
+    return this.#log.coverage?.covers(write) === true || this.has(write.id);
   }
 
   /** Equal on two nodes if and only if their tips are equal. */

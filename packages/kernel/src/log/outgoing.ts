@@ -9,7 +9,6 @@
  *  2. A batch is within its limits or is a single group. Groups are bounded when they are written and when
  *     they are received.
  */
-import { equalBytes, vouchesForPrev } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { Offered } from "../ingest/ingest-context.ts";
 import {
@@ -19,7 +18,7 @@ import {
   SENT_COUNT_MAX,
 } from "../base/limits.ts";
 import type { WitnessLog } from "./log.ts";
-import type { Witnessed } from "./records.ts";
+import { vouches, type Witnessed } from "./records.ts";
 
 /** The first byte of a system op, which may be an admission. */
 const [SYSTEM_OP_TAG] = weaver.Ops.toBinary({
@@ -98,8 +97,4 @@ function complete(log: WitnessLog, group: readonly Witnessed[], gone: Set<number
   const vouchers = log.vouchersOf(last);
   for (const { wseq } of vouchers) gone.add(wseq);
   return { group: [...group, ...vouchers], fromWseq: group[0]!.wseq, toWseq: last.wseq };
-}
-
-function vouches({ intention }: Witnessed, { intention: below }: Witnessed): boolean {
-  return vouchesForPrev(intention) && equalBytes(intention.storePrev, below.id);
 }

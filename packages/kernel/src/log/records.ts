@@ -9,6 +9,7 @@
  *   heads:    id → nothing
  *   waiting:  kind u8 ‖ what is awaited ‖ id → nothing
  *   forks:    author ‖ store_prev → nothing
+ *   snapshot: see snapshot.ts
  *   meta:     "head" → wseq u64 ‖ chain hash ‖ set sum ‖ greatest HLC u64 ‖ first 8 bytes of the SHA-256 of all that
  *
  * All numbers are big-endian, so that keys sort.
@@ -29,6 +30,7 @@ import {
   SIGNATURE_BYTES,
   toHex,
   utf8,
+  vouchesForPrev,
   writeU64be,
   type Hash,
   type Intention,
@@ -207,4 +209,11 @@ export function toWitnessed(key: Uint8Array, row: Uint8Array): Witnessed {
     signature,
     intention: storedIntention("witness", key, body),
   };
+}
+
+/** Whether the signature of one record, or of its voucher, also proves the one below it. */
+export function vouches({ intention }: Witnessed, { intention: below }: Witnessed): boolean {
+  return (
+    vouchesForPrev(intention) && intention.seq === below.seq + 1 && equalBytes(intention.storePrev, below.id)
+  );
 }

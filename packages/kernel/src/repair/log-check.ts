@@ -5,7 +5,6 @@ import {
   equalBytes,
   idHash,
   isGenesis,
-  parentsOf,
   SetSum,
   toHex,
   verifyIntention,
@@ -15,6 +14,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { isAtCovered, type Coverage } from "../log/coverage.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { chainHashAfter, EMPTY_HEAD, type LogHead, type Witnessed } from "../log/records.ts";
 import { StepBudget } from "../base/step-budget.ts";
@@ -30,7 +30,7 @@ interface Summary {
 export class LogCheck {
   readonly #log: WitnessLog;
   readonly #summary: Summary;
-  readonly #dag = new Dag();
+  readonly #dag: Dag;
   #chainHash: Hash = EMPTY_HEAD.chainHash;
   /** The number of checked records. */
   wseq = 0;
@@ -40,6 +40,7 @@ export class LogCheck {
   /** Throws `corrupt` if a row is unreadable, and so does `step`. */
   constructor(log: WitnessLog) {
     this.#log = log;
+    this.#dag = new Dag(log.coverage);
     this.#summary = {
       head: log.head,
       heads: log.heads().map(bytesKey),
@@ -95,19 +96,38 @@ class Dag {
   readonly #forks = new Set<string>();
   readonly #authors = new Set<string>();
   readonly #sum = new SetSum();
+  readonly #coverage: Coverage | undefined;
   #maxTimestamp = 0n;
 
+  constructor(coverage: Coverage | undefined) {
+    this.#coverage = coverage;
+  }
+
   add(intention: Intention): void {
-    const { author, id, hash, storePrev, timestamp } = intention;
-    for (const parent of parentsOf(intention)) this.#heads.delete(bytesKey(parent));
+    const { author, id, hash, timestamp } = intention;
+    const { storePrev, condition } = this.#coverage?.linksOf(intention) ?? intention;
+    for (const parent of [storePrev, ...condition]) this.#heads.delete(bytesKey(parent));
     this.#heads.add(bytesKey(id));
     const isFirst = !this.#authors.has(bytesKey(author));
     const isOnTip = this.#tips.delete(tipKey(author, storePrev));
-    if (!isFirst && !isOnTip && !isGenesis(intention)) this.#forks.add(tipKey(author, storePrev));
+    if (!isFirst && !isOnTip && !isAtCovered(this.#coverage, intention))
+      this.#forks.add(tipKey(author, storePrev));
     this.#authors.add(bytesKey(author));
     this.#tips.add(tipKey(author, id));
     this.#sum.add(hash);
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp;
+    if (isGenesis(intention) && this.#coverage !== undefined) this.#addCovered(this.#coverage, id);
+  }
+
+  #addCovered(coverage: Coverage, genesis: IntentionId): void {
+    for (const { author, id } of coverage.tips()) {
+      this.#heads.delete(bytesKey(genesis));
+      this.#tips.delete(tipKey(author, genesis));
+      this.#heads.add(bytesKey(id));
+      this.#tips.add(tipKey(author, id));
+      this.#authors.add(bytesKey(author));
+    }
+    if (coverage.latest > this.#maxTimestamp) this.#maxTimestamp = coverage.latest;
   }
 
   faultsOf({ head, heads, tips, forks }: Summary): string[] {

@@ -19,16 +19,19 @@ import {
 } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import { Role, type RoleSource } from "@lattice/systemstore";
-import { FloatingBuffer } from "../ingest/floating.ts";
+import { FloatingBuffer, markDue } from "../ingest/floating.ts";
 import { ingest } from "../ingest/ingest.ts";
 import { WitnessLog } from "../log/log.ts";
 import { lostLog } from "../log/lost-log.ts";
 import { begin } from "../driver/open-store.ts";
 import { decodeFloating, decodeWitness } from "../log/records.ts";
-import { SoundRecords, type LogRows } from "./sound-records.ts";
+import { putCheckpointRef } from "../log/snapshot.ts";
+import type { SnapshotSource } from "../prune/snapshot-source.ts";
+import { SoundRecords, type LogRows, type SoundRecord } from "./sound-records.ts";
 import { copyExportNote } from "../unsent/withheld.ts";
 
 const LOST_LINES_MAX = 1000;
+const PARTS_PER_FLUSH = 4;
 /** Accepts every timestamp, because this node already accepted it once. */
 const FOREVER_MS = 2 ** 48 - 1;
 
@@ -42,9 +45,8 @@ export class LogCopy {
   readonly #lost: string[] = [];
   #lostCount = 0;
   #droppedCount = 0;
-  readonly records: SoundRecords = new SoundRecords((line) => this.#noteLost(line));
-  /** The new log. */
-  readonly log: WitnessLog;
+  /** The new log. `beginAt` replaces this object. */
+  log: WitnessLog;
 
   /** Throws `corrupt` if the genesis is damaged. */
   constructor({ old, target, random }: { old: LogRows; target: Storage; random: Random }) {
@@ -65,10 +67,26 @@ export class LogCopy {
     return this.#lostCount > 0;
   }
 
-  /** Writes the next batch that `records` has read. Returns false if there is none. */
-  writeBatch(): boolean {
-    const batch = this.records.batches.shift();
-    if (batch === undefined) return false;
+  /** Makes the new log begin at a snapshot. Must be called before the first batch. */
+  async beginAt(source: SnapshotSource, pause: () => Promise<void>): Promise<void> {
+    const target = this.#target;
+    const ref = await source(async (index, part) => {
+      target.transaction((table) => table("snapshot").put(u64be(index), part));
+      if (index % PARTS_PER_FLUSH === 0) await target.flush();
+      await pause();
+    });
+    putCheckpointRef(target, ref);
+    const log = new WitnessLog(target);
+    log.write((writer) => writer.beginAt(log.coverage!, log.at(1).intention.id));
+    this.log = log;
+  }
+
+  /** Returns a reader for one old log. It leaves out what the new log's snapshot covers. */
+  reader(): SoundRecords {
+    return new SoundRecords((line) => this.noteLost(line), this.log.coverage);
+  }
+
+  write(batch: readonly SoundRecord[]): void {
     const wallMs = new Map(batch.map((record) => [bytesKey(record.id), record.wallMs]));
     const wallMsOf = ({ id }: Intention): number | undefined => wallMs.get(bytesKey(id));
     const context = {
@@ -81,9 +99,8 @@ export class LogCopy {
     };
     const report = this.log.write((writer) => ingest(writer, context, batch));
     for (const [reason, count] of report.rejectedByReason)
-      this.#noteLost(`${counted(count, "intention")}: ${reason}`);
+      this.noteLost(`${counted(count, "intention")}: ${reason}`);
     this.#droppedCount += report.droppedCount;
-    return true;
   }
 
   /** Must be called after the last batch. Returns what was lost, one line each. */
@@ -94,18 +111,22 @@ export class LogCopy {
     if (this.#droppedCount > 0)
       lost.push(`${counted(this.#droppedCount, "intention depends", "intentions depend")} on lost parents`);
     if (count > 0) lost.push(`${counted(count, "intention waits", "intentions wait")} for lost parents`);
-    copyFloating(old, this.#target, lost);
+    copyFloating(old, { target: this.#target, log: this.log }, lost);
     copyExportNote(old.table("meta"), this.#target);
     return lost;
   }
 
-  #noteLost(line: string): void {
+  noteLost(line: string): void {
     if (++this.#lostCount <= LOST_LINES_MAX) this.#lost.push(line);
   }
 }
 
 /** Keeps floating intentions, because after an earlier rebuild they may be the only copies of this node's own. */
-function copyFloating(old: LogRows, target: Storage, lost: string[]): void {
+function copyFloating(
+  old: LogRows,
+  { target, log }: { target: Storage; log: WitnessLog },
+  lost: string[],
+): void {
   const copied = new Set<string>();
   target.transaction((table) => {
     for (const [key, row] of old.table("floating").range()) {
@@ -113,8 +134,10 @@ function copyFloating(old: LogRows, target: Storage, lost: string[]): void {
       const intention = record && decodeIntention(record.body);
       if (intention === undefined || typeof intention === "string" || !equalBytes(intention.id, key)) {
         lost.push(`floating ${toHex(key)}: damaged`);
-      } else if (!table("index").has(key)) {
+      } else if (!table("index").has(key) && log.coverage?.covers(intention) !== true) {
         table("floating").put(key, row);
+        // The snapshot may cover what it waits for.
+        if (log.coverage !== undefined) markDue(table("waiting"), intention);
         copied.add(bytesKey(key));
       }
     }

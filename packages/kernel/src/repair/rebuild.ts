@@ -7,7 +7,7 @@
  * If any record is unusable, the store is closed at once, because new writes would depend on what is lost. The
  * old file is then kept under another name, and peers send back what was lost.
  */
-import { systemClock, type Clock, type Random } from "@lattice/model";
+import { LatticeError, systemClock, type Clock, type Random } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
@@ -16,7 +16,8 @@ import { WitnessLog } from "../log/log.ts";
 import { Pacer } from "../base/pacer.ts";
 import type { DraftState, StorePlace } from "../base/place.ts";
 import { Projection } from "../state/projection.ts";
-import type { LogRows } from "./sound-records.ts";
+import { readCheckpointRef, Snapshot } from "../log/snapshot.ts";
+import type { LogRows, SoundRecords } from "./sound-records.ts";
 import type { Store } from "../driver/store.ts";
 import { stateTables } from "../base/tables.ts";
 import type { UpkeepOptions } from "./upkeep.ts";
@@ -41,13 +42,60 @@ export interface RebuildOptions extends UpkeepOptions {
   readonly beforeReplace?: (lost: readonly string[]) => Promise<void>;
 }
 
+/** What the new log begins at, and what becomes of the old one. */
+export interface RebuildPlan {
+  /** Runs before the records of the old log are copied. */
+  begin(log: NewLog): Promise<void>;
+  /** Runs after that, while the store is closed. */
+  end?(old: Storage, fresh: WitnessLog): Promise<void>;
+  replaceLog(lost: readonly string[]): void | Promise<void>;
+}
+
+export interface NewLog {
+  readonly copy: LogCopy;
+  readonly old: LogRows;
+  readonly pause: () => Promise<void>;
+  /** Brings the new state up to the end of the new log. */
+  readonly project: () => Promise<void>;
+  /** Copies all records of another log of this store. */
+  readonly take: (other: LogRows) => Promise<void>;
+}
+
 /** Rebuilds the log and the state of a store. The caller opens the store afterwards. */
-export async function rebuildStore(
+export function rebuildStore(
   place: StorePlace,
   random: Random,
   options: RebuildOptions = {},
 ): Promise<RebuiltLog> {
-  const rebuild = new Rebuild(place, random, options);
+  return replaceStore(place, random, options, {
+    begin: keepSnapshot,
+    replaceLog: (lost) => place.replaceLog({ keepOld: lost.length > 0 }),
+  });
+}
+
+/** If the snapshot is damaged, the new log begins at its genesis, and a member sends the snapshot again. */
+async function keepSnapshot({ copy, old, pause }: NewLog): Promise<void> {
+  const ref = readCheckpointRef(old);
+  if (ref === undefined) return;
+  try {
+    const snapshot = new Snapshot(old, ref);
+    await copy.beginAt(async (put) => {
+      for (let index = 0; index < snapshot.partCount; index++) await put(index, snapshot.part(index));
+      return ref;
+    }, pause);
+  } catch (error) {
+    if (LatticeError.from(error).code !== "corrupt") throw error;
+    copy.noteLost("the snapshot is damaged");
+  }
+}
+
+export async function replaceStore(
+  place: StorePlace,
+  random: Random,
+  options: RebuildOptions,
+  plan: RebuildPlan,
+): Promise<RebuiltLog> {
+  const rebuild = new Rebuild(place, random, { ...options, plan });
   try {
     if (options.live !== undefined) {
       await rebuild.follow(options.live.store);
@@ -62,7 +110,7 @@ export async function rebuildStore(
       await old.close();
     }
     await options.beforeReplace?.(rebuilt.lost);
-    rebuild.replace({ keepOld: rebuilt.lost.length > 0 });
+    await rebuild.replace(rebuilt.lost);
     return rebuilt;
   } catch (error) {
     // Frees the space, because the disk may be full.
@@ -74,14 +122,15 @@ export async function rebuildStore(
 class Rebuild {
   readonly #place: StorePlace;
   readonly #random: Random;
-  readonly #options: RebuildOptions;
+  readonly #options: RebuildOptions & { readonly plan: RebuildPlan };
   readonly #pacer: Pacer;
   #target: Storage | undefined;
   #draft: DraftState | undefined;
   #copy: LogCopy | undefined;
+  #records: SoundRecords | undefined;
   #projection: Projection | undefined;
 
-  constructor(place: StorePlace, random: Random, options: RebuildOptions) {
+  constructor(place: StorePlace, random: Random, options: RebuildOptions & { readonly plan: RebuildPlan }) {
     this.#place = place;
     this.#random = random;
     this.#options = options;
@@ -92,7 +141,7 @@ class Rebuild {
   async follow(store: Store): Promise<void> {
     for (let before = Infinity; ;) {
       const lastWseq = store.durableWseq;
-      const left = lastWseq - (this.#copy?.records.wseq ?? 0);
+      const left = lastWseq - (this.#records?.wseq ?? 0);
       if (left === 0 || left >= before) return;
       before = left;
       for (let hasMore = true; hasMore;) {
@@ -109,8 +158,9 @@ class Rebuild {
     const total = headWseq(old) ?? 0;
     while (await this.#step(old, { total }));
     const copy = this.#copy!;
-    copy.records.end(total);
-    await this.#write(copy);
+    this.#records!.end(total);
+    await this.#write(copy, this.#records!);
+    await this.#options.plan.end?.(old, copy.log);
     const lost = copy.finish(old);
     await this.#target!.flush();
     await this.#target!.close();
@@ -120,15 +170,15 @@ class Rebuild {
   }
 
   /** A crash between these steps leaves a complete log without a state. */
-  replace(options: { keepOld: boolean }): void {
+  async replace(lost: readonly string[]): Promise<void> {
     this.#place.removeState();
-    this.#place.replaceLog(options);
+    await this.#options.plan.replaceLog(lost);
     this.#draft?.replaceState();
   }
 
   async discard(): Promise<void> {
     const [target, draft] = [this.#target, this.#draft];
-    this.#target = this.#draft = this.#copy = this.#projection = undefined;
+    this.#target = this.#draft = this.#copy = this.#records = this.#projection = undefined;
     if (target === undefined) return;
     // The file is removed, so writes that fail do not matter.
     await target.close().catch(() => undefined);
@@ -138,40 +188,60 @@ class Rebuild {
 
   /** Returns whether there is more to copy. Starts again if writes that it had copied were redated. */
   async #step(old: LogRows, { lastWseq, total }: { lastWseq?: number; total: number }): Promise<boolean> {
-    const copy = (this.#copy ??= this.#begin(old));
-    if (!copy.records.isPrefixOf(old)) {
+    if (this.#copy === undefined) {
+      await this.#begin(old);
+      // The store may have closed meanwhile.
+      return true;
+    }
+    const [copy, records] = [this.#copy, this.#records!];
+    if (!records.isPrefixOf(old)) {
       await this.discard();
       return true;
     }
-    const hasMore = copy.records.read(old, lastWseq);
-    const done = copy.records.wseq;
+    const hasMore = records.read(old, lastWseq);
+    const done = records.wseq;
     this.#options.onProgress?.({ stage: "copy", done, total: Math.max(done, total) });
     await this.#pacer.pause();
-    await this.#write(copy);
+    await this.#write(copy, records);
     return hasMore;
   }
 
-  #begin(old: LogRows): LogCopy {
-    const { type, roles } = this.#options;
+  async #begin(old: LogRows): Promise<void> {
     this.#target = this.#place.openNewLog();
     const copy = new LogCopy({ old, target: this.#target, random: this.#random });
-    if (type === undefined) return copy;
-    this.#draft = this.#place.openDraftState?.(stateTables(type));
-    this.#projection =
-      this.#draft && new Projection({ storage: this.#draft.storage, log: copy.log, type, roles });
-    return copy;
+    const take = async (other: LogRows): Promise<void> => {
+      const records = copy.reader();
+      for (let hasMore = true; hasMore; await this.#pacer.pause()) {
+        hasMore = records.read(other);
+        if (!hasMore) records.end(0);
+        await this.#write(copy, records);
+      }
+    };
+    const pause = (): Promise<void> => this.#pacer.pause();
+    await this.#options.plan.begin({ copy, old, take, pause, project: () => this.#project(copy) });
+    await this.#project(copy);
+    [this.#copy, this.#records] = [copy, copy.reader()];
   }
 
-  async #write(copy: LogCopy): Promise<void> {
-    while (copy.writeBatch()) {
+  async #write(copy: LogCopy, records: SoundRecords): Promise<void> {
+    for (const batch of records.batches.splice(0)) {
+      copy.write(batch);
       await this.#pacer.pause();
       await this.#target!.flush();
       await this.#pacer.pause();
-      while (this.#projection?.isBehind === true) {
-        this.#projection.step();
-        await this.#draft!.storage.flush();
-        await this.#pacer.pause();
-      }
+      await this.#project(copy);
+    }
+  }
+
+  async #project({ log }: LogCopy): Promise<void> {
+    const { type, roles } = this.#options;
+    if (type === undefined) return;
+    this.#draft ??= this.#place.openDraftState?.(stateTables(type));
+    this.#projection ??= this.#draft && new Projection({ storage: this.#draft.storage, log, type, roles });
+    while (this.#projection?.isBehind === true) {
+      this.#projection.step();
+      await this.#draft!.storage.flush();
+      await this.#pacer.pause();
     }
   }
 }

@@ -18,6 +18,8 @@ import {
 import type { Storage } from "@lattice/storage";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { FLOATING_BYTES_MAX } from "../base/limits.ts";
+import { prevOf } from "../log/citations.ts";
+import type { Coverage } from "../log/coverage.ts";
 import { decodeWitness } from "../log/records.ts";
 import { StepBudget } from "../base/step-budget.ts";
 
@@ -40,14 +42,17 @@ export interface SoundRecord extends Offered {
 
 export class SoundRecords {
   readonly #onLost: (line: string) => void;
+  readonly #coverage: Coverage | undefined;
   #batch = new OpenBatch();
   #lastKey: Uint8Array = u64be(1);
   #lastChainHash: Hash | undefined;
   /** Complete batches in the order of the log. The caller takes them out. */
   readonly batches: SoundRecord[][] = [];
 
-  constructor(onLost: (line: string) => void) {
+  /** Leaves out the records that `coverage` has. */
+  constructor(onLost: (line: string) => void, coverage?: Coverage) {
     this.#onLost = onLost;
+    this.#coverage = coverage;
   }
 
   /** The position of the last record that was read. */
@@ -93,9 +98,10 @@ export class SoundRecords {
       this.#onLost(`witness ${toHex(key)}: unreadable`);
       return undefined;
     }
+    if (this.#coverage?.covers(intention) === true) return undefined;
     const { id, hash, author, storePrev } = intention;
     const { body, wallMs } = record;
-    const vouches = vouchesForPrev(intention);
+    const vouches = vouchesForPrev(intention) && this.#coverage?.covers(prevOf(intention)) !== true;
     // If a byte of the body changed, so did the hash, and the index does not have it. If the index or the
     // signature is damaged, the other one still proves the record.
     const isSigned = record.signature !== undefined && verifyIntention(author, hash, record.signature);

@@ -105,8 +105,10 @@ export class AppliedStandings {
     // Release 0.1 has no rows, and its store types ignore roles.
     if (wseq === 0 || (row === undefined && after.revocations.length === 0 && after.terms.length > 0)) return;
     const before = row === undefined ? WRITER : decodeStanding(row);
-    const lastSeq = lineage.lastSeqWhere(author, (at) => at <= wseq);
-    const firstSeq = this.#firstDifference(author, { before, after, lastSeq });
+    // What a snapshot leaves of a chain has gaps, so all of it is compared.
+    const hasGaps = (log.coverage?.topSeq(author) ?? 0) > 0;
+    const lastSeq = hasGaps ? Number.MAX_SAFE_INTEGER - 1 : lineage.lastSeqWhere(author, (at) => at <= wseq);
+    const firstSeq = hasGaps ? 1 : this.#firstDifference(author, { before, after, lastSeq });
     if (firstSeq > lastSeq) return;
     const position = concatBytes(u64be(firstSeq), u64be(lastSeq + 1), u64be(0));
     meta.put(concatBytes(REAPPLY, author), concatBytes(position, weaver.Standing.toBinary(before)));

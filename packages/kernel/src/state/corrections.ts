@@ -76,7 +76,7 @@ export class Corrections {
     this.#correct((tx) => {
       const ops = tx.table("system-ops");
       for (const id of Array.from(ops.range(), ([key]) => key as IntentionId))
-        if ((log.wseqOf(id) ?? Infinity) > systemWseq) ops.delete(id);
+        if ((log.wseqOf(id) ?? Infinity) > systemWseq && !log.snapshot?.hasSystemOp(id)) ops.delete(id);
       this.#foldFromGenesis(tx);
       return { restarts: true, systemWseq };
     });

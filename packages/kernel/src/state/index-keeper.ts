@@ -61,6 +61,12 @@ export class IndexKeeper {
     this.#filling = undefined;
   }
 
+  /** To be called when rows are added without `apply`. */
+  markOutdated(meta: Table): void {
+    meta.delete(INDEXED_KEY);
+    if (this.#type.indexes !== undefined) this.#filling = { after: undefined };
+  }
+
   /** To be called with every new cursor. Marks the indexes as up to date, unless a rebuild is unfinished. */
   mark(meta: Table, cursor: Uint8Array): void {
     if (this.#type.indexes !== undefined && !this.isBehind) meta.put(INDEXED_KEY, cursor);

@@ -8,6 +8,7 @@ import type { Table } from "@lattice/storage";
 import type { StateTx, StoreType } from "@lattice/store";
 import {
   agreedAt,
+  foldAgain,
   foldGenesis,
   foldLateSystemOps,
   foldSystemOp,
@@ -28,6 +29,8 @@ import type { WitnessLog } from "../log/log.ts";
 import type { Witnessed } from "../log/records.ts";
 import type { PendingSums } from "./pending-sums.ts";
 import { PoisonReason } from "./poison-reasons.ts";
+import { isMerge } from "../log/citations.ts";
+import { beginLoading, loadSystemOps } from "./snapshot-loader.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { systemTx } from "./system-tx.ts";
 import { META_TABLE, POISON_TABLE } from "../base/tables.ts";
@@ -49,6 +52,7 @@ export class ProjectionStep {
   /** The last position that this step may reach. */
   until = 0;
   #raises: readonly weaver.SchemaRaise[] | undefined;
+  #awaitsSnapshot = false;
   latestOp: IntentionId;
   systemChanged = false;
   /** Set if the verdict on a projected op changed, so that the store type's part must be rebuilt. */
@@ -83,7 +87,12 @@ export class ProjectionStep {
   }
 
   get goesOn(): boolean {
-    return !this.restart && this.missingSchema === undefined && !this.#standings.isReapplying;
+    return (
+      !this.restart &&
+      !this.#awaitsSnapshot &&
+      this.missingSchema === undefined &&
+      !this.#standings.isReapplying
+    );
   }
 
   get events(): readonly unknown[] {
@@ -113,12 +122,14 @@ export class ProjectionStep {
 
   #project(record: Witnessed): boolean {
     const { intention, wseq } = record;
-    if (intention.ops.length === 0) return true;
+    if (isMerge(intention, this.#log)) return true;
     const ops = decodeOps(intention);
     const isFolded = wseq <= this.systemWseq;
     switch (ops?.op.oneofKind) {
       case "genesis":
         if (!isGenesis(intention)) return this.#poison(intention, PoisonReason.secondGenesis);
+        if (this.#log.snapshot !== undefined) beginLoading(this.#meta);
+        this.#awaitsSnapshot = this.#log.snapshot !== undefined;
         return isFolded || this.#genesis(intention, ops.op.genesis);
       case "system":
         return isFolded || this.#systemOp(intention, { op: ops.op.system, wseq });
@@ -138,6 +149,10 @@ export class ProjectionStep {
 
   #genesis(intention: Intention, genesis: weaver.Genesis): boolean {
     foldGenesis(this.#system, genesisAt(intention, genesis));
+    if (this.#log.snapshot !== undefined) {
+      loadSystemOps(this.#log.snapshot, this.#system);
+      foldAgain(this.#system, genesisAt(intention, genesis), this.#context);
+    }
     this.systemChanged = true;
     return true;
   }

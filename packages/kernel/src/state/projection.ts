@@ -12,7 +12,7 @@
  * If the log or the code changes under an existing state, `Corrections` brings it back to where it can go on.
  *
  * Invariants
- *  1. The state is the fold of the log up to the cursor. The cursor includes the chain hash, so a state of
+ *  1. The state is the fold of the log up to the cursor, on top of the log's snapshot. The cursor includes the chain hash, so a state of
  *     another log is detected and rebuilt.
  *  2. The effects of an intention and the cursor are written in one transaction.
  *  3. An op that is invalid or rejected changes only the poison table, and does so equally on every node.
@@ -47,6 +47,7 @@ import { ProjectionStep } from "./projection-step.ts";
 import type { Witnessed } from "../log/records.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
 import { RowRemover } from "../base/row-remover.ts";
+import { assertReadable, isLoading, loadNextPart } from "./snapshot-loader.ts";
 import { StateLedger, type TableSum } from "./state-ledger.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import {
@@ -118,6 +119,7 @@ export class Projection {
     ]);
     this.#log = options.log;
     this.#type = options.type;
+    if (options.log.snapshot !== undefined) assertReadable(options.log.snapshot, options.type);
     this.lineage = new Lineage(options.log);
     this.#context = { roles: options.roles, ancestry: this.lineage };
     this.system = new SystemState(this.#storage, () => this.#storage.table("system").version);
@@ -195,9 +197,16 @@ export class Projection {
 
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
+    if (this.#isLoading) return true;
     if (this.#ledger.indexes.isBehind || this.#standings.isReapplying || !this.#standings.isReviewed)
       return true;
     return this.#missingSchema === undefined ? this.cursor.wseq < this.#endWseq : this.isSystemBehind;
+  }
+
+  get #isLoading(): boolean {
+    return (
+      this.#log.snapshot !== undefined && this.cursor.wseq === 1 && isLoading(this.#storage.table(META_TABLE))
+    );
   }
 
   get isSystemBehind(): boolean {
@@ -206,7 +215,7 @@ export class Projection {
 
   /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
   get isRebuilding(): boolean {
-    if (this.#ledger.indexes.isBehind || this.#standings.isReapplying) return true;
+    if (this.#isLoading || this.#ledger.indexes.isBehind || this.#standings.isReapplying) return true;
     return this.#missingSchema === undefined && this.cursor.wseq < this.cursor.systemWseq;
   }
 
@@ -261,7 +270,8 @@ export class Projection {
    */
   advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
     if (!this.isBehind) return this.#outcome(NOTHING);
-    if (limit > 0 && (this.#removeOldRows() || this.#ledger.fillIndexes())) return this.#outcome(NOTHING);
+    if (limit > 0 && (this.#removeOldRows() || this.#loadPart() || this.#ledger.fillIndexes()))
+      return this.#outcome(NOTHING);
     const head = this.#endWseq;
     const sums = this.#ledger.pendingSums();
     const done = this.#transaction((table) => {
@@ -317,6 +327,19 @@ export class Projection {
   #removeOldRows(): boolean {
     if (this.cursor.wseq > 0 || this.cursor.systemWseq === 0) return false;
     return this.#storage.transaction((table) => this.#oldRows.step(table));
+  }
+
+  /** Returns false if all of the snapshot is in the state. */
+  #loadPart(): boolean {
+    if (!this.#isLoading) return false;
+    const sums = this.#ledger.pendingSums();
+    this.#transaction((table) => {
+      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type });
+      this.#ledger.indexes.markOutdated(table(META_TABLE));
+      sums.write(table(META_TABLE));
+    });
+    this.#ledger.keep({ ...this.cursor }, sums);
+    return true;
   }
 
   /** Empties the state. `advance` then projects the whole log. */

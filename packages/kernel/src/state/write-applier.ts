@@ -11,6 +11,7 @@ import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing, type StoreType } from "@lattice/store";
 import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
 import { AppTx } from "./app-tx.ts";
+import { citedSeeing } from "./cited-seeing.ts";
 import { decodeOps } from "./decode-ops.ts";
 import { decodeOp } from "./payload.ts";
 import { DigestTable } from "./digest-table.ts";
@@ -45,12 +46,13 @@ export class WriteApplier {
   }
 
   /** Applies a write with its author's role at that point of its chain. Below the role of a writer, the write is cut. */
-  apply({ intention, wseq }: Witnessed, app: weaver.AppOp, role: Role): void {
+  apply(record: Witnessed, app: weaver.AppOp, role: Role): void {
+    const { intention } = record;
     const { type } = this.#options;
     const isCut = !mayWrite(role);
     const decoded = decodeOp(type, intention, app, isCut ? undefined : (roleName(role) as AuthorRole));
     if (decoded === undefined) return this.poison(intention.id, PoisonReason.undecodable);
-    const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(wseq) } : decoded;
+    const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(record) } : decoded;
     const tx = this.#begin();
     try {
       const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
@@ -96,16 +98,19 @@ export class WriteApplier {
     this.#poison.put(id, utf8(reason));
   }
 
-  #seeingAt(wseq: number): Seeing {
-    const index = new SeenIndex(this.#options.table(SEEN_TABLE), this.#options.log);
+  #seeingAt({ intention, wseq }: Witnessed): Seeing {
+    const { table, log } = this.#options;
+    if (log.coverage !== undefined) return citedSeeing(intention, log, table(SEEN_TABLE));
+    const index = new SeenIndex(table(SEEN_TABLE), log);
     index.advance(wseq);
     return { hasSeen: (id) => id.length === ID_BYTES && index.hasSeen(wseq, id as IntentionId) };
   }
 
-  /** Returns a write that `apply` or `applyCut` of the store type has accepted. */
+  /** Returns a write that `apply` or `applyCut` of the store type has accepted. If that is unknown, it throws, which leads to a rebuild. */
   #applied(id: IntentionId, lastWseq: number): AppliedOp<unknown> | undefined {
     const { log, type } = this.#options;
     const record = log.get(id);
+    if (record === undefined && log.snapshot !== undefined) throw new Error("the write may be covered");
     const ops = record && record.wseq <= lastWseq ? decodeOps(record.intention)?.op : undefined;
     if (ops?.oneofKind !== "app" || isLevel(ops.app.schema)) return undefined;
     const reason = this.#reason(id);

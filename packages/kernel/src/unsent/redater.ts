@@ -12,6 +12,7 @@
 import {
   bytesKey,
   compareBytes,
+  concatBytes,
   encodeIntention,
   signIntention,
   type Hlc,
@@ -21,6 +22,7 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
+import { citationsEnd } from "../log/citations.ts";
 import { decodeOps } from "../state/decode-ops.ts";
 import { decodePayload, encodePayload } from "../state/payload.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
@@ -83,7 +85,9 @@ export class Redater {
       if (before === undefined) return intention.ops;
       const payload = type.replaceIds(before, (id) => this.#newIdOf(id as IntentionId));
       const app = { ...op.app, ...encodePayload(type, payload, op.app.schema) };
-      return weaver.Ops.toBinary({ op: { oneofKind: "app", app } });
+      // The citations stay: an unsent write can only be the previous one of the next, which needs none.
+      const citations = intention.ops.subarray(0, citationsEnd(intention.ops));
+      return concatBytes(citations, weaver.Ops.toBinary({ op: { oneofKind: "app", app } }));
     } catch {
       // The op is invalid, and stays so.
       return intention.ops;

@@ -219,10 +219,12 @@ export class Withheld {
     return equalBytes(intention.author, this.#options.signer.publicKey);
   }
 
-  /** Returns the greatest timestamp among the matching records. */
+  /** Returns the greatest timestamp among the matching records and the covered writes. */
   #newest(isAmong: (record: Witnessed) => boolean): bigint {
-    for (const id of this.#log.idsBackwards()) if (isAmong(this.#log.get(id)!)) return idTimestamp(id);
-    return 0n;
+    const covered = this.#log.coverage?.latest ?? 0n;
+    for (const id of this.#log.idsBackwards())
+      if (isAmong(this.#log.get(id)!)) return idTimestamp(id) > covered ? idTimestamp(id) : covered;
+    return covered;
   }
 }
 

@@ -35,6 +35,12 @@ export type AdviceKind =
   | "choose-export"
   | "import"
   | "import-identity"
+  /** The subject, if any, is the checkpoint to build on. */
+  | "prune"
+  | "erase"
+  /** The subject is a duration, or `window`. */
+  | "archive-for"
+  | "copy-with-window"
   // Sync and files.
   | "sync"
   | "await-sync"

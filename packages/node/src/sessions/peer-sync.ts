@@ -24,6 +24,8 @@ export interface PeerVerdict {
 /** Without a reason, each abort would create an error with a stack. */
 const OVER = Symbol("over");
 
+const APART = "it is on another checkpoint, and neither node has switched: see the warnings of both";
+
 interface Ports {
   readonly clock: Clock;
   readonly connector: Connector;
@@ -104,7 +106,7 @@ async function whileMoving<T>(
       cancel = clock.after(SYNC_WAIT_MS, () => {
         const now = session.received + session.sent;
         if (now !== moved) watch(now);
-        else reject(new LatticeError("timeout", "the peer did not answer in time"));
+        else reject(new LatticeError("timeout", session.apart ? APART : "the peer did not answer in time"));
       });
     };
     watch(session.received + session.sent);

@@ -18,9 +18,16 @@ export interface DerivedChild {
   readonly type: StoreType;
   /** The number of its destroyed predecessors. */
   readonly generation: number;
+  readonly windowMs?: number | undefined;
 }
 
-export function derivedGenesis({ parent, name, type, generation }: DerivedChild): Offered & { hash: Hash } {
+export function derivedGenesis({
+  parent,
+  name,
+  type,
+  generation,
+  windowMs,
+}: DerivedChild): Offered & { hash: Hash } {
   const seed = sha256Parts(CONTEXT, parent.hash, u64be(BigInt(generation)), utf8(name));
   return createGenesis({
     type,
@@ -28,5 +35,6 @@ export function derivedGenesis({ parent, name, type, generation }: DerivedChild)
     hlc: { tick: () => parent.timestamp },
     random: { bytes: (count) => sha256(seed).slice(0, count) },
     parent: parent.hash,
+    windowMs,
   });
 }

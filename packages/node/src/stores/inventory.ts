@@ -20,6 +20,7 @@ import {
 } from "@lattice/model";
 import type { Offered, Redating } from "@lattice/kernel";
 import { decodeBounded, sync } from "@lattice/proto";
+import { splitTypeName } from "@lattice/kernel/internal";
 import type { Storage } from "@lattice/storage";
 import type { PeerSoftware } from "@lattice/sync";
 import { errorLog, type Logged } from "../error-log.ts";
@@ -392,7 +393,8 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
   return {
     id,
     genesisHash: fromHex(genesis) as Hash,
-    type,
+    // Release 0.2 does not know windows, and keeps the whole name from the genesis.
+    type: splitTypeName(type).type,
     parentHash: parent === undefined ? undefined : (fromHex(parent) as Hash),
     inviter: inviter === undefined ? undefined : (fromHex(inviter) as PubKey),
     members: members.map((member) => fromHex(member) as PubKey),

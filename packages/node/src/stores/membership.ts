@@ -59,7 +59,7 @@ export class Membership {
     return store.system.firstCuts().some(({ member, revocation, by, id }) => {
       if (member === undefined || !equalBytes(member, peer)) return false;
       if (standing.revocations.some((name) => equalBytes(name, revocation))) return false;
-      const isRecent = Math.abs(this.#clock.now() - store.history.local.get(id)!.wallMs) < waitMs;
+      const isRecent = Math.abs(this.#clock.now() - (store.history.local.get(id)?.wallMs ?? 0)) < waitMs;
       return isRecent && store.roster.outranks(by, peer);
     });
   }

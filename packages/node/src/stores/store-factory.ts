@@ -50,6 +50,8 @@ export interface NewStore {
   readonly type: string;
   /** Undefined for a root store. */
   readonly parent: Store | undefined;
+  /** How long a child keeps its writes before a checkpoint may replace them. Default: for ever. */
+  readonly windowMs?: number | undefined;
 }
 
 export type CreateStore = (wanted: NewStore) => Promise<Entry>;
@@ -63,12 +65,22 @@ export class StoreFactory {
 
   async create(wanted: NewStore): Promise<Entry> {
     checkStoreName(wanted.name);
+    if (wanted.parent === undefined && wanted.windowMs !== undefined)
+      throw new LatticeError(
+        "invalid-argument",
+        "a root store keeps its whole history: give the window to a child store",
+      );
     if (wanted.parent !== undefined) return await this.#create(wanted);
     return await this.draft((create) => create(wanted));
   }
 
   /** Returns the child with a derived id, and creates it unless the parent lists it. See `derivedGenesis`. */
-  async ensureChild({ name, type: typeName, parent }: NewStore & { readonly parent: Store }): Promise<Entry> {
+  async ensureChild({
+    name,
+    type: typeName,
+    parent,
+    windowMs,
+  }: NewStore & { readonly parent: Store }): Promise<Entry> {
     const { catalog, stores, adoption, upgrades, clockRepair } = this.#options;
     checkStoreName(name);
     parent.gate.assert("use");
@@ -78,6 +90,7 @@ export class StoreFactory {
       name,
       type: stores.type(typeName),
       generation: 0,
+      windowMs,
     };
     let genesis = derivedGenesis(child);
     while (isDestroyed(catalog.rootOf(parent)?.store, genesis.hash))
@@ -101,14 +114,14 @@ export class StoreFactory {
     return this.#options.drafts.build((mark) => build((wanted) => this.#create(wanted, mark)));
   }
 
-  async #create({ name, type: typeName, parent }: NewStore, mark?: MarkDraft): Promise<Entry> {
+  async #create({ name, type: typeName, parent, windowMs }: NewStore, mark?: MarkDraft): Promise<Entry> {
     const { signer, random, stores, upgrades, clockRepair } = this.#options;
     const type = stores.type(typeName);
     parent?.gate.assert("use");
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
     const hlc = this.#clockOfGenesis(parent);
-    const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash });
+    const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash, windowMs });
     if (mark !== undefined) await mark(storeIdOf((decodeIntention(genesis.body) as Intention).hash));
     if (parent !== undefined) {
       const { body, signature } = genesis;

@@ -29,7 +29,7 @@ import {
 import type { weaver } from "@lattice/proto";
 import { openStoreAt, parseGenesis, type Offered, type Store, type StorePlace } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
-import { lostLog, RootRoles } from "@lattice/kernel/internal";
+import { lostLog, RootRoles, splitTypeName } from "@lattice/kernel/internal";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { rememberNames } from "./remember-names.ts";
@@ -205,15 +205,16 @@ export class Stores {
     const { genesis, ops, hash, origin } = options;
     const id = storeIdOf(hash);
     const key = bytesKey(id);
+    const { type } = splitTypeName(ops.storeType);
     const row: StoreRow = {
       id,
       genesisHash: hash,
-      type: ops.storeType,
+      type,
       parentHash: ops.parent.length === 0 ? undefined : (ops.parent as Hash),
       ...origin,
       members: [],
       isRecovering: false,
-      genesis: this.#typeByName.has(ops.storeType) ? undefined : genesis,
+      genesis: this.#typeByName.has(type) ? undefined : genesis,
     };
     await this.open(row, genesis);
     const entry = this.#catalog.get(row.id)!;

@@ -60,6 +60,13 @@ export class SimDisk {
     return this.#files.has(name);
   }
 
+  /** The rest of each name that starts with the prefix. */
+  list(prefix: string): string[] {
+    return [...this.#files.keys()]
+      .filter((name) => name.startsWith(prefix))
+      .map((name) => name.slice(prefix.length));
+  }
+
   open(name: string, tables: readonly string[]): Storage {
     const known = this.#files.get(name);
     if (known?.storage.isClosed === false) throw new LatticeError("in-use", `${name} is in use`);

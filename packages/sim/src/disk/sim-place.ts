@@ -13,6 +13,7 @@ export interface SimPlaceOptions {
 export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, id: StoreId): StorePlace {
   const name = formatStoreId(id);
   const [log, fresh, state] = [`${name}/log`, `${name}/log.new`, `${name}/state`];
+  const archive = `${name}/archive-`;
   const disk = (): SimDisk => {
     if (!isAlive()) throw new LatticeError("closed", "the process is dead");
     return whole;
@@ -24,7 +25,14 @@ export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, i
     openState: (tables) => disk().open(state, tables),
     removeState: () => disk().remove(state),
     remove: () => {
-      for (const file of [state, log]) disk().remove(file);
+      for (const file of [
+        state,
+        log,
+        ...disk()
+          .list(archive)
+          .map((each) => archive + each),
+      ])
+        disk().remove(file);
       onDeleted?.(id);
     },
     bootId: () => disk().bootId,
@@ -36,6 +44,20 @@ export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, i
     replaceLog: ({ keepOld }) => {
       if (keepOld) disk().rename(log, `${log}.damaged`);
       disk().rename(fresh, log);
+    },
+    archives: {
+      list: () =>
+        disk()
+          .list(archive)
+          .map(Number)
+          .sort((a, b) => a - b),
+      open: (each) => disk().open(archive + each, LOG_TABLES),
+      remove: (each) => disk().remove(archive + each),
+      replaceLog: async (each) => {
+        await disk().sync();
+        disk().rename(log, archive + each);
+        disk().rename(fresh, log);
+      },
     },
     bytes: () => disk().bytes(log) + disk().bytes(state),
     openDraftState: (tables) => {

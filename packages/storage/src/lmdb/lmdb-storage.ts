@@ -82,6 +82,11 @@ export function removeLmdbStorage(path: string): void {
   removeJournal(journalPath(path));
 }
 
+/** Deletes the journal of a database that was last closed with `isMovedAfterClose`, and so has all its rows. */
+export function removeLmdbJournal(path: string): void {
+  removeJournal(journalPath(path));
+}
+
 function journalPath(path: string): string {
   return `${path.replace(/\.db$/, "")}.journal`;
 }

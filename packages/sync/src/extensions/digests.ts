@@ -28,7 +28,8 @@ export function digests(session: SharedPort): SessionExtension {
     receive: {
       digestRequest: () => session.send({ oneofKind: "digest", digest: digestOf(store) }),
       digest: ({ fingerprint, stateDigest, partial: isPartial, returning: isReturning }) => {
-        const sameSet = equalBytes(fingerprint, store.history.local.summary().fingerprint);
+        const sameSet =
+          session.apart === undefined && equalBytes(fingerprint, store.history.local.summary().fingerprint);
         unanswered.shift()?.resolve({ sameSet, stateDigest: stateDigest as Hash, isPartial, isReturning });
       },
     },

@@ -96,7 +96,8 @@ export class PushTree {
   #tick(): void {
     const { view, neighbours } = (this.#shape ??= this.#findShape());
     this.#repair();
-    const tips = this.#store.history.durableTips();
+    const { history } = this.#store;
+    const tips = history.durableTips().filter((tip) => history.snapshot?.coverage.covers(tip) !== true);
     const peers = new Set(this.#edges.values().map(({ peer }) => bytesKey(peer)));
     const news = {
       view,

@@ -27,6 +27,7 @@ import {
 } from "@lattice/model";
 import type { Files } from "@lattice/files";
 import { parseGenesis, verifyGenesis, type Offered, type Store } from "@lattice/kernel";
+import { splitTypeName } from "@lattice/kernel/internal";
 import type { daemon, weaver } from "@lattice/proto";
 import { isAddressBook } from "@lattice/sync";
 import { mayBeWitnessed } from "@lattice/systemstore";
@@ -77,7 +78,7 @@ export class Importer {
     const isLost = parent === undefined && (known?.isDamaged || known?.row.isRestoring);
     for (const target of header.stores) {
       if (this.#isDestroyed(target)) continue;
-      this.#options.stores.type(genesisOf(target).storeType);
+      this.#options.stores.type(splitTypeName(genesisOf(target).storeType).type);
       const store = isLost && target !== top ? undefined : this.#find(sha256(target.genesis));
       if (target.base.every((id) => store !== undefined && holds(store, id))) continue;
       throw new LatticeError(
@@ -181,7 +182,7 @@ export class Importer {
     const hash = sha256(target.genesis);
     if (this.#find(hash) !== undefined) return this.#find(hash);
     if (this.#isDestroyed(target)) return undefined;
-    stores.type(genesisOf(target).storeType);
+    stores.type(splitTypeName(genesisOf(target).storeType).type);
     const parent = this.#parentOf(target);
     await parent?.state?.rebuilt();
     if (this.#isDestroyed(target)) return undefined;

@@ -175,7 +175,7 @@ export class Rescue {
   #holdsAlone(store: Store, member: PubKey): boolean {
     const { membership, receipts } = this.#options;
     const lacked = (receipts.of(store, member)?.tips ?? []).filter(
-      ({ author, id }) => !equalBytes(author, member) && !store.history.has(id),
+      (tip) => !equalBytes(tip.author, member) && !store.history.holds(tip),
     );
     if (lacked.length === 0) return false;
     const others = membership

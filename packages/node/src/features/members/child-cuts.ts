@@ -3,7 +3,8 @@
  * revoker may not hold a child, and children are created later too. Service.
  */
 import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
-import { cutTips, STORE_LEVEL, writeCut, type Store } from "@lattice/kernel";
+import { STORE_LEVEL, writeCut, type Store } from "@lattice/kernel";
+import { cutTipIds } from "@lattice/kernel/internal";
 import { CUT_TIPS_MAX, type SystemState } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
@@ -71,6 +72,15 @@ export class ChildCuts {
     }
   }
 
+  /** Whether a revocation has no cut in this child yet, so that the member's later writes still count there. */
+  lacksCut(child: Store): boolean {
+    const members = this.#options.membership.of(child);
+    return (
+      members.hasLevelOps() &&
+      this.#revokedIn(members).some(({ name }) => child.system.cutOf(name) === undefined)
+    );
+  }
+
   async #complete(child: Store, { name, member, by, children, sinceMs }: Revoked): Promise<void> {
     const isAdmin = (key: Uint8Array): boolean => child.roster.can(key as PubKey, "admin");
     const cut = child.system.cutOf(name);
@@ -88,7 +98,7 @@ export class ChildCuts {
     await writeCut(child, {
       revocation: name,
       member,
-      tips: cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+      tips: cutTipIds(child, member, sinceMs),
     });
   }
 
@@ -102,7 +112,7 @@ export class ChildCuts {
           !equalBytes(peer, author) &&
           receipts
             .of(child, peer)
-            ?.tips.some((tip) => equalBytes(tip.author, author) && !child.history.has(tip.id)),
+            ?.tips.some((tip) => equalBytes(tip.author, author) && !child.history.holds(tip)),
       );
   }
 

@@ -75,7 +75,12 @@ function countWrites(
     tips.reduce((top, { author, seq }) => (equalBytes(author, member) ? Math.max(top, seq) : top), 0);
   const heldBy = (peer: PubKey): number => topOf(receipts.of(store, peer)?.tips ?? []);
   const here = topOf(store.history.local.tips(member));
-  const keptCount = topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention));
+  // The verdict on a covered write is final.
+  const coveredCount = store.history.snapshot?.coverage.topSeq(member) ?? 0;
+  const keptCount = Math.max(
+    coveredCount,
+    topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention)),
+  );
   const others = membership.peersOf(store).filter((peer) => !equalBytes(peer, member));
   const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
   return {

@@ -17,13 +17,13 @@ import {
 import {
   assertEffect,
   assertOutranks,
-  cutTips,
   STORE_LEVEL,
   writeCut,
   writeRevocation,
   writeStepDown,
   type Store,
 } from "@lattice/kernel";
+import { cutTipIds } from "@lattice/kernel/internal";
 import { NONCE_BYTES, revocationName, Role } from "@lattice/systemstore";
 import type { Rescue } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
@@ -198,7 +198,7 @@ export class RoleChanges {
         writeCut(child, {
           revocation: name,
           member,
-          tips: cutTips(child, member, sinceMs).map(({ intention }) => intention.id),
+          tips: cutTipIds(child, member, sinceMs),
         }),
       ),
     ]);

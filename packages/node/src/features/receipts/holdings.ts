@@ -109,7 +109,7 @@ export class Holdings {
   ahead(store: Store): Set<string> {
     const { local } = store.history;
     const tips = new Set(local.tips().map(({ id }) => bytesKey(id)));
-    const isMissing = ({ id }: Tip): boolean => !tips.has(bytesKey(id)) && local.get(id) === undefined;
+    const isMissing = (tip: Tip): boolean => !tips.has(bytesKey(tip.id)) && !store.history.holds(tip);
     return new Set(
       this.#heardFrom(store)
         .filter((key) => this.#receipt(store, key)?.tips.some(isMissing))
@@ -128,7 +128,7 @@ export class Holdings {
   /** The members that are known to have a write on disk, this node included. */
   holdersOf(store: Store, write: Tip): PubKey[] {
     const others = this.#heardFrom(store).filter((key) => this.#confirms(store, key, [write]));
-    return store.history.local.isOnDisk(write.id) ? [store.author, ...others] : others;
+    return store.history.local.isOnDisk(write) ? [store.author, ...others] : others;
   }
 
   /** See `StoreHoldings`. */

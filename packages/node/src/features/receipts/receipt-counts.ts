@@ -12,7 +12,7 @@ export function lackedCount(local: LocalHistory, receipt: Receipt): number {
     const named = namedByAuthor.get(key) ?? [];
     if (mayOmitTips(receipt, named) || here.every((tip) => named.some((each) => isSame(each, tip)))) continue;
     const { known = [], unknown = [] } = Object.groupBy(named, (tip) =>
-      isHere(local, tip) ? "known" : "unknown",
+      local.holds(tip) ? "known" : "unknown",
     );
     // A tip that has not arrived here may follow any intentions with lower sequence numbers.
     const possibleCount = unknown.reduce((sum, { seq }) => sum + Math.max(0, seq - 1), 0);
@@ -41,7 +41,7 @@ export function confirms(local: LocalHistory, receipt: Receipt, writes: readonly
 export function confirmedSeqs(local: LocalHistory, receipt: Receipt): Pick<Tip, "author" | "seq">[] {
   const hereByAuthor = byAuthor(local.tips());
   return [...byAuthor(receipt.tips)].flatMap(([key, named]) => {
-    const known = named.filter((tip) => isHere(local, tip));
+    const known = named.filter((tip) => local.holds(tip));
     if (known.length === 0) return [];
     const { author } = known[0]!;
     const here = hereByAuthor.get(key) ?? [];
@@ -57,20 +57,14 @@ export function commonFrontier(local: LocalHistory, holders: readonly (readonly 
   const grouped = holders.map(byAuthor);
   return [...byAuthor(local.tips())].flatMap(([key, here]) => {
     const known = grouped.map((tips) =>
-      (tips.get(key) ?? []).filter((tip) => isSame(tip, here[0]!) || isHere(local, tip)),
+      (tips.get(key) ?? []).filter((tip) => isSame(tip, here[0]!) || local.holds(tip)),
     );
     return local.commonPart(here[0]!.author, known).tips;
   });
 }
 
 function knownTips(local: LocalHistory, { tips }: Receipt, author: PubKey): Tip[] {
-  return tips.filter((tip) => equalBytes(tip.author, author) && isHere(local, tip));
-}
-
-/** Whether this node has the intention, with the author and sequence number that a receipt claims. */
-function isHere(local: LocalHistory, { author, seq, id }: Tip): boolean {
-  const intention = local.get(id)?.intention;
-  return intention?.seq === seq && equalBytes(intention.author, author);
+  return tips.filter((tip) => equalBytes(tip.author, author) && local.holds(tip));
 }
 
 function isSame(a: Tip, b: Tip): boolean {

@@ -91,7 +91,12 @@ export class Rebuilds {
     await repairs.track(id, stores.reopen(now.row, genesis));
   }
 
-  async #rebuild(id: StoreId, options: UpkeepOptions): Promise<RebuiltLog> {
+  /** Like `run` for an open store, with another way to make the new files. The store has no other repair meanwhile. */
+  replace(id: StoreId, options: UpkeepOptions, build: typeof rebuildStore): Promise<RebuiltLog> {
+    return this.#options.repairs.track(id, this.#rebuild(id, options, build));
+  }
+
+  async #rebuild(id: StoreId, options: UpkeepOptions, build = rebuildStore): Promise<RebuiltLog> {
     const { placeOf, random, clock, catalog, stores, repairs } = this.#options;
     const { row, store } = catalog.get(id)!;
     let endSwitch: (() => void) | undefined;
@@ -102,7 +107,7 @@ export class Rebuilds {
     };
     if (store === undefined) this.#markRebuilding(id);
     try {
-      return await rebuildStore(placeOf(id), random, {
+      return await build(placeOf(id), random, {
         ...options,
         clock,
         type: stores.types.find(({ type }) => type === row.type),

@@ -212,8 +212,8 @@ export class Returns implements NodeFeature {
   /** The members that have confirmed writes of this node that are not on its disk. */
   #holders(store: Store): PubKey[] {
     const { membership, receipts } = this.#options;
-    const isMissing = ({ author, id }: Tip): boolean =>
-      equalBytes(author, store.author) && !store.history.local.isOnDisk(id);
+    const isMissing = (tip: Tip): boolean =>
+      equalBytes(tip.author, store.author) && !store.history.local.isOnDisk(tip);
     return membership.peersOf(store).filter((peer) => receipts.of(store, peer)?.tips.some(isMissing));
   }
 

@@ -7,6 +7,7 @@ export {
   PushTree,
   requestJoin,
   serveJoin,
+  SnapshotExtension,
   SyncSession,
   verifyAppeal,
 } from "@lattice/sync";

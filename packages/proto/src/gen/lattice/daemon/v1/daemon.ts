@@ -789,6 +789,132 @@ export interface CreateStoreRequest {
      * @generated from protobuf field: string parent = 3
      */
     parent: string;
+    /**
+     * How long a child store keeps its writes before a checkpoint may replace them. Absent for its whole history.
+     *
+     * @generated from protobuf field: optional uint64 window_ms = 4
+     */
+    windowMs?: bigint;
+}
+/**
+ * How a store with a window is pruned on this node.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Window
+ */
+export interface Window {
+    /**
+     * @generated from protobuf field: uint64 window_ms = 1
+     */
+    windowMs: bigint;
+    /**
+     * The short name of the checkpoint that the log begins at, or "start".
+     *
+     * @generated from protobuf field: string checkpoint = 2
+     */
+    checkpoint: string;
+    /**
+     * When it was written; 0 if there is none.
+     *
+     * @generated from protobuf field: uint64 checkpoint_ms = 3
+     */
+    checkpointMs: bigint;
+    /**
+     * The member that writes checkpoints unasked.
+     *
+     * @generated from protobuf field: bytes checkpointer = 4
+     */
+    checkpointer: Uint8Array;
+    /**
+     * @generated from protobuf field: string checkpointer_name = 5
+     */
+    checkpointerName: string;
+    /**
+     * The writes that the snapshot has replaced.
+     *
+     * @generated from protobuf field: uint64 covered_count = 6
+     */
+    coveredCount: bigint;
+    /**
+     * @generated from protobuf field: uint32 archive_count = 7
+     */
+    archiveCount: number;
+    /**
+     * As in KeepArchivesRequest.
+     *
+     * @generated from protobuf field: optional uint64 keep_ms = 8
+     */
+    keepMs?: bigint;
+    /**
+     * @generated from protobuf field: bool keeps_forever = 9
+     */
+    keepsForever: boolean;
+    /**
+     * When this node deletes the archives from before an erasure; 0 if it has none.
+     *
+     * @generated from protobuf field: uint64 erased_until_ms = 10
+     */
+    erasedUntilMs: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PruneRequest
+ */
+export interface PruneRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The start of the name of an earlier checkpoint to go back to, or "start". Empty for the present one.
+     *
+     * @generated from protobuf field: string from = 2
+     */
+    from: string;
+    /**
+     * Go on even if no other member is reachable.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.EraseRequest
+ */
+export interface EraseRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A key to delete first.
+     *
+     * @generated from protobuf field: optional bytes key = 2
+     */
+    key?: Uint8Array;
+    /**
+     * As in PruneRequest.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.KeepArchivesRequest
+ */
+export interface KeepArchivesRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Absent for the store's window. With 0, all archives go at once, even those with writes that exist nowhere else.
+     *
+     * @generated from protobuf field: optional uint64 keep_ms = 2
+     */
+    keepMs?: bigint;
+    /**
+     * @generated from protobuf field: bool forever = 3
+     */
+    forever: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExportRequest
@@ -1542,6 +1668,12 @@ export interface StoreStatus {
      * @generated from protobuf field: uint64 last_backup_ms = 23
      */
     lastBackupMs: bigint;
+    /**
+     * Absent if the store keeps its whole history.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.Window window = 24
+     */
+    window?: Window;
     /**
      * The writes that each member holds. Absent if the node runs release 0.1.
      *
@@ -4038,7 +4170,8 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
         super("lattice.daemon.v1.CreateStoreRequest", [
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
 }
@@ -4046,6 +4179,69 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.CreateStoreRequest
  */
 export const CreateStoreRequest = /* @__PURE__ */ new CreateStoreRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Window$Type extends MessageType<Window> {
+    constructor() {
+        super("lattice.daemon.v1.Window", [
+            { no: 1, name: "window_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "checkpoint", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "checkpoint_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "checkpointer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "checkpointer_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "covered_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 7, name: "archive_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 8, name: "keep_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 9, name: "keeps_forever", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "erased_until_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Window
+ */
+export const Window = /* @__PURE__ */ new Window$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PruneRequest$Type extends MessageType<PruneRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PruneRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "from", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PruneRequest
+ */
+export const PruneRequest = /* @__PURE__ */ new PruneRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class EraseRequest$Type extends MessageType<EraseRequest> {
+    constructor() {
+        super("lattice.daemon.v1.EraseRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "key", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.EraseRequest
+ */
+export const EraseRequest = /* @__PURE__ */ new EraseRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeepArchivesRequest$Type extends MessageType<KeepArchivesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.KeepArchivesRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "keep_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "forever", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.KeepArchivesRequest
+ */
+export const KeepArchivesRequest = /* @__PURE__ */ new KeepArchivesRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ExportRequest$Type extends MessageType<ExportRequest> {
     constructor() {
@@ -4494,6 +4690,7 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 21, name: "writes_paused", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 22, name: "cut_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 23, name: "last_backup_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 24, name: "window", kind: "message", T: () => Window },
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
@@ -5685,6 +5882,9 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Sync", options: { "lattice.options.v1.summary": "Sync with every reachable member now" }, I: StoreRequest, O: SyncReply },
     { name: "Verify", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check the log, the state and the files of a store and its children, and compare with other members" }, I: StoreRequest, O: VerifyReply },
     { name: "Rebuild", options: { "lattice.options.v1.summary": "Rebuild a store from the intact part of its log" }, I: StoreRequest, O: RebuildReply },
+    { name: "Prune", options: { "lattice.options.v1.summary": "Replace the writes from before a store's window with a snapshot now" }, I: PruneRequest, O: Window },
+    { name: "Erase", options: { "lattice.options.v1.summary": "Delete a key, and erase the whole past of a store with a window on all members" }, I: EraseRequest, O: Window },
+    { name: "KeepArchives", options: { "lattice.options.v1.summary": "Choose how long this node keeps the writes that checkpoints have replaced" }, I: KeepArchivesRequest, O: Window },
     { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds" }, I: ListTasksRequest, O: ListTasksReply },
     { name: "Copy", options: { "lattice.options.v1.summary": "Copy the current data of a store and its child stores into a new root store, as new writes of this node" }, I: CopyStoreRequest, O: Store },
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error" }, I: PipelineRequest, O: PipelineReply },

@@ -139,6 +139,18 @@ export interface Frame {
          */
         presence: Presence;
     } | {
+        oneofKind: "snapshotRequest";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.SnapshotRequest snapshot_request = 22
+         */
+        snapshotRequest: SnapshotRequest;
+    } | {
+        oneofKind: "snapshotPart";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.SnapshotPart snapshot_part = 23
+         */
+        snapshotPart: SnapshotPart;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -222,6 +234,36 @@ export interface Hello {
      * @generated from protobuf field: optional bool presence = 13
      */
     presence?: boolean;
+    /**
+     * The name of the checkpoint that the sender's log begins at. Sets are compared only if both sides name the same.
+     *
+     * @generated from protobuf field: optional bytes checkpoint = 14
+     */
+    checkpoint?: Uint8Array;
+}
+/**
+ * Asks for one part of the snapshot of the checkpoint in the other side's hello.
+ *
+ * @generated from protobuf message lattice.sync.v1.SnapshotRequest
+ */
+export interface SnapshotRequest {
+    /**
+     * @generated from protobuf field: uint32 index = 1
+     */
+    index: number;
+}
+/**
+ * Answers come in the order of the requests.
+ *
+ * @generated from protobuf message lattice.sync.v1.SnapshotPart
+ */
+export interface SnapshotPart {
+    /**
+     * Empty if the sender refuses.
+     *
+     * @generated from protobuf field: bytes part = 1
+     */
+    part: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -962,7 +1004,9 @@ class Frame$Type extends MessageType<Frame> {
             { no: 18, name: "have", kind: "message", oneof: "frame", T: () => Have },
             { no: 19, name: "claim", kind: "message", oneof: "frame", T: () => Claim },
             { no: 20, name: "leave", kind: "message", oneof: "frame", T: () => Leave },
-            { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence }
+            { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence },
+            { no: 22, name: "snapshot_request", kind: "message", oneof: "frame", T: () => SnapshotRequest },
+            { no: 23, name: "snapshot_part", kind: "message", oneof: "frame", T: () => SnapshotPart }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -1097,6 +1141,18 @@ class Frame$Type extends MessageType<Frame> {
                         presence: Presence.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).presence)
                     };
                     break;
+                case /* lattice.sync.v1.SnapshotRequest snapshot_request */ 22:
+                    message.frame = {
+                        oneofKind: "snapshotRequest",
+                        snapshotRequest: SnapshotRequest.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).snapshotRequest)
+                    };
+                    break;
+                case /* lattice.sync.v1.SnapshotPart snapshot_part */ 23:
+                    message.frame = {
+                        oneofKind: "snapshotPart",
+                        snapshotPart: SnapshotPart.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).snapshotPart)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1169,6 +1225,12 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Presence presence = 21; */
         if (message.frame.oneofKind === "presence")
             Presence.internalBinaryWrite(message.frame.presence, writer.tag(21, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.SnapshotRequest snapshot_request = 22; */
+        if (message.frame.oneofKind === "snapshotRequest")
+            SnapshotRequest.internalBinaryWrite(message.frame.snapshotRequest, writer.tag(22, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.SnapshotPart snapshot_part = 23; */
+        if (message.frame.oneofKind === "snapshotPart")
+            SnapshotPart.internalBinaryWrite(message.frame.snapshotPart, writer.tag(23, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1195,7 +1257,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 10, name: "tree", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 12, name: "appeal", kind: "message", T: () => Batch },
-            { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1254,6 +1317,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool presence */ 13:
                     message.presence = reader.bool();
                     break;
+                case /* optional bytes checkpoint */ 14:
+                    message.checkpoint = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1305,6 +1371,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool presence = 13; */
         if (message.presence !== undefined)
             writer.tag(13, WireType.Varint).bool(message.presence);
+        /* optional bytes checkpoint = 14; */
+        if (message.checkpoint !== undefined)
+            writer.tag(14, WireType.LengthDelimited).bytes(message.checkpoint);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1315,6 +1384,100 @@ class Hello$Type extends MessageType<Hello> {
  * @generated MessageType for protobuf message lattice.sync.v1.Hello
  */
 export const Hello = /* @__PURE__ */ new Hello$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
+    constructor() {
+        super("lattice.sync.v1.SnapshotRequest", [
+            { no: 1, name: "index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SnapshotRequest>): SnapshotRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.index = 0;
+        if (value !== undefined)
+            reflectionMergePartial<SnapshotRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SnapshotRequest): SnapshotRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 index */ 1:
+                    message.index = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SnapshotRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 index = 1; */
+        if (message.index !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.index);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.SnapshotRequest
+ */
+export const SnapshotRequest = /* @__PURE__ */ new SnapshotRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SnapshotPart$Type extends MessageType<SnapshotPart> {
+    constructor() {
+        super("lattice.sync.v1.SnapshotPart", [
+            { no: 1, name: "part", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SnapshotPart>): SnapshotPart {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.part = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<SnapshotPart>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SnapshotPart): SnapshotPart {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes part */ 1:
+                    message.part = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SnapshotPart, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes part = 1; */
+        if (message.part.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.part);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.SnapshotPart
+ */
+export const SnapshotPart = /* @__PURE__ */ new SnapshotPart$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Frontier$Type extends MessageType<Frontier> {
     constructor() {

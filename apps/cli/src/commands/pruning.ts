@@ -1,0 +1,111 @@
+/** The commands for stores with a window. */
+import { LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
+import { bytesOfWord } from "../fields/value.ts";
+import type { Context } from "../line/context.ts";
+import { parseDurationMs } from "../line/duration.ts";
+import type { Flag } from "../line/flags.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { Command, CommandArguments } from "./command.ts";
+
+export const WINDOW_FLAG: Flag = {
+  name: "window",
+  value: "DURATION",
+  help: "keep only this much history, such as 30d; older writes become a snapshot",
+};
+
+const FORCE: Flag = { name: "force", help: "do it even if no other member is reachable" };
+
+export const pruningCommands: readonly Command[] = [
+  {
+    path: ["store", "prune"],
+    json: "Window",
+    group: "store",
+    summary: "Replace the writes from before the store's window with a snapshot now",
+    flags: [
+      { name: "from", value: "CHECKPOINT", help: "go back to this earlier checkpoint, or to: start" },
+      FORCE,
+    ],
+    async run(context, args) {
+      const request = {
+        store: storeKey(await context.store()),
+        from: args.value("from") ?? "",
+        force: args.has("force"),
+      };
+      const { store } = await context.client();
+      await show(context, await store.prune(request, { signal: context.signal }).catch(explainOldNode));
+    },
+  },
+  {
+    path: ["store", "erase"],
+    json: "Window",
+    group: "store",
+    summary: "Delete the key, and erase the whole past of the store on all members",
+    positionals: [{ name: "key", optional: true }],
+    flags: [{ name: "yes", help: "confirm it; the store then keeps only its present data" }, FORCE],
+    run: erase,
+  },
+  {
+    path: ["store", "archive-for"],
+    json: "Window",
+    group: "store",
+    summary: "Keep pruned writes on this node for a duration, forever, or for one window",
+    positionals: [{ name: "duration" }],
+    async run(context, args) {
+      const text = args.text("duration");
+      const keepMs =
+        text === "forever" || text === "window"
+          ? undefined
+          : /^0[a-z]?$/.test(text)
+            ? 0
+            : parseDurationMs(text);
+      const request = {
+        store: storeKey(await context.store()),
+        forever: text === "forever",
+        ...(keepMs !== undefined && { keepMs: BigInt(keepMs) }),
+      };
+      const { store } = await context.client();
+      await show(
+        context,
+        await store.keepArchives(request, { signal: context.signal }).catch(explainOldNode),
+      );
+    },
+  },
+];
+
+/** Returns the field of a request for `--window`. */
+export async function windowField(context: Context, args: CommandArguments): Promise<{ windowMs?: bigint }> {
+  const text = args.value("window");
+  if (text === undefined) return {};
+  const windowMs = BigInt(parseDurationMs(text));
+  await assertNewNode(context, "--window");
+  return { windowMs };
+}
+
+async function erase(context: Context, args: CommandArguments): Promise<void> {
+  const text = args.maybeText("key");
+  if (!args.has("yes"))
+    throw new LatticeError(
+      "failed-precondition",
+      "every member will lose all earlier versions of all data in this store: --yes continues",
+    );
+  const request = {
+    store: storeKey(await context.store()),
+    force: args.has("force"),
+    ...(text !== undefined && { key: bytesOfWord(text, "key", await context.input([text])) }),
+  };
+  const { store } = await context.client();
+  await show(context, await store.erase(request, { signal: context.signal }).catch(explainOldNode));
+  context.output.note(
+    "each other member erases when it next syncs; exports and former members keep what they have",
+  );
+}
+
+async function show({ output }: Context, window: daemon.Window): Promise<void> {
+  const [{ windowRows }, { alignRows }] = await Promise.all([
+    import("../print/window.ts"),
+    import("../print/table.ts"),
+  ]);
+  output.show("Window", window, () => alignRows(windowRows(window, output)));
+}

@@ -1,0 +1,35 @@
+/**
+ * The store type in the genesis of a store with a window: `pruned:`, the window in milliseconds, `:` and the type. Software
+ * that cannot prune takes it for an unknown type, and so neither reads nor writes the store.
+ */
+import { LatticeError } from "@lattice/model";
+import type { StoreType } from "@lattice/store";
+
+const PRUNED = /^pruned:([1-9]\d{0,14}):(.+)$/;
+
+const WINDOW_MS_MIN = 1_000;
+const WINDOW_MS_MAX = 100 * 365 * 86_400_000;
+
+export interface TypeName {
+  readonly type: string;
+  /** Undefined if the store keeps its whole history. */
+  readonly windowMs: number | undefined;
+}
+
+export function splitTypeName(storeType: string): TypeName {
+  const [, window, type = storeType] = PRUNED.exec(storeType) ?? [];
+  return { type, windowMs: window === undefined ? undefined : Number(window) };
+}
+
+/** Throws `invalid-argument` for an invalid window, and `failed-precondition` if the type cannot be pruned. */
+export function joinTypeName(type: StoreType, windowMs: number | undefined): string {
+  if (windowMs === undefined) return type.type;
+  if (!Number.isInteger(windowMs) || windowMs < WINDOW_MS_MIN || windowMs > WINDOW_MS_MAX)
+    throw new LatticeError("invalid-argument", "a window must be between one second and 100 years");
+  if (type.tracksSeen === true && type.idsInState === undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      `${type.type} cannot have a window, because it has tracksSeen but not the hook idsInState`,
+    );
+  return `pruned:${windowMs}:${type.type}`;
+}

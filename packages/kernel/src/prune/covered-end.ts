@@ -1,0 +1,49 @@
+/**
+ * Decides how much of the log a checkpoint may cover (pruning.md §4). Driver.
+ *
+ * It goes by the time at which each write has arrived here. Its own date would not do: a thief could make a write final at once
+ * by back-dating it.
+ */
+import { equalBytes } from "@lattice/model";
+import { StepBudget } from "../base/step-budget.ts";
+import type { Store } from "../driver/store.ts";
+
+export interface CoveredEnd {
+  /** The last position that the checkpoint covers; 1 if it covers nothing new. */
+  readonly lastWseq: number;
+  /** The size of the newly covered writes. */
+  readonly bytes: number;
+}
+
+/**
+ * Stops before the first write that has arrived after `untilMs`, or that a cut which has arrived since then has judged. With
+ * `bytesMax`, it also stops when it has found that much.
+ */
+export async function coveredEnd(
+  store: Store,
+  {
+    untilMs,
+    bytesMax = Infinity,
+    signal,
+  }: { untilMs: number; bytesMax?: number; signal?: AbortSignal | undefined },
+): Promise<CoveredEnd> {
+  const { log, replica } = store;
+  const pacer = store.pacer(signal);
+  const lastWseq = store.durableWseq;
+  const disputed = store.system.firstCuts().filter(({ id }) => (log.get(id)?.wallMs ?? 0) > untilMs);
+  let [wseq, bytes] = [1, 0];
+  for (let budget = new StepBudget(); wseq < lastWseq && bytes < bytesMax; wseq++) {
+    if (budget.isSpent) {
+      await pacer.pause();
+      budget = new StepBudget();
+    }
+    const { intention, wallMs } = log.at(wseq + 1);
+    const isDisputed =
+      disputed.some(({ member }) => member === undefined || equalBytes(member, intention.author)) &&
+      replica.projection.poisonReason(intention.id) !== undefined;
+    if (wallMs > untilMs || isDisputed) break;
+    bytes += intention.body.length;
+    budget.spendOnRow(intention.body.length);
+  }
+  return { lastWseq: wseq, bytes };
+}

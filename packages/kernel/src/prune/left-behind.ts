@@ -1,0 +1,66 @@
+/**
+ * Finds the writes that an archive has or covers, and the present log neither has nor covers (pruning.md §6). Driver.
+ *
+ * After a switch to a rival, some writes wait for parents that only another member's archive has. A forged snapshot can leave
+ * them waiting for ever. And a joined span can cover a forked write that its snapshot has never seen.
+ */
+import { equalBytes, utf8, type PubKey } from "@lattice/model";
+import type { Storage } from "@lattice/storage";
+import type { Tip } from "../base/tips.ts";
+import type { Store } from "../driver/store.ts";
+import { Lineage } from "../log/lineage.ts";
+import { WitnessLog } from "../log/log.ts";
+import type { CheckpointRef } from "../log/snapshot.ts";
+import { SoundRecords } from "../repair/sound-records.ts";
+
+/** A row of an archive's `meta`. */
+const UNPROVEN_KEY = utf8("unproven");
+
+export interface ArchiveReview {
+  /** Undefined if the archive begins at the genesis. */
+  readonly checkpoint: CheckpointRef | undefined;
+  /** The greatest timestamp that its snapshot covers. */
+  readonly since: bigint;
+  /** The latest writes that it has or covers. Everything else precedes one of them. */
+  readonly tips: readonly (Tip & { readonly isCovered: boolean })[];
+  /** Whether the checkpoint that has replaced it may wrongly cover a write of this node. */
+  readonly hasUnproven: boolean;
+}
+
+export function reviewArchive(archive: Storage): ArchiveReview {
+  const log = new WitnessLog(archive);
+  const coverage = log.coverage!;
+  return {
+    checkpoint: log.snapshot?.ref,
+    since: coverage.latest,
+    tips: log.tips().map((tip) => ({ ...tip, isCovered: coverage.covers(tip) })),
+    hasUnproven: archive.table("meta").has(UNPROVEN_KEY),
+  };
+}
+
+/** Offers the store all writes of an archive that it does not cover. Those with missing parents float, or are dropped. */
+export async function offerArchive(archive: Storage, store: Store, signal?: AbortSignal): Promise<void> {
+  const records = new SoundRecords(() => undefined, store.log.coverage);
+  const pacer = store.pacer(signal);
+  for (let hasMore = true; hasMore; await pacer.pause()) {
+    hasMore = records.read(archive);
+    if (!hasMore) records.end(0);
+    for (const batch of records.batches.splice(0)) await store.ingest(batch);
+  }
+}
+
+/** Marks the old log unless every covered write of this node is known to precede the last id of its span. */
+export async function noteUnproven(old: Storage, fresh: WitnessLog, self: PubKey): Promise<void> {
+  const log = new WitnessLog(old);
+  const [before, after] = [new Lineage(log), new Lineage(fresh)];
+  const isProven = (tip: Tip): boolean => {
+    const covered = tip.seq > 0 && fresh.holds(tip) ? after.lastCovered(tip) : undefined;
+    if (covered === undefined || !log.has(covered.id)) return true;
+    const { last } = fresh.coverage!.spanOf(covered)!;
+    const found = log.get(last.id)?.intention;
+    return found?.seq === last.seq && equalBytes(found.author, self) && before.precedes(covered, last);
+  };
+  if (log.tipsOf(self).every(isProven)) return;
+  old.transaction((table) => table("meta").put(UNPROVEN_KEY, Uint8Array.of(1)));
+  await old.flush();
+}

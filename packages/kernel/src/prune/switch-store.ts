@@ -1,0 +1,125 @@
+/**
+ * Moves a store to another checkpoint (pruning.md §5). Driver.
+ *
+ * It is a rebuild whose new log begins at the snapshot, and takes only the writes that this does not cover. The old log becomes
+ * an archive. If the checkpoint does not cover what the present one does, the difference comes from the archives.
+ */
+import { FUTURE_MS_MAX, hlcToMs, LatticeError, systemClock, type PubKey, type Random } from "@lattice/model";
+import type { Storage } from "@lattice/storage";
+import type { Archives, StorePlace } from "../base/place.ts";
+import type { Coverage } from "../log/coverage.ts";
+import { WitnessLog } from "../log/log.ts";
+import {
+  replaceStore,
+  type NewLog,
+  type RebuildOptions,
+  type RebuildPlan,
+  type RebuiltLog,
+} from "../repair/rebuild.ts";
+import type { LogRows } from "../repair/sound-records.ts";
+import { assertReadable } from "../state/snapshot-loader.ts";
+import { noteUnproven } from "./left-behind.ts";
+import type { SnapshotSource } from "./snapshot-source.ts";
+
+export interface SwitchOptions extends RebuildOptions {
+  readonly source: SnapshotSource;
+  readonly self: PubKey;
+}
+
+/**
+ * The caller opens the store afterwards. Throws `invalid-argument` for a bad snapshot, and `failed-precondition` if this node
+ * cannot use it. The store is then as before.
+ */
+export function switchStore(place: StorePlace, random: Random, options: SwitchOptions): Promise<RebuiltLog> {
+  return replaceStore(place, random, options, new Switch(archivesOf(place), options));
+}
+
+export function archivesOf({ archives }: StorePlace): Archives {
+  if (archives !== undefined) return archives;
+  throw new LatticeError(
+    "failed-precondition",
+    "this node has no place for archives, so it cannot follow checkpoints",
+  );
+}
+
+/** An archive can be open only once at a time. */
+export async function withArchive<T>(
+  archives: Archives,
+  name: number,
+  use: (archive: Storage) => T | Promise<T>,
+): Promise<T> {
+  const archive = archives.open(name);
+  try {
+    return await use(archive);
+  } finally {
+    await archive.close();
+  }
+}
+
+class Switch implements RebuildPlan {
+  readonly #archives: Archives;
+  readonly #options: SwitchOptions;
+
+  constructor(archives: Archives, options: SwitchOptions) {
+    this.#archives = archives;
+    this.#options = options;
+  }
+
+  async begin({ copy, old, pause, take, project }: NewLog): Promise<void> {
+    try {
+      await copy.beginAt(this.#options.source, pause);
+      if (hlcToMs(copy.log.coverage!.latest) > this.#nowMs + FUTURE_MS_MAX)
+        throw new LatticeError(
+          "failed-precondition",
+          "the snapshot is dated ahead of this node's clock: check the clock",
+        );
+      if (this.#options.type !== undefined) assertReadable(copy.log.snapshot!, this.#options.type);
+      await project();
+    } catch (cause) {
+      const { code, details } = LatticeError.from(cause);
+      // A source that reads the present log may meet damage there.
+      if (code !== "corrupt" || details["table"] === "witness") throw cause;
+      throw new LatticeError("invalid-argument", "the snapshot has invalid rows", { cause });
+    }
+    for (const name of await this.#neededArchives(old, copy.log.coverage!)) {
+      await withArchive(this.#archives, name, take);
+    }
+  }
+
+  end(old: Storage, fresh: WitnessLog): Promise<void> {
+    return noteUnproven(old, fresh, this.#options.self);
+  }
+
+  replaceLog(): Promise<void> {
+    // The order of the names is that of the switches, also if the clock was set back.
+    return this.#archives.replaceLog(
+      Math.max(Math.floor(this.#nowMs), (this.#archives.list().at(-1) ?? 0) + 1),
+    );
+  }
+
+  /** Oldest first. They reach back to a snapshot that covers nothing more than the new one. */
+  async #neededArchives(old: LogRows, coverage: Coverage): Promise<number[]> {
+    const needed: number[] = [];
+    const names = this.#archives.list();
+    for (let base = coverageOf(old); !coverage.includes(base);) {
+      const name = names.pop();
+      if (name === undefined)
+        throw new LatticeError(
+          "failed-precondition",
+          "it lacks writes that this node has only in its own snapshot",
+          { details: { rival: "true" } },
+        );
+      base = await withArchive(this.#archives, name, coverageOf);
+      needed.unshift(name);
+    }
+    return needed;
+  }
+
+  get #nowMs(): number {
+    return (this.#options.clock ?? systemClock).now();
+  }
+}
+
+function coverageOf(rows: LogRows): Coverage {
+  return new WitnessLog(rows as Storage).coverage!;
+}

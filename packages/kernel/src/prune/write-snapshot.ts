@@ -1,0 +1,133 @@
+/**
+ * Computes the snapshot for a new checkpoint, while the store answers (pruning.md §3). Driver.
+ *
+ * The open state also has the writes of the window. So this projects a second one, from the old snapshot and the covered writes.
+ */
+import { equalBytes, LatticeError, sha256, type Hash } from "@lattice/model";
+import { checkpoint } from "@lattice/proto";
+import { MemoryStorage, type Storage } from "@lattice/storage";
+import { encodeMessage } from "../base/encode-message.ts";
+import { PART_BYTES, SPANS_MAX } from "../base/limits.ts";
+import type { Archives } from "../base/place.ts";
+import { WitnessLog } from "../log/log.ts";
+import { StepBudget } from "../base/step-budget.ts";
+import { stateTables } from "../base/tables.ts";
+import type { Store } from "../driver/store.ts";
+import { Projection } from "../state/projection.ts";
+import { snapshotRows, type SnapshotRow } from "./snapshot-rows.ts";
+import { copiedSnapshot, type SnapshotSource } from "./snapshot-source.ts";
+import { withArchive } from "./switch-store.ts";
+
+export interface WriteSnapshotOptions {
+  /** See `coveredEnd`. */
+  readonly lastWseq: number;
+  readonly put: Parameters<SnapshotSource>[0];
+  /** Spans that are kept for each author. Default: `SPANS_MAX`. */
+  readonly spansMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Resolves with the hash of the manifest. Throws `unavailable` if writes are redated or taken back meanwhile. */
+export async function writeSnapshot(store: Store, options: WriteSnapshotOptions): Promise<Hash> {
+  const { log, type, place } = store;
+  const { lastWseq, put, spansMax = SPANS_MAX, signal } = options;
+  const endWseq = store.durableWseq;
+  const chainHash = log.chainHashAt(endWseq);
+  const pacer = store.pacer(signal);
+  const pause = async (): Promise<void> => {
+    await pacer.pause();
+    if (!store.isOpen || log.head.wseq < endWseq || !equalBytes(log.chainHashAt(endWseq), chainHash))
+      throw new LatticeError("unavailable", "the store has changed under its checkpoint: try again");
+  };
+  const draft = place?.openDraftState?.(stateTables(type));
+  try {
+    const state = draft?.storage ?? new MemoryStorage({ tables: stateTables(type) });
+    const schema = await project(store, { state, lastWseq, endWseq, pause });
+    const parts = new Parts(put);
+    for (const row of snapshotRows({ log, lastWseq, state, type, spansMax })) {
+      if (row === undefined) await pause();
+      else if (!parts.add(row)) await parts.beginWith(row);
+    }
+    return await parts.finish({ schema, layout: type.layout ?? 1 });
+  } finally {
+    await draft?.discard();
+  }
+}
+
+/** Hands over the snapshot of an archive unchanged, or an empty one if it has none. Resolves with the hash of the manifest. */
+export function copyArchivedSnapshot(
+  archives: Archives,
+  name: number,
+  { put, type }: Pick<WriteSnapshotOptions, "put"> & Pick<Store, "type">,
+): Promise<Hash> {
+  return withArchive(archives, name, async (archive) => {
+    const { snapshot } = new WitnessLog(archive);
+    if (snapshot === undefined) return await new Parts(put).finish({ schema: 1, layout: type.layout ?? 1 });
+    return (await copiedSnapshot(snapshot.ref, (index) => snapshot.part(index))(put)).snapshot;
+  });
+}
+
+/** Folds the system ops of the whole log first, so that every cut counts. Returns the schema that the rows may need. */
+async function project(
+  { log, type, outerRoles: roles }: Store,
+  options: { state: Storage; lastWseq: number; endWseq: number; pause: () => Promise<void> },
+): Promise<number> {
+  const { state: storage, lastWseq, endWseq, pause } = options;
+  const whole = new Projection({ storage, log, type, roles, lastWseq: endWseq });
+  whole.advance(1);
+  for (; whole.isSystemBehind; await pause()) whole.advance(0, new StepBudget());
+  const covered = new Projection({ storage, log, type, roles, lastWseq });
+  for (; covered.isBehind; await pause()) {
+    covered.step();
+    await storage.flush();
+  }
+  if (covered.missingSchema !== undefined)
+    throw new LatticeError("failed-precondition", `this node cannot write a checkpoint: ${covered.paused}`);
+  return Math.min(type.schema, covered.system.schemaNow());
+}
+
+/** Cuts rows into parts, each of one table. */
+class Parts {
+  readonly #put: WriteSnapshotOptions["put"];
+  readonly #entries: checkpoint.ManifestEntry[] = [];
+  #open: checkpoint.SnapshotRows & { table: string; bytes: number } = {
+    table: "",
+    bytes: 0,
+    keys: [],
+    values: [],
+  };
+
+  constructor(put: WriteSnapshotOptions["put"]) {
+    this.#put = put;
+  }
+
+  /** Returns false if the row belongs in a new part. */
+  add([table, key, value]: SnapshotRow): boolean {
+    const open = this.#open;
+    open.bytes += key.length + value.length + 8;
+    if (open.keys.length > 0 && (table !== open.table || open.bytes > PART_BYTES)) return false;
+    open.table = table;
+    open.keys.push(key);
+    open.values.push(value);
+    return true;
+  }
+
+  async beginWith(row: SnapshotRow): Promise<void> {
+    await this.#end();
+    this.add(row);
+  }
+
+  async finish(versions: Pick<checkpoint.Manifest, "schema" | "layout">): Promise<Hash> {
+    if (this.#open.keys.length > 0) await this.#end();
+    const manifest = checkpoint.Manifest.toBinary({ ...versions, parts: this.#entries });
+    await this.#put(0, manifest);
+    return sha256(manifest);
+  }
+
+  async #end(): Promise<void> {
+    const { table, keys, values } = this.#open;
+    this.#open = { table: "", bytes: 0, keys: [], values: [] };
+    const part = encodeMessage(checkpoint.SnapshotRows, { keys, values });
+    await this.#put(this.#entries.push({ table, hash: sha256(part), size: part.length }), part);
+  }
+}

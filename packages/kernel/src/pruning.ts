@@ -1,0 +1,17 @@
+/** What a node needs to write and follow checkpoints. This entry is not published. It is separate so that a page can load it later. */
+export type { Archives } from "./base/place.ts";
+export type { CheckpointRef } from "./log/snapshot.ts";
+export {
+  checkpointName,
+  checkpointOp,
+  Checkpoints,
+  isBetter,
+  lineOf,
+  readCheckpoints,
+  type Checkpoint,
+} from "./prune/checkpoints.ts";
+export { coveredEnd } from "./prune/covered-end.ts";
+export { offerArchive, reviewArchive, type ArchiveReview } from "./prune/left-behind.ts";
+export { copiedSnapshot, type SnapshotSource } from "./prune/snapshot-source.ts";
+export { archivesOf, switchStore, withArchive } from "./prune/switch-store.ts";
+export { copyArchivedSnapshot, writeSnapshot } from "./prune/write-snapshot.ts";

@@ -1,0 +1,73 @@
+/**
+ * Fills an empty state with the rows of the log's snapshot, one part in each step (pruning.md §3). Core.
+ *
+ * This is the second half of projecting the genesis. So every rebuild of the store type's part starts from the snapshot.
+ * `meta` has the number of the next part for as long as one is left.
+ */
+import { LatticeError, readSeqBe, u64be, utf8 } from "@lattice/model";
+import type { Table, TableReader } from "@lattice/storage";
+import type { StateTx, StoreType } from "@lattice/store";
+import { appTable, META_TABLE, SEEN_TABLE, SYSTEM_OPS_TABLE } from "../base/tables.ts";
+import type { Snapshot } from "../log/snapshot.ts";
+import { AppTx } from "./app-tx.ts";
+import { DigestTable } from "./digest-table.ts";
+import { MissingType } from "./missing-type.ts";
+import type { PendingSums } from "./pending-sums.ts";
+
+const NEXT_KEY = utf8("loading");
+
+/** Throws `failed-precondition` unless this code can read the rows. */
+export function assertReadable({ manifest }: Snapshot, type: StoreType): void {
+  const { schema, layout = 1 } = type;
+  if (type instanceof MissingType) return;
+  if (manifest.schema > schema || manifest.layout > layout)
+    throw new LatticeError(
+      "failed-precondition",
+      `the snapshot was written by a newer version of ${type.type}: update it on this node`,
+    );
+  if (manifest.layout < layout && type.convertRow === undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      `the snapshot has layout ${manifest.layout} of ${type.type}, and this version has layout ${layout}: it needs the hook convertRow`,
+    );
+}
+
+export function isLoading(meta: TableReader): boolean {
+  return meta.has(NEXT_KEY);
+}
+
+export function beginLoading(meta: Table): void {
+  meta.put(NEXT_KEY, u64be(1));
+}
+
+/** The system's part needs them once, and at once. */
+export function loadSystemOps(snapshot: Snapshot, system: StateTx): void {
+  const ops = system.table(SYSTEM_OPS_TABLE);
+  for (const [id, row] of snapshot.rowsOf(SYSTEM_OPS_TABLE)) ops.put(id, row);
+}
+
+export function loadNextPart(
+  snapshot: Snapshot,
+  { table, sums, type }: { table: (name: string) => Table; sums: PendingSums; type: StoreType },
+): void {
+  const meta = table(META_TABLE);
+  const index = readSeqBe(meta.get(NEXT_KEY)!);
+  if (index >= snapshot.partCount) return void meta.delete(NEXT_KEY);
+  meta.put(NEXT_KEY, u64be(index + 1));
+  const { layout, parts } = snapshot.manifest;
+  const name = parts[index - 1]!.table;
+  if (name === SEEN_TABLE && type.tracksSeen === true)
+    for (const [id, row] of snapshot.rowsAt(index)) table(SEEN_TABLE).put(id, row);
+  if (!name.startsWith(appTable("")) || type instanceof MissingType) return;
+  const own = name.slice(appTable("").length);
+  if (layout < (type.layout ?? 1)) {
+    const tx = new AppTx(table, sums, type);
+    for (const [key, value] of snapshot.rowsAt(index))
+      type.convertRow!(tx, { table: own, key, value }, layout);
+    return;
+  }
+  if (!type.tables.includes(own))
+    throw new LatticeError("corrupt", `the snapshot has a table "${own}", which ${type.type} does not know`);
+  const target = new DigestTable(table(name), sums.of(name));
+  for (const [key, value] of snapshot.rowsAt(index)) target.put(key, value);
+}

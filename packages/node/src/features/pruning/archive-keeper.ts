@@ -1,0 +1,143 @@
+/**
+ * Keeps the logs that checkpoints have replaced for as long as they may be needed, and then deletes them (pruning.md §6).
+ * Service. Every method that returns a promise needs the store's turn.
+ */
+import { equalBytes, formatStoreId, type Clock, type StoreId } from "@lattice/model";
+import type { Store, Tip } from "@lattice/kernel";
+import {
+  archivesOf,
+  lineOf,
+  offerArchive,
+  reviewArchive,
+  withArchive,
+  type ArchiveReview,
+  type Checkpoint,
+} from "@lattice/kernel/pruning";
+import { ERASURE_DELAY_MS } from "../../limits.ts";
+import type { Connector } from "../../sessions/connector.ts";
+import type { Inventory } from "../../stores/inventory.ts";
+import type { Membership } from "../../stores/membership.ts";
+import type { KnownCheckpoints } from "./known-checkpoints.ts";
+
+export interface ArchiveKeeperOptions {
+  readonly clock: Clock;
+  readonly inventory: Inventory;
+  readonly membership: Membership;
+  readonly connector: Connector;
+  readonly known: KnownCheckpoints;
+}
+
+export interface Archive extends ArchiveReview {
+  /** The time of the switch that has made it, which is its name. */
+  readonly switchedMs: number;
+  /** It holds what an erasure has erased, so nothing reads it except a repair. */
+  readonly isErased: boolean;
+  /** The latest writes that it has or covers, and that the store lacks now. */
+  readonly lacked: readonly Tip[];
+}
+
+export class ArchiveKeeper {
+  readonly #options: ArchiveKeeperOptions;
+  readonly #reviews = new WeakMap<Store, Map<number, ArchiveReview>>();
+
+  constructor(options: ArchiveKeeperOptions) {
+    this.#options = options;
+  }
+
+  /** How long this node's owner wants archives kept; undefined for the store's window. */
+  keepMs(id: StoreId): number | undefined {
+    const text = this.#options.inventory.setting(keyOf(id));
+    return text === undefined || text === "" ? undefined : Number(text);
+  }
+
+  setKeepMs(id: StoreId, keepMs: number | undefined): Promise<void> {
+    return this.#options.inventory.putSetting(keyOf(id), `${keepMs ?? ""}`);
+  }
+
+  /** Oldest first, as of the last `review`. */
+  list(store: Store): Archive[] {
+    const checkpoints = this.#options.known.of(store);
+    const erasure = this.#options.known.own(store)?.erasure ?? 0;
+    const archives: Archive[] = [];
+    let isErased = false;
+    for (const [switchedMs, review] of [...(this.#reviews.get(store) ?? [])].toReversed()) {
+      const basis = checkpoints?.get(review.checkpoint?.name);
+      isErased ||= (basis?.erasure ?? 0) < erasure;
+      // What a cut checkpoint claims to cover may never have existed.
+      const real = review.tips.filter(({ isCovered }) => !isCovered || basis?.counts !== false);
+      archives.unshift({
+        ...review,
+        switchedMs,
+        isErased,
+        lacked: real.filter((tip) => !store.history.holds(tip)),
+      });
+    }
+    return archives;
+  }
+
+  async review(store: Store): Promise<Archive[]> {
+    const archives = archivesOf(store.place!);
+    const [before, reviews] = [this.#reviews.get(store), new Map<number, ArchiveReview>()];
+    for (const name of archives.list())
+      reviews.set(name, before?.get(name) ?? (await withArchive(archives, name, reviewArchive)));
+    this.#reviews.set(store, reviews);
+    return store.isOpen ? this.list(store) : [];
+  }
+
+  /** Offers the store what it lacks of the archives. Other members may have brought the parents meanwhile. */
+  async offerLacked(store: Store): Promise<void> {
+    for (const { switchedMs, lacked } of await this.review(store))
+      if (lacked.length > 0)
+        await withArchive(archivesOf(store.place!), switchedMs, (archive) => offerArchive(archive, store));
+  }
+
+  async deleteExpired(store: Store): Promise<void> {
+    const all = await this.review(store);
+    const archives = archivesOf(store.place!);
+    // Oldest first, because a repair needs every archive after the one that it starts from.
+    for (const archive of all) {
+      if (!this.#isExpired(store, archive, all)) break;
+      if (archive.isErased) archives.removeSetAside?.();
+      archives.remove(archive.switchedMs);
+      this.#reviews.get(store)!.delete(archive.switchedMs);
+    }
+  }
+
+  /** When the archives from before the last erasure go, unless something holds them. Undefined if there are none. */
+  erasedUntilMs(store: Store, all: readonly Archive[] = this.list(store)): number | undefined {
+    const last = all.findLast(({ isErased }) => isErased);
+    return last && last.switchedMs + Math.min(store.history.windowMs!, ERASURE_DELAY_MS);
+  }
+
+  /** Whether the archive may be the only place with a write of this node. */
+  hasOwnWrites({ author }: Store, { lacked, hasUnproven }: Archive): boolean {
+    return hasUnproven || lacked.some((tip) => equalBytes(tip.author, author));
+  }
+
+  #isExpired(store: Store, archive: Archive, all: readonly Archive[]): boolean {
+    const { clock, known } = this.#options;
+    const keepMs = this.keepMs(store.id);
+    if (keepMs === 0) return true;
+    const own = known.own(store);
+    if (own?.counts !== true || this.hasOwnWrites(store, archive)) return false;
+    if (archive.isErased && keepMs === undefined) return clock.now() >= this.erasedUntilMs(store, all)!;
+    const isOld = clock.now() >= archive.switchedMs + (keepMs ?? store.history.windowMs!);
+    return isOld && archive.lacked.length === 0 && this.#isAgreed(store, own);
+  }
+
+  /** Whether another member is on this checkpoint, and no connected one is on a rival. Otherwise the team may still go back. */
+  #isAgreed(store: Store, own: Checkpoint): boolean {
+    const { connector, membership, known } = this.#options;
+    const sessions = connector.sessions(store);
+    const line = lineOf(own);
+    const hasRival = sessions.some(({ apart }) => {
+      const theirs = apart && known.of(store)?.get(apart.checkpoint);
+      return theirs !== undefined && !line.includes(theirs) && !lineOf(theirs).includes(own);
+    });
+    return !hasRival && (sessions.some(({ isLive }) => isLive) || membership.peersOf(store).length === 0);
+  }
+}
+
+function keyOf(id: StoreId): string {
+  return `archive-for/${formatStoreId(id)}`;
+}

@@ -1,0 +1,39 @@
+/** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
+import { bytesKey, toHex } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { Checkpoints, readCheckpoints, type Checkpoint } from "@lattice/kernel/pruning";
+import type { StoreCatalog } from "../../stores/store-catalog.ts";
+
+/** Names the beginning of a history, as if it were a checkpoint. */
+export const START = "start";
+
+export class KnownCheckpoints {
+  readonly #catalog: StoreCatalog;
+  readonly #read = new WeakMap<Store, { version: string; byStore: Map<string, Checkpoints> }>();
+
+  constructor({ catalog }: { catalog: StoreCatalog }) {
+    this.#catalog = catalog;
+  }
+
+  /** Undefined while the root is closed, or does not know all its system ops. */
+  of(store: Store): Checkpoints | undefined {
+    const root = this.#catalog.rootOf(store)?.store;
+    if (root?.isOpen !== true || root.replica.projection.isSystemBehind) return undefined;
+    const sums = root.replica.projection.tableSums();
+    const version = bytesKey(sums.find(({ table }) => table === "system-ops")!.sum.encode());
+    let read = this.#read.get(root);
+    if (read?.version !== version)
+      this.#read.set(root, (read = { version, byStore: readCheckpoints(root.replica) }));
+    return read.byStore.get(bytesKey(store.genesisHash)) ?? new Checkpoints();
+  }
+
+  /** The one that the store's log begins at. Undefined if there is none, or if the root lacks it. */
+  own(store: Store): Checkpoint | undefined {
+    return this.of(store)?.get(store.history.snapshot?.ref.name);
+  }
+}
+
+/** The name of a checkpoint for people. */
+export function shortName(name: Uint8Array | undefined): string {
+  return name === undefined ? START : toHex(name).slice(0, 8);
+}

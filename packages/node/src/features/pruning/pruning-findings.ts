@@ -1,0 +1,98 @@
+/** Says what keeps a store with a window from being pruned, synced or erased, and what a person can do about it. */
+import { advice, counted, reason, type Reason } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { lineOf } from "@lattice/kernel/pruning";
+import type { Connector } from "../../sessions/connector.ts";
+import type { Membership } from "../../stores/membership.ts";
+import type { ArchiveKeeper } from "./archive-keeper.ts";
+import type { Checkpointer } from "./checkpointer.ts";
+import { shortName, type KnownCheckpoints } from "./known-checkpoints.ts";
+import type { Switches } from "./switches.ts";
+
+export interface FindingSources {
+  readonly membership: Membership;
+  readonly connector: Connector;
+  readonly known: KnownCheckpoints;
+  readonly switches: Switches;
+  readonly archives: ArchiveKeeper;
+  readonly checkpointer: Checkpointer;
+}
+
+/** The problems that keep the store from syncing. */
+export function syncProblems(store: Store, sources: FindingSources): Reason[] {
+  const { known, switches, archives, membership, connector } = sources;
+  const [all, own] = [known.of(store), known.own(store)];
+  if (all === undefined) return [];
+  const label = (peer: Store["author"]): string => membership.labelOf(store, peer);
+  if (own?.counts === false) {
+    const trusted = archives
+      .list(store)
+      .findLast(({ checkpoint }) => all.get(checkpoint?.name)?.counts !== false);
+    const keep = advice("prune", "build on it anyway", shortName(own.name));
+    const back = trusted && advice("prune", "go back to the one before", shortName(trusted.checkpoint?.name));
+    return [
+      reason`a revocation has cut the checkpoint by ${label(own.author)} that this node is on: an admin must ${back ? reason`${back}, or ${keep}` : keep}`,
+    ];
+  }
+  const failed = switches.failures(store).map(({ checkpoint, problem, isRival }) => {
+    const what = `this node cannot switch to checkpoint ${shortName(checkpoint.name)} by ${label(checkpoint.author)}`;
+    const repair =
+      checkpoint.erasure > (own?.erasure ?? 0)
+        ? advice("erase", "erase the past")
+        : advice("prune", "prune the store");
+    return isRival
+      ? reason`${what}, because ${problem}: an admin on this checkpoint must ${repair}`
+      : reason`${what}: ${problem}`;
+  });
+  const onCut = connector.sessions(store).filter(({ apart }) => {
+    const theirs = apart && all.get(apart.checkpoint);
+    return theirs?.counts === false && theirs.position > (own?.position ?? 0);
+  });
+  return [
+    ...failed,
+    ...onCut.map(
+      ({ peer }) =>
+        reason`${label(peer)} is on a checkpoint that a revocation has cut: an admin must ${advice("prune", "prune the store")}`,
+    ),
+  ];
+}
+
+export function otherProblems(
+  store: Store,
+  { known, archives, checkpointer, membership, switches }: FindingSources,
+): Reason[] {
+  const [all, own, author] = [known.of(store), known.own(store), checkpointer.of(store)];
+  if (all === undefined) return [];
+  const problems: Reason[] = [];
+  const kept = archives.list(store);
+  const drop = advice("archive-for", "delete the archives", "0s");
+  const lackedCount = new Set(kept.flatMap(({ lacked }) => lacked.map((tip) => tip.author.join()))).size;
+  if (lackedCount > 0)
+    problems.push(
+      reason`writes of ${counted(lackedCount, "member")} are only in this node's archives since it has changed checkpoints: ${advice("sync", "sync the store")} with all members; if that does not bring them back, read the past to copy them, then ${drop}`,
+    );
+  else if (kept.some(({ hasUnproven }) => hasUnproven))
+    problems.push(
+      reason`this node cannot prove that a checkpoint contains its own last writes, as after a restored backup: check that they show, then ${drop}`,
+    );
+  if (archives.keepMs(store.id) !== undefined && kept.some(({ isErased }) => isErased))
+    problems.push(
+      reason`an admin has erased the past, but this node was told to keep its archives: to agree, ${advice("archive-for", "keep archives for one window", "window")}`,
+    );
+  for (const erasure of all.erasuresMissedBy(own)) {
+    const by = membership.labelOf(store, erasure.author);
+    if (!switches.isWanted(store, erasure) && !lineOf(own).includes(erasure))
+      problems.push(
+        reason`another erasure has overtaken the one by ${by}, so what it erased may be back: an admin must ${advice("erase", "erase the past")} again`,
+      );
+    else if (switches.failures(store).length === 0)
+      problems.push(
+        `${by} has erased the past, and this node has not received that checkpoint yet: connect it to a member that has`,
+      );
+  }
+  if (author !== undefined && own?.counts !== false && !store.roster.can(author, "admin"))
+    problems.push(
+      reason`the history grows, because ${membership.labelOf(store, author)} is no admin any more: to take over, an admin must ${advice("prune", "prune the store")}`,
+    );
+  return problems;
+}

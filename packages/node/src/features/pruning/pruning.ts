@@ -1,0 +1,228 @@
+/** Keeps the history of stores with a window small, and erases it on request (docs/history.md, pruning.md). Service. */
+import {
+  advice,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+  reason,
+  withTimeout,
+  type PubKey,
+  type Reason,
+  type StoreId,
+} from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
+import type { Logged } from "../../error-log.ts";
+import type { Finding, NodeFeature } from "../../feature.ts";
+import { DIAL_WAIT_MS, TEND_MS_MAX, TENDS_PER_WINDOW } from "../../limits.ts";
+import { ArchiveKeeper, type ArchiveKeeperOptions } from "./archive-keeper.ts";
+import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "./checkpointer.ts";
+import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
+import { otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
+import { Switches, type SwitchesOptions } from "./switches.ts";
+import { Turns } from "./turns.ts";
+
+type Own = "known" | "turns" | "switches" | "archives";
+export type PruningOptions = Omit<SwitchesOptions & ArchiveKeeperOptions & CheckpointerOptions, Own> & {
+  readonly logged: Logged;
+};
+
+export interface PruneRequest extends CheckpointRequest {
+  /** Whether to go on if no other member can be reached. */
+  readonly force?: boolean | undefined;
+}
+
+export interface WindowStatus {
+  readonly windowMs: number;
+  /** The short name of the checkpoint that the log begins at, or `start`. */
+  readonly checkpoint: string;
+  /** When it was written; 0 if there is none, or if the root lacks it. */
+  readonly checkpointMs: number;
+  readonly checkpointer: PubKey | undefined;
+  readonly coveredCount: number;
+  readonly archiveCount: number;
+  /** How long this node keeps archives, if its owner has chosen that. */
+  readonly keepMs: number | undefined;
+  /** When the archives from before an erasure are deleted; undefined if there are none. */
+  readonly erasedUntilMs: number | undefined;
+}
+
+export class Pruning implements NodeFeature {
+  readonly #options: PruningOptions;
+  readonly #parts: FindingSources;
+  readonly #turns = new Turns();
+  readonly #cancelTimers = new Map<Store, () => void>();
+
+  constructor(options: PruningOptions) {
+    const known = new KnownCheckpoints(options);
+    const switches = new Switches({ ...options, known, turns: this.#turns });
+    const archives = new ArchiveKeeper({ ...options, known });
+    const checkpointer = new Checkpointer({ ...options, known, switches, archives });
+    this.#options = options;
+    this.#parts = { ...options, known, switches, archives, checkpointer };
+  }
+
+  /** Writes a checkpoint now. Resolves with the store as it is open afterwards. */
+  async prune(given: Store, request: PruneRequest = {}): Promise<Store> {
+    const { checkpointer } = this.#parts;
+    assertWindow(given);
+    let store = await this.settled(given);
+    this.#options.connector.retryNow(store);
+    let isSynced = await this.#syncFirst(store, request.signal);
+    // The sync may have shown a later checkpoint.
+    for (let next = await this.settled(store); next !== store; next = await this.settled(store))
+      isSynced = await this.#syncFirst((store = next), request.signal);
+    if (!isSynced && request.force !== true)
+      throw new LatticeError(
+        "unavailable",
+        reason`no other member is reachable, and a checkpoint that misses a later one can split the team: connect to one, or ${advice("force", "force it")}`,
+      );
+    await this.#turns.take(store.id, () => checkpointer.write(this.#open(store.id), request));
+    return await this.settled(store);
+  }
+
+  /** Waits for a switch that is due or under way. Resolves with the store as it is open then. */
+  async settled(store: Store): Promise<Store> {
+    if (store.history.windowMs === undefined) return store;
+    await this.#parts.switches.follow(store);
+    await this.#turns.idle(store.id);
+    return this.#open(store.id);
+  }
+
+  /** `keepMs` may be infinite. Undefined stands for the store's window. */
+  async keepArchives(store: Store, keepMs: number | undefined): Promise<void> {
+    assertWindow(store);
+    await this.#parts.archives.setKeepMs(store.id, keepMs);
+    await this.#turns.take(store.id, () => this.#parts.archives.deleteExpired(this.#open(store.id)));
+  }
+
+  /** Undefined for a store without a window. */
+  status(store: Store): WindowStatus | undefined {
+    const { known, archives, checkpointer } = this.#parts;
+    const { windowMs, snapshot } = store.history;
+    if (windowMs === undefined) return undefined;
+    const own = known.own(store);
+    return {
+      windowMs,
+      checkpoint: shortName(snapshot?.ref.name),
+      checkpointMs: own === undefined ? 0 : hlcToMs(idTimestamp(own.id)),
+      checkpointer: checkpointer.of(store),
+      coveredCount: snapshot?.coverage.count ?? 0,
+      archiveCount: archives.list(store).length,
+      keepMs: archives.keepMs(store.id),
+      erasedUntilMs: archives.erasedUntilMs(store),
+    };
+  }
+
+  attach(store: Store): void {
+    if (store.history.windowMs === undefined) return;
+    this.#inTurn(store, () => this.#parts.archives.deleteExpired(store));
+    this.#schedule(store);
+  }
+
+  detach(store: Store): void {
+    this.#cancelTimers.get(store)?.();
+    this.#cancelTimers.delete(store);
+  }
+
+  stop(): Promise<void> {
+    for (const store of this.#cancelTimers.keys()) this.detach(store);
+    return this.#turns.idle();
+  }
+
+  extend(session: SessionPort): SessionExtension[] {
+    return session.store.history.windowMs === undefined ? [] : [this.#parts.switches.extend(session)];
+  }
+
+  onHello({ store, apart }: SyncSession): Promise<void> | undefined {
+    return apart && this.#parts.switches.follow(store);
+  }
+
+  onSystemChanged(store: Store): Promise<void> | undefined {
+    return this.#cancelTimers.has(store) ? this.#parts.switches.follow(store) : undefined;
+  }
+
+  onTick(): Promise<unknown> {
+    return Promise.all(Array.from(this.#cancelTimers.keys(), (store) => this.#parts.switches.follow(store)));
+  }
+
+  onSessionSame({ store }: SyncSession): void {
+    const { archives } = this.#parts;
+    if (this.#turns.isTaken(store.id) || !this.#cancelTimers.has(store)) return;
+    if (archives.list(store).some(({ lacked }) => lacked.length > 0))
+      this.#inTurn(store, () => archives.offerLacked(store));
+  }
+
+  findings(store: Store): Finding[] {
+    if (store.history.windowMs === undefined) return [];
+    return [...syncProblems(store, this.#parts), ...otherProblems(store, this.#parts)].map((line) => ({
+      reason: line,
+    }));
+  }
+
+  warnings(store: Store): Reason[] {
+    return store.history.windowMs === undefined ? [] : syncProblems(store, this.#parts);
+  }
+
+  #schedule(store: Store): void {
+    const delayMs = Math.min(store.history.windowMs! / TENDS_PER_WINDOW, TEND_MS_MAX);
+    const tend = (): void => {
+      this.#schedule(store);
+      if (!this.#turns.isTaken(store.id)) this.#inTurn(store, () => this.#tend(store));
+    };
+    this.#cancelTimers.set(store, this.#options.clock.after(delayMs, tend));
+  }
+
+  async #tend(store: Store): Promise<void> {
+    const { archives, checkpointer, switches } = this.#parts;
+    await archives.deleteExpired(store);
+    const mayWrite = async (): Promise<boolean> => store.isOpen && (await checkpointer.isDue(store));
+    const isDue = (await mayWrite()) && (await checkpointer.syncFirst(store)) && (await mayWrite());
+    if (isDue) await checkpointer.write(store, {});
+    else void switches.follow(store);
+  }
+
+  /** Also waits for a first session, because the node may just have started. */
+  async #syncFirst(store: Store, signal: AbortSignal | undefined): Promise<boolean> {
+    const { connector, membership, clock } = this.#options;
+    const peers = membership.peersOf(store);
+    if (connector.sessions(store).length === 0 && peers.length > 0) {
+      const attempt = async (peer: PubKey, over: AbortSignal): Promise<void> => {
+        if ((await connector.attempt(store, peer, over)) === undefined) throw new Error("unreachable");
+      };
+      await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) =>
+        // The caller sees that there is no session.
+        Promise.any(peers.map((peer) => attempt(peer, over))).catch(() => undefined),
+      );
+    }
+    return await this.#parts.checkpointer.syncFirst(store, signal);
+  }
+
+  /** Work in the background. It is skipped if the store has closed, and the next timer repeats what has failed. */
+  #inTurn(store: Store, work: () => Promise<void>): void {
+    this.#turns
+      .take(store.id, async () => (store.isOpen && this.#cancelTimers.has(store) ? work() : undefined))
+      .catch((error: unknown) => {
+        const { code } = LatticeError.from(error);
+        if (store.isOpen && code !== "failed-precondition" && code !== "unavailable")
+          this.#options.logged("prune a store")(error);
+      });
+  }
+
+  #open(id: StoreId): Store {
+    const entry = this.#options.catalog.get(id);
+    if (entry?.store !== undefined) return entry.store;
+    throw new LatticeError(
+      "failed-precondition",
+      reason`the store is not open: ${entry?.problem ?? "it was deleted"}`,
+    );
+  }
+}
+
+function assertWindow({ history }: Store): void {
+  if (history.windowMs !== undefined) return;
+  throw new LatticeError(
+    "failed-precondition",
+    reason`this store keeps its whole history, because it has no window: ${advice("copy-with-window", "copy it into a store with one")}`,
+  );
+}

@@ -1,0 +1,175 @@
+/**
+ * Moves each store to the best checkpoint that a connected member has (pruning.md §5). Service.
+ *
+ * It is level-triggered: after any event, `follow` looks at the sessions whose peer is on another checkpoint.
+ */
+import {
+  bytesKey,
+  idTimestamp,
+  LatticeError,
+  reasonOf,
+  steadyNow,
+  withTimeout,
+  type Clock,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import {
+  copiedSnapshot,
+  isBetter,
+  switchStore,
+  type Checkpoint,
+  type SnapshotSource,
+} from "@lattice/kernel/pruning";
+import type { SessionPort, SnapshotExtension } from "@lattice/sync";
+import { sessionCode } from "#session-code";
+import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../limits.ts";
+import type { Connector } from "../../sessions/connector.ts";
+import type { Repairs } from "../../stores/repairs.ts";
+import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Upkeep } from "../../stores/upkeep.ts";
+import type { Rebuilds } from "../recovery/rebuilds.ts";
+import type { KnownCheckpoints } from "./known-checkpoints.ts";
+import type { Turns } from "./turns.ts";
+
+export interface SwitchesOptions {
+  readonly self: PubKey;
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly connector: Connector;
+  readonly rebuilds: Rebuilds;
+  readonly repairs: Repairs;
+  readonly upkeep: Upkeep;
+  readonly known: KnownCheckpoints;
+  readonly turns: Turns;
+}
+
+/** Why this node has not switched to a better checkpoint. */
+export interface FailedSwitch {
+  readonly checkpoint: Checkpoint;
+  readonly problem: Reason;
+  /** It does not cover what this node's checkpoint does, and the archives cannot make up for that. */
+  readonly isRival: boolean;
+  /** Only this peer is at fault, if it is set. */
+  readonly peer: PubKey | undefined;
+  readonly retryMs: number;
+}
+
+export class Switches {
+  readonly #options: SwitchesOptions;
+  readonly #extensions = new WeakMap<SessionPort, SnapshotExtension>();
+  /** A switch makes a new `Store`, so the failures end with it. */
+  readonly #failures = new WeakMap<Store, Map<string, FailedSwitch>>();
+  readonly #following = new WeakSet<Store>();
+
+  constructor(options: SwitchesOptions) {
+    this.#options = options;
+  }
+
+  extend(session: SessionPort): SnapshotExtension {
+    const extension = new (sessionCode().SnapshotExtension)(session);
+    this.#extensions.set(session, extension);
+    return extension;
+  }
+
+  /** The last failure for each checkpoint that is still better than this store's. */
+  failures(store: Store): FailedSwitch[] {
+    const all = [...(this.#failures.get(store)?.values() ?? [])];
+    return all.filter(({ checkpoint }) =>
+      this.isWanted(store, this.#options.known.of(store)?.get(checkpoint.name)),
+    );
+  }
+
+  /** Whether the store should switch to this checkpoint if it can. */
+  isWanted(store: Store, other: Checkpoint | undefined): other is Checkpoint {
+    const own = this.#options.known.own(store);
+    // A root from a backup may lack this store's checkpoint, and know only earlier ones.
+    const coveredUntil = own === undefined ? (store.history.snapshot?.coverage.latest ?? 0n) : 0n;
+    return other !== undefined && isBetter(other, own) && idTimestamp(other.id) > coveredUntil;
+  }
+
+  /** Never rejects. */
+  async follow(store: Store): Promise<void> {
+    const { turns } = this.#options;
+    if (this.#following.has(store) || this.#best(store) === undefined) return;
+    this.#following.add(store);
+    await turns.take(store.id, async () => {
+      for (let next = this.#best(store); next !== undefined; next = this.#best(store))
+        await this.#fetch(store, next);
+      this.#following.delete(store);
+    });
+  }
+
+  /** Replaces the files of a store, which is then open as a new `Store`. The caller must have the store's turn. */
+  async run(
+    store: Store,
+    source: (signal: AbortSignal) => SnapshotSource,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const { self, rebuilds, upkeep } = this.#options;
+    if (!this.#isReady(store))
+      throw new LatticeError("unavailable", "the store is being rebuilt: try again when that has ended");
+    await upkeep.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
+      rebuilds.replace(store.id, watched, (place, random, options) =>
+        switchStore(place, random, { ...options, self, source: source(watched.signal!) }),
+      ),
+    );
+  }
+
+  #isReady(store: Store): boolean {
+    const { catalog, repairs } = this.#options;
+    const entry = catalog.entryOf(store);
+    return store.isOpen && entry?.store === store && entry.isDeleting !== true && !repairs.of(store.id);
+  }
+
+  #best(store: Store): { session: SessionPort; checkpoint: Checkpoint } | undefined {
+    const { connector, known, clock } = this.#options;
+    let best: { session: SessionPort; checkpoint: Checkpoint } | undefined;
+    for (const session of this.#isReady(store) ? connector.sessions(store) : []) {
+      const checkpoint =
+        session.apart && !session.isClosed ? known.of(store)?.get(session.apart.checkpoint) : undefined;
+      if (!this.isWanted(store, checkpoint) || (best && !isBetter(checkpoint, best.checkpoint))) continue;
+      const failures = [undefined, session.peer].map((peer) =>
+        this.#failures.get(store)?.get(keyOf(checkpoint, peer)),
+      );
+      if (failures.every((failed) => (failed?.retryMs ?? 0) <= steadyNow(clock)))
+        best = { session, checkpoint };
+    }
+    return best;
+  }
+
+  async #fetch(
+    store: Store,
+    { session, checkpoint }: { session: SessionPort; checkpoint: Checkpoint },
+  ): Promise<void> {
+    const { clock } = this.#options;
+    const extension = this.#extensions.get(session)!;
+    const get = (index: number, signal: AbortSignal): Promise<Uint8Array> =>
+      withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) => {
+        const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+        over.addEventListener("abort", () =>
+          reject(new LatticeError("timeout", "the peer did not send its snapshot in time")),
+        );
+        extension.fetch(index).then(resolve, reject);
+        return promise;
+      });
+    try {
+      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => get(index, signal)));
+    } catch (error) {
+      const { code, details } = LatticeError.from(error);
+      if (session.isClosed && code === "unavailable") return;
+      const peer = ["invalid-argument", "timeout", "unavailable"].includes(code) ? session.peer : undefined;
+      const retryMs =
+        steadyNow(clock) +
+        (code === "invalid-argument" || details["rival"] ? REFUSED_SWITCH_MS : SWITCH_RETRY_MS);
+      const failures = this.#failures.get(store) ?? new Map<string, FailedSwitch>();
+      const failed = { checkpoint, problem: reasonOf(error), isRival: "rival" in details, peer, retryMs };
+      this.#failures.set(store, failures.set(keyOf(checkpoint, peer), failed));
+    }
+  }
+}
+
+function keyOf({ name }: Checkpoint, peer: PubKey | undefined): string {
+  return bytesKey(name) + (peer === undefined ? "" : bytesKey(peer));
+}

@@ -1,0 +1,235 @@
+/** Checkpoints, rivals and erasures between whole nodes. Through the API, in simulated time. */
+import { say, toHex, utf8, type StoreId } from "@lattice/model";
+import { expect, it } from "vitest";
+import type { Person } from "../src/life/person.ts";
+import { found } from "../src/life/simulate-life.ts";
+import { allOf } from "../src/life/step.ts";
+import { Team } from "../src/life/team.ts";
+
+const NOTES = { store: "notes" };
+const WINDOW_MS = 20_000;
+
+/** Ann owns `team` with the child `notes`, which has a window. The others have the given roles. */
+function scene(
+  title: string,
+  roles: string[],
+  play: (team: Team, ...people: [Person, Person, Person]) => Promise<void>,
+) {
+  it(title, async () => {
+    const plan = { seed: "1", roles, actions: [], untilMs: 0 };
+    const team = new Team(plan, { keepsTimeline: false });
+    const people = team.people as [Person, Person, Person];
+    await team.finish(found(team, plan));
+    await team.finish(
+      people[0].client!.store.create({ name: "notes", parent: "team", windowMs: BigInt(WINDOW_MS) }),
+    );
+    await team.finish(team.pause(3_000));
+    await team.finish(play(team, ...people));
+    for (const { client } of people.filter((each) => each.client))
+      expect((await team.finish(client!.store.verify(NOTES))).problems).toEqual([]);
+  });
+}
+
+const notes = ({ machine }: Person) => machine.node!.open("notes");
+const keys = (person: Person) => person.keys(person.machine.node!.resolve("notes").row.id as StoreId);
+const put = (person: Person, key: string, value: string) =>
+  keys(person).put({ key: utf8(key), value: utf8(value) });
+const windowOf = async ({ client }: Person) => (await client!.store.status(NOTES)).window!;
+const warningsOf = ({ machine }: Person) => machine.node!.warnings().map((each) => say(each));
+
+async function contentOf(person: Person): Promise<Record<string, string>> {
+  const { entries } = await keys(person).list({});
+  return Object.fromEntries(
+    entries.map(({ key, value }) => [key, value].map((bytes) => new TextDecoder().decode(bytes))),
+  );
+}
+
+async function expectAll(people: Person[], content: Record<string, string>): Promise<void> {
+  for (const person of people) expect(await contentOf(person), person.name).toEqual(content);
+  expect(new Set(people.map((person) => toHex(notes(person).state!.digest()))).size).toBe(1);
+  expect(people.flatMap(warningsOf)).toEqual([]);
+}
+
+/** Rewrites one key once a second. */
+async function rewrite(team: Team, person: Person, key: string, count: number): Promise<void> {
+  for (let at = 1; at <= count; at++) {
+    await put(person, key, `${at}`);
+    await team.pause(1_000);
+  }
+}
+
+function isOnDisk({ machine }: Person, text: string): boolean {
+  const rows = [...machine.disk.image().values()].flatMap((file) => file.rows);
+  return rows.some(([, key, value]) => Buffer.concat([key, value]).includes(text));
+}
+
+scene(
+  "the log stays short under steady writes, and a newcomer gets the snapshot",
+  ["writer"],
+  async (team, ann, ben) => {
+    await Promise.all([rewrite(team, ann, "a", 200), rewrite(team, ben, "b", 200)]);
+    for (const person of [ann, ben]) {
+      expect(notes(person).log.head.wseq).toBeLessThan(2 * 2.5 * 20);
+      expect((await windowOf(person)).archiveCount).toBeLessThanOrEqual(2);
+    }
+    const cara = await team.stranger();
+    await allOf(cara.client!.node.join(await ann.client!.store.invite({ store: "team" })));
+    await team.pause(3_000);
+    await put(cara, "a", "cara");
+    await team.pause(3_000);
+    await expectAll([ann, ben, cara], { a: "cara", b: "200" });
+    expect((await windowOf(cara)).coveredCount).toBeGreaterThan(300n);
+  },
+);
+
+scene(
+  "a member returns after many checkpoints with writes of its own",
+  ["writer"],
+  async (team, ann, ben) => {
+    await put(ann, "both", "first");
+    await team.pause(1_000);
+    await ann.stop();
+    await put(ben, "both", "ben");
+    await put(ben, "own", "ben");
+    await ben.stop();
+    await ann.start();
+    await put(ann, "both", "ann");
+    for (let round = 0; round < 3; round++) {
+      await rewrite(team, ann, "a", 25);
+      await ann.client!.store.prune({ ...NOTES, force: true });
+    }
+    await ben.start();
+    const { peers } = await ben.client!.store.sync(NOTES);
+    expect(peers.map(({ same, error }) => [same, error])).toEqual([[true, ""]]);
+    await expectAll([ann, ben], { a: "25", both: "ann", own: "ben" });
+    const { heads } = await ben.client!.store.explain({ ...NOTES, subject: utf8("both") });
+    expect(heads.map(({ value }) => new TextDecoder().decode(value))).toEqual(["ann", "ben"]);
+    expect((await ben.client!.store.receipts({ ...NOTES, refresh: true })).unconfirmedCount).toBe(0n);
+  },
+);
+
+scene("a checkpoint waits for another member, unless it is forced", ["writer"], async (_team, ann, ben) => {
+  await ben.stop();
+  await expect(ann.client!.store.prune(NOTES)).rejects.toThrow("no other member is reachable");
+  await ben.start();
+  await expect(ben.client!.store.prune(NOTES)).rejects.toMatchObject({ code: "permission-denied" });
+  await expect(ann.client!.store.prune({ store: "team" })).rejects.toThrow("has no window");
+});
+
+scene("rivals settle on the later one, and lose no write", ["admin"], async (team, ann, ben) => {
+  for (const [person, other] of [
+    [ann, ben],
+    [ben, ann],
+  ] as const) {
+    await other.stop();
+    if (person.client === undefined) await person.start();
+    await rewrite(team, person, person.name, 25);
+    await person.client!.store.prune({ ...NOTES, force: true });
+  }
+  const { checkpoint } = await windowOf(ben);
+  await ann.start();
+  await team.pause(5_000);
+  expect((await windowOf(ann)).checkpoint).toBe(checkpoint);
+  await expectAll([ann, ben], { ann: "25", ben: "25" });
+});
+
+scene(
+  "a node without its archives refuses a rival, until it prunes again",
+  ["admin"],
+  async (team, ann, ben) => {
+    for (const [person, other] of [
+      [ann, ben],
+      [ben, ann],
+    ] as const) {
+      await other.stop();
+      if (person.client === undefined) await person.start();
+      await rewrite(team, person, person.name, 25);
+      await person.client!.store.prune({ ...NOTES, force: true });
+      if (person === ann) await ann.client!.store.keepArchives({ ...NOTES, keepMs: 0n });
+    }
+    await ann.start();
+    await team.pause(2 * WINDOW_MS);
+    expect(await contentOf(ann)).toEqual({ ann: "25" });
+    expect(warningsOf(ann).join()).toMatch(/cannot switch to checkpoint \w+ by ben.*must prune the store/);
+    await ann.client!.store.prune(NOTES);
+    await team.pause(5_000);
+    await expectAll([ann, ben], { ann: "25", ben: "25" });
+  },
+);
+
+scene(
+  "an erased value leaves every disk after the delay",
+  ["writer", "reader"],
+  async (team, ann, ben, cara) => {
+    await put(ben, "password", "hunter2-secret");
+    await put(ben, "kept", "yes");
+    await team.pause(1_000);
+    await cara.stop();
+    await ann.client!.store.erase({ ...NOTES, key: utf8("password") });
+    await team.pause(WINDOW_MS / 2);
+    await ben.stop();
+    expect(isOnDisk(ben, "hunter2-secret")).toBe(true);
+    for (const person of [ben, cara]) await person.start();
+    await team.pause(1.5 * WINDOW_MS);
+    await expectAll([ann, ben, cara], { kept: "yes" });
+    for (const person of [ann, ben, cara]) {
+      await person.stop();
+      expect(isOnDisk(person, "hunter2-secret"), person.name).toBe(false);
+    }
+  },
+);
+
+scene("a node that keeps archives asks its owner before an erasure", ["writer"], async (team, ann, ben) => {
+  await ben.client!.store.keepArchives({ ...NOTES, forever: true });
+  await put(ann, "password", "hunter2-secret");
+  await team.pause(1_000);
+  await ann.client!.store.erase({ ...NOTES, key: utf8("password") });
+  await team.pause(2 * WINDOW_MS);
+  expect(warningsOf(ben).join()).toContain("an admin has erased the past");
+  expect(await ben.client!.store.keepArchives(NOTES)).toMatchObject({ archiveCount: 0 });
+  await ben.stop();
+  expect(isOnDisk(ben, "hunter2-secret")).toBe(false);
+});
+
+scene("a thief's erasure is undone from the archives", ["admin", "writer"], async (team, ann, ben, cara) => {
+  await put(cara, "plan", "real");
+  await team.pause(2_000);
+  const sinceMs = BigInt(ann.machine.node!.nowMs);
+  await team.pause(1_000);
+  await put(ben, "junk", "thief");
+  await ben.client!.store.erase({ ...NOTES, key: utf8("plan") });
+  await team.pause(3_000);
+  await put(cara, "later", "cara");
+  await team.pause(1_000);
+  expect(await contentOf(ann)).toEqual({ junk: "thief", later: "cara" });
+  await ben.stop();
+  await ann.client!.store.revoke({ store: "team", member: "ben", sinceMs });
+  await team.pause(2 * WINDOW_MS);
+  expect(warningsOf(cara).join()).toContain("a revocation has cut the checkpoint by ben");
+  await expect(ann.client!.store.prune(NOTES)).rejects.toThrow(/this node has start, \w{8}$/);
+  await ann.client!.store.prune({ ...NOTES, from: "start" });
+  await team.pause(5_000);
+  await expectAll([ann, cara], { plan: "real", later: "cara" });
+});
+
+scene(
+  "a revocation reaches back to the checkpoint, and no further",
+  ["writer", "writer"],
+  async (team, ann, ben, cara) => {
+    await put(ben, "old", "ben");
+    await team.pause(WINDOW_MS + 1_000);
+    await put(ben, "new", "ben");
+    await team.pause(1_000);
+    await ann.client!.store.prune(NOTES);
+    await ann.client!.store.revoke({ store: "team", member: "ben", sinceMs: 1n });
+    await ben.stop();
+    await team.pause(5_000);
+    await expectAll([ann, cara], { old: "ben" });
+    await team.pause(2 * WINDOW_MS);
+    await ann.client!.store.prune(NOTES);
+    await team.pause(3_000);
+    expect(notes(cara).log.head.wseq).toBe(1);
+    await cara.client!.store.rebuild(NOTES);
+    await expectAll([ann, cara], { old: "ben" });
+  },
+);
