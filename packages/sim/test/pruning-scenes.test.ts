@@ -108,6 +108,16 @@ scene(
   },
 );
 
+scene("a member that dials during a switch waits, and is not refused", ["writer"], async (team, ann, ben) => {
+  ben.machine.disk.flushMs = [400, 500];
+  await put(ann, "a", "1");
+  await ann.client!.store.erase(NOTES);
+  const { peers } = await ann.client!.store.sync(NOTES);
+  expect(peers.map(({ same, error }) => [same, error])).toEqual([[true, ""]]);
+  await team.pause(3_000);
+  await expectAll([ann, ben], { a: "1" });
+});
+
 scene("a checkpoint waits for another member, unless it is forced", ["writer"], async (_team, ann, ben) => {
   await ben.stop();
   await expect(ann.client!.store.prune(NOTES)).rejects.toThrow("no other member is reachable");

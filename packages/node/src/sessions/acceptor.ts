@@ -13,7 +13,7 @@ import type { PeeringsOptions } from "./peerings.ts";
 export interface AcceptPolicy extends Pick<PeeringsOptions, "stores" | "peersOf"> {
   /** See `AcceptOptions.whyRemoved`. */
   readonly whyRemoved?: (store: Store, peer: PubKey) => string;
-  /** Returns a promise if the peer's session should wait for a store that is opening. */
+  /** Returns a promise if the peer's session should wait for a store that is opening, or whose files are being switched. */
   readonly whenOpen?: (genesisHash: Hash, peer: PubKey) => Promise<void> | undefined;
 }
 

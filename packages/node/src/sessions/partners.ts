@@ -1,9 +1,10 @@
 /** Tells `Connector` and `Reach` which stores sync, with whom, and what each peer may get. */
-import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";
 import type { RootStores } from "../reach/root-stores.ts";
 import type { Membership } from "../stores/membership.ts";
+import type { Repairs } from "../stores/repairs.ts";
 import type { Startup } from "../stores/startup.ts";
 import type { StoreCatalog } from "../stores/store-catalog.ts";
 import type { Stores } from "../stores/stores.ts";
@@ -14,6 +15,7 @@ interface PartnersOptions {
   readonly stores: Stores;
   readonly membership: Membership;
   readonly startup: Startup;
+  readonly repairs: Repairs;
   readonly logged: Logged;
 }
 
@@ -22,6 +24,7 @@ export function partnersOf({
   stores,
   membership,
   startup,
+  repairs,
   logged,
 }: PartnersOptions): SyncPolicy & RootStores {
   const peersOf = (store: Store): PubKey[] => {
@@ -42,11 +45,17 @@ export function partnersOf({
     mayRead: (store, peer) => membership.mayRead(store, peer),
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
-      const entry = startup.isDone ? undefined : catalog.byGenesis(genesisHash);
+      const entry = catalog.byGenesis(genesisHash);
+      if (startup.isDone && entry?.store !== undefined) return undefined;
       const root = entry && catalog.rootAbove(entry.row)?.store;
       // Only members wait, or strangers could tell from the delay that the store exists.
       const isMember = root !== undefined && peersOf(root).some((each) => equalBytes(each, peer));
-      return isMember ? startup.whenOpenInTurn(entry!.row) : undefined;
+      if (!isMember) return undefined;
+      // A refusal would tell the member that this node lacks the store.
+      return (
+        repairs.whenSwitched(toHex(entry!.row.id)) ??
+        (startup.isDone ? undefined : startup.whenOpenInTurn(entry!.row))
+      );
     },
   };
 }

@@ -16,13 +16,12 @@ import {
 import { ERASURE_DELAY_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Inventory } from "../../stores/inventory.ts";
-import type { Membership } from "../../stores/membership.ts";
+import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 
-export interface ArchiveKeeperOptions {
+export interface ArchiveKeeperOptions extends HolderSources {
   readonly clock: Clock;
   readonly inventory: Inventory;
-  readonly membership: Membership;
   readonly connector: Connector;
   readonly known: KnownCheckpoints;
 }
@@ -127,14 +126,14 @@ export class ArchiveKeeper {
 
   /** Whether another member is on this checkpoint, and no connected one is on a rival. Otherwise the team may still go back. */
   #isAgreed(store: Store, own: Checkpoint): boolean {
-    const { connector, membership, known } = this.#options;
+    const { connector, known } = this.#options;
     const sessions = connector.sessions(store);
     const line = lineOf(own);
     const hasRival = sessions.some(({ apart }) => {
       const theirs = apart && known.of(store)?.get(apart.checkpoint);
       return theirs !== undefined && !line.includes(theirs) && !lineOf(theirs).includes(own);
     });
-    return !hasRival && (sessions.some(({ isLive }) => isLive) || membership.peersOf(store).length === 0);
+    return !hasRival && (sessions.some(({ isLive }) => isLive) || isOnlyHolder(store, this.#options));
   }
 }
 

@@ -10,6 +10,7 @@ import {
   LatticeError,
   reason,
   toHex,
+  withTimeout,
   type Clock,
   type Hash,
   type PubKey,
@@ -27,21 +28,20 @@ import {
   type Checkpoint,
   type SnapshotSource,
 } from "@lattice/kernel/pruning";
-import { CHECKPOINT_BYTES_MIN } from "../../limits.ts";
+import { CHECKPOINT_BYTES_MIN, FIRST_SYNCS_MAX, SYNC_WAIT_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
-import type { Membership } from "../../stores/membership.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { ChildCuts } from "../members/child-cuts.ts";
 import type { ArchiveKeeper } from "./archive-keeper.ts";
+import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
 import { shortName, START, type KnownCheckpoints } from "./known-checkpoints.ts";
 import type { Switches } from "./switches.ts";
 
-export interface CheckpointerOptions {
+export interface CheckpointerOptions extends HolderSources {
   readonly clock: Clock;
   readonly random: Random;
   readonly catalog: StoreCatalog;
-  readonly membership: Membership;
   readonly connector: Connector;
   readonly childCuts: ChildCuts;
   readonly known: KnownCheckpoints;
@@ -85,15 +85,25 @@ export class Checkpointer {
 
   /** Syncs the root and the store with the connected members. Returns whether one has answered, or there is none. */
   async syncFirst(store: Store, signal?: AbortSignal): Promise<boolean> {
-    const { catalog, connector, membership, clock } = this.#options;
+    const { catalog, connector, clock } = this.#options;
     const root = catalog.openRootOf(store);
-    const sync = async (each: Store, peer: PubKey): Promise<boolean> =>
-      (await syncWithPeer(each, peer, { clock, connector, signal })).error === "";
-    for (const { peer } of connector.sessions(store)) {
-      if (!(await sync(root, peer))) continue;
-      if (connector.session(store, peer)?.apart !== undefined || (await sync(store, peer))) return true;
-    }
-    return membership.peersOf(store).length === 0;
+    if (isOnlyHolder(store, this.#options)) return true;
+    const sync = async (each: Store, peer: PubKey, over: AbortSignal): Promise<void> => {
+      const { error } = await syncWithPeer(each, peer, { clock, connector, signal: over });
+      if (error !== "") throw new LatticeError("unavailable", error);
+    };
+    const syncBoth = async (peer: PubKey, over: AbortSignal): Promise<boolean> => {
+      await sync(root, peer, over);
+      if (connector.session(store, peer)?.apart === undefined) await sync(store, peer, over);
+      return true;
+    };
+    // The first answer is enough, because a session may lead to a member that has just died.
+    const peers = connector.sessions(store).slice(0, FIRST_SYNCS_MAX);
+    return await withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) =>
+      Promise.any(peers.map(({ peer }) => syncBoth(peer, over))).catch(() =>
+        isOnlyHolder(store, this.#options),
+      ),
+    );
   }
 
   /** Whether this node should write a checkpoint now, as far as it can tell without a sync. */
