@@ -1,0 +1,102 @@
+/** Stores with a window on real daemons and disks. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { connect, methodsOfStore } from "../../packages/api/src/index.ts";
+import { KvStoreClient } from "../../packages/kvstore/src/index.ts";
+import { expectRefusal, startNode, type NodeProcess } from "./daemon.ts";
+import { eventually, SharedStore } from "./shared-store.ts";
+
+const SECRET = "correct-horse-battery-staple";
+
+/** The first node owns `team` and its child `notes`. */
+async function startTeam(count: number, window: string): Promise<SharedStore[]> {
+  const [owner, ...others] = await Promise.all(Array.from({ length: count }, startNode));
+  await owner!.answer("store", "create", "team", "--root");
+  await owner!.answer("store", "create", "notes", "--parent", "team", "--window", window);
+  for (const other of others)
+    await other.answer("join", await owner!.answer("--store", "team", "peer", "invite"));
+  const notes = [owner!, ...others].map((node) => new SharedStore(node, "notes"));
+  for (const each of notes) await each.shows("count", /^0$/);
+  return notes;
+}
+
+function filesWith({ dataDirectory }: NodeProcess, text: string): string[] {
+  return readdirSync(dataDirectory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && readFileSync(join(entry.parentPath, entry.name)).includes(text))
+    .map(({ name }) => name);
+}
+
+async function expectSame(stores: readonly SharedStore[]): Promise<void> {
+  await eventually(async () => {
+    const digests = await Promise.all(
+      stores.map(async (each) => JSON.parse(await each.answer("debug digest --json")).digest),
+    );
+    expect(new Set(digests).size).toBe(1);
+  });
+  for (const each of stores)
+    expect(JSON.parse(await each.answer("store verify --json")).problems).toEqual([]);
+}
+
+it("leaves no byte of an erased value in any data directory", async () => {
+  const [ann, ben, cara] = (await startTeam(3, "2s")) as [SharedStore, SharedStore, SharedStore];
+  await ben.answer("put kept yes");
+  await ben.answer(`put password ${SECRET} --wait 3`);
+  await ben.answer("store rebuild");
+  await cara.node.kill();
+  for (const { node } of [ann, ben, cara]) expect(filesWith(node, SECRET)).not.toEqual([]);
+
+  expectRefusal(await ann.run("store erase password"), "--yes continues");
+  expectRefusal(await ben.run("store erase password --yes"), "admin");
+  expect(await ann.answer("store erase password --yes")).toMatch(/covers \d+ writes/);
+  await cara.node.start();
+  for (const each of [ann, ben, cara]) {
+    await eventually(async () => expect(filesWith(each.node, SECRET)).toEqual([]));
+    expect(await each.answer("list")).toMatch(/^KEY +VALUE\nkept +yes$/);
+  }
+  await expectSame([ann, ben, cara]);
+  for (const { node } of [ann, ben, cara]) {
+    await node.stop();
+    expect(filesWith(node, SECRET)).toEqual([]);
+  }
+});
+
+it("answers every call during switches, and loses nothing if a member is killed in them", async () => {
+  const [ann, ben] = (await startTeam(2, "1s")) as [SharedStore, SharedStore];
+  const client = await connect(join(ann.node.dataDirectory, "lattice.sock"));
+  const keys = methodsOfStore(client, {
+    store: (await client.store.resolve({ store: "notes" })).id,
+    service: KvStoreClient,
+  });
+  const state = { count: 0, isOver: false };
+  const writing = Array.from({ length: 4 }, async () => {
+    while (!state.isOver) {
+      const key = Buffer.from(`key-${state.count++}`);
+      await keys.put({ key, value: key });
+      expect(Buffer.from((await keys.get({ key })).value!)).toEqual(key);
+    }
+  });
+  const pruning = async (): Promise<void> => {
+    for (let round = 0; round < 3; round++) {
+      await ben.answer(`put ben-${round} yes`);
+      await ann.answer("store prune");
+      await ben.node.kill();
+      await ben.node.start();
+    }
+  };
+  await Promise.all([pruning().finally(() => (state.isOver = true)), ...writing]);
+  await client.close();
+  for (const each of [ann, ben]) await each.shows("count", new RegExp(`^${state.count + 3}$`));
+  await expectSame([ann, ben]);
+  expect(await ben.answer("store status")).toMatch(/checkpoint\s+\w{8}, .*covers [1-9]/);
+});
+
+it("says what to do if a store has no window", async () => {
+  const node = await startNode();
+  expectRefusal(
+    await node.run(["store", "create", "--root", "--window", "30d"]),
+    "then a store with --window below it",
+  );
+  await node.answer("store", "create", "--root");
+  expectRefusal(await node.run(["store", "prune"]), "has no window", "store copy");
+});
