@@ -67,7 +67,7 @@ cluster compares three members of Lattice with three of etcd:
   --front native   compare lattice-native with lattice
 
 peers compares bulk writes and the first sync with other libraries, which it installs with npm on first use:
-  --of NAME,...    some of lattice, hypercore, yjs, automerge-repo and pouchdb (default: all)
+  --of NAME,...    some of lattice, lattice-snapshot, hypercore, yjs, loro, automerge-repo and pouchdb (default: all)
   --count N        entries to write (default: 50000)
   --seconds N      stop writing early after N seconds (default: 3)
   --rounds N       take N turns each and print the medians (default: 1)

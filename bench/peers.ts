@@ -22,7 +22,7 @@ const STYLES = [
 export async function benchPeers(args: readonly string[]): Promise<void> {
   try {
     const options = readOptions(args);
-    if (options.names.some((name) => name !== "lattice")) installLibraries();
+    if (options.names.some((name) => !name.startsWith("lattice"))) installLibraries();
     for (const style of STYLES) await compare(style, options);
     printNotes(options);
   } catch (error) {
@@ -68,7 +68,7 @@ They include saving: a library that saves in the background catches up every ${F
 After each sync, the receiver's files are opened again and every value is checked.
 
 durability`);
-  for (const name of names) console.log(`  ${name.padEnd(16)}${contestants.get(name)!.durability}`);
+  for (const name of names) console.log(`  ${name.padEnd(18)}${contestants.get(name)!.durability}`);
 }
 
 function readOptions(args: readonly string[]): Options {
