@@ -76,7 +76,7 @@ export class HistoryWalk {
 }
 
 /** Undefined if this node does not have the op, or if it is invalid or does not write the key. */
-function pastWrite(context: Context, id: IntentionId, key: Uint8Array): PastWrite | undefined {
+export function pastWrite(context: Context, id: IntentionId, key: Uint8Array): PastWrite | undefined {
   const counted = context.op(id);
   const op = counted ?? context.cutOp?.(id);
   if (op === undefined || refusalOfOp(op) !== undefined) return undefined;

@@ -15,6 +15,8 @@ import { deletePrefix } from "./delete-prefix.ts";
 import { explain } from "./explain.ts";
 import { history } from "./history.ts";
 import { applyCutOp, applyOp, describeOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
+import { answer } from "./past/answer.ts";
+import { restoreKeys } from "./past/restore-keys.ts";
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
 import { recreate } from "./recreate.ts";
@@ -48,6 +50,7 @@ export const kvstore = defineStore({
   commands: { put, delete: remove, deletePrefix, batch, restore, resolve },
   queries: { get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
   streams: { watch },
+  past: { answer, restore: restoreKeys },
   explain,
   describe: describeOp,
 });

@@ -49,6 +49,15 @@ export const VERSION_RIVAL_COUNT_MAX = 1000;
 /** Keys in one write of `deletePrefix`, so that other calls can run in between. */
 export const DELETE_STEP_COUNT_MAX = 2000;
 
+/**
+ * Concurrent writes of a key that a read of its past follows. With more, it needs a replay. This many values always stay
+ * below `COMPARED_BYTES_MAX`.
+ */
+export const PAST_HEAD_COUNT_MAX = 64;
+/** Keys that one step of a restore compares and writes, and their size. The rest of a batch is for heads that come meanwhile. */
+export const RESTORE_STEP_COUNT_MAX = 250;
+export const RESTORE_STEP_BYTES_MAX = 256 << 10;
+
 export const SEARCH_COUNT_DEFAULT = 100;
 /** Keys that a search reads without a pause. */
 export const SEARCH_STEP_COUNT_MAX = 2000;

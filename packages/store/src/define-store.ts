@@ -28,6 +28,7 @@ import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
 import type { PruningHooks } from "./pruning.ts";
+import type { PastUse } from "./past-use.ts";
 import type { AppliedOp, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
@@ -78,6 +79,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly indexes?: StoreIndexes;
   /** Lets operations refer to files of up to 1 GiB. */
   readonly files?: FileUse<Payload>;
+  /** Speeds up queries for an earlier time, and lets users restore one. */
+  readonly past?: PastUse<Payload>;
   /**
    * Returns the payload with each intention id replaced by `newIdOf(id)`. Ids change when a store is copied,
    * and when a node corrects the time of unsent writes. Leave it out if operations contain no ids.
@@ -185,6 +188,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly tables: readonly string[];
   readonly indexes?: StoreIndexes | undefined;
   readonly files?: FileUse<any> | undefined;
+  readonly past?: PastUse<any> | undefined;
   readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
   /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
   readonly tracksSeen?: boolean | undefined;
@@ -262,6 +266,7 @@ export function defineStore<Client, Payload extends object, Event>(
     tables,
     indexes: definition.indexes,
     files: definition.files,
+    past: definition.past,
     tracksSeen,
     recreate: recreate && ((read, warn = () => {}) => recreate.call(definition, read, warn)),
     beforeRecreate: definition.beforeRecreate,

@@ -38,6 +38,7 @@ export {
   type Methods,
   type ServiceClass,
 } from "./methods.ts";
+export type { PastQuery, PastUse, RestoredItem, RestoreTask } from "./past-use.ts";
 export {
   checkPresence,
   PRESENCE_KEY_BYTES_MAX,

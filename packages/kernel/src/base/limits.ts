@@ -28,6 +28,15 @@ export const OPENING_MS = 1_000;
 /** On a full disk, a store opens if its state lacks at most this many intentions. Their rows stay in memory. */
 export const UNSAVED_COUNT_MAX = 16_384;
 
+/** States of earlier times that exist at once, and how long an unused one is kept for the next page of a list. */
+export const PAST_STATE_COUNT_MAX = 4;
+export const PAST_KEPT_MS = 60_000;
+/** A log of up to this size is replayed in memory. */
+export const PAST_IN_MEMORY_BYTES_MAX = 1 << 20;
+/** The changes and the missing files that a restore names. It counts all of them. */
+export const RESTORE_CHANGE_COUNT_MAX = 200;
+export const RESTORE_MISSING_COUNT_MAX = 500;
+
 /** How long a call waits for a rebuild of the state before it fails. */
 export const REBUILD_WAIT_MS = 5_000;
 /** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */

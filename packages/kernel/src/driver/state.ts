@@ -74,6 +74,19 @@ interface UnaryOptions extends CallOptions {
   readonly submit?: CommandContext<unknown>["submit"];
 }
 
+/** What calls on an earlier state share with those on today's. */
+interface StateParts {
+  readonly clock: Clock;
+  readonly queryContext: QueryContext<unknown>;
+  readonly commandContext: (options: Cancellable) => CommandContext<unknown>;
+  /** Resolves when no rebuild is in progress. Throws if the store is closed or may not be read. */
+  readonly whenReadable: (options: Cancellable) => Promise<void>;
+}
+
+interface Cancellable {
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Returns the state of a store. Throws `failed-precondition` if this node has none. */
 export function stateOf({ state }: { readonly state: State | undefined }): State {
   if (state === undefined) throw noStateError();
@@ -172,6 +185,22 @@ export class State<Client = unknown> {
     const { projection } = this.#replica;
     const version = projection.cuts();
     return version && { version, ids: () => projection.cutIds() };
+  }
+
+  /** Only for the kernel. */
+  get parts(): StateParts {
+    const { clock, assertOpen, catchUp } = this.#options;
+    return {
+      clock,
+      queryContext: this.#queryContext,
+      commandContext: (options) => this.#commandContextOf(withoutStale(options)),
+      whenReadable: async (options) => {
+        options.signal?.throwIfAborted();
+        assertOpen();
+        await catchUp.whenReadable(withoutStale(options));
+        assertOpen();
+      },
+    };
   }
 
   /** Lets commands get the content of files, which the kernel does not keep. */
@@ -365,6 +394,6 @@ export class State<Client = unknown> {
 }
 
 /** A command must not use an old state: it would create conflicts with writes that it does not see. */
-function withoutStale({ signal }: CallOptions): CallOptions {
+function withoutStale({ signal }: Cancellable): CallOptions {
   return signal === undefined ? {} : { signal };
 }

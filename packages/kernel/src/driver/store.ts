@@ -65,6 +65,7 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
   readonly #commits: GroupCommit;
   readonly #writer: Writer;
   readonly #rejected = new Map<RejectReason | "batch-rule", number>();
+  readonly #beforeClose = new Set<() => Promise<void>>();
   #closed: Promise<void> | undefined;
   #failure: LatticeError | undefined;
 
@@ -216,6 +217,12 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     return this.#announcer.listen(listener);
   }
 
+  /** Makes `close` wait for `release`, which must not fail. Returns a function that undoes this. */
+  beforeClose(release: () => Promise<void>): () => void {
+    this.#beforeClose.add(release);
+    return () => this.#beforeClose.delete(release);
+  }
+
   /** Projects the rest of the log in steps, with pauses for other work. Must be called once after opening. */
   catchUp(options: { signal?: AbortSignal; inBackground?: boolean } = {}): Promise<void> {
     return options.inBackground === true ? this.#catchUp.start() : this.#catchUp.run(options);
@@ -310,6 +317,7 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
   async #close(): Promise<void> {
     this.#changes.close();
     this.presence.close();
+    for (const release of this.#beforeClose) await release();
     await this.#catchUp.idle();
     await this.#commits.idle();
     try {

@@ -1,0 +1,92 @@
+/** Lets a store type write an earlier state again, and counts what it does. Driver. */
+import { counted, hlcToMs, idTimestamp, LatticeError, reason, reasonOf } from "@lattice/model";
+import type { CommandContext, RestoredItem, RestoreTask } from "@lattice/store";
+import { RESTORE_CHANGE_COUNT_MAX, RESTORE_MISSING_COUNT_MAX } from "../base/limits.ts";
+import { stateOf } from "../driver/state.ts";
+import type { Store } from "../driver/store.ts";
+
+export interface RestoreReport {
+  readonly counts: Record<RestoredItem["action"], number>;
+  /** The written items that had a conflict then. */
+  conflictCount: number;
+  /** The first items that are added, changed or deleted. */
+  readonly changes: RestoredItem[];
+  /** The subjects of the first items whose file is missing. */
+  readonly missingFiles: Uint8Array[];
+  /** The last time before the first write. Undefined without a write, or if an earlier one has the same millisecond. */
+  undoMs: number | undefined;
+}
+
+export function assertRestorable({ type }: Store): void {
+  if (type.past?.restore !== undefined) return;
+  throw new LatticeError(
+    "failed-precondition",
+    `a ${type.type} cannot be restored, because its type has no way to write old data again (past.restore): read the old data and write what you need`,
+  );
+}
+
+export async function restoreFrom(
+  store: Store,
+  { signal, ...task }: RestoreTask & { readonly signal: AbortSignal | undefined },
+): Promise<RestoreReport> {
+  const { commandContext, whenReadable } = stateOf(store).parts;
+  const counts = { added: 0, changed: 0, deleted: 0, unchanged: 0, "missing-file": 0 };
+  const report: RestoreReport = {
+    counts,
+    conflictCount: 0,
+    changes: [],
+    missingFiles: [],
+    undoMs: undefined,
+  };
+  const context = notingUndo(store, commandContext({ signal }), report);
+  const pacer = store.pacer(signal);
+  try {
+    await whenReadable({ signal });
+    for await (const items of store.type.past!.restore!(context, task)) {
+      for (const item of items) add(report, item);
+      await pacer.pause();
+      await whenReadable({ signal });
+    }
+  } catch (error) {
+    const doneCount = task.dryRun ? 0 : counts.added + counts.changed + counts.deleted;
+    throw doneCount === 0 ? error : stopped(doneCount, LatticeError.from(error));
+  }
+  return report;
+}
+
+function notingUndo(
+  { log }: Store,
+  context: CommandContext<unknown>,
+  report: RestoreReport,
+): CommandContext<unknown> {
+  let hasWritten = false;
+  const submit: typeof context.submit = async (payload) => {
+    if (hasWritten) return await context.submit(payload);
+    hasWritten = true;
+    const latestMs = hlcToMs(log.head.maxTimestamp);
+    const submitted = await context.submit(payload);
+    if (hlcToMs(idTimestamp(submitted.id)) > latestMs) report.undoMs = hlcToMs(idTimestamp(submitted.id)) - 1;
+    return submitted;
+  };
+  return { ...context, submit };
+}
+
+function add(report: RestoreReport, item: RestoredItem): void {
+  const { action, subject, hadConflict } = item;
+  report.counts[action] += 1;
+  if (action === "unchanged") return;
+  if (action === "missing-file") {
+    if (report.missingFiles.length < RESTORE_MISSING_COUNT_MAX) report.missingFiles.push(subject);
+    return;
+  }
+  if (hadConflict === true) report.conflictCount += 1;
+  if (report.changes.length < RESTORE_CHANGE_COUNT_MAX) report.changes.push(item);
+}
+
+function stopped(doneCount: number, cause: LatticeError): LatticeError {
+  return new LatticeError(
+    cause.code,
+    reason`stopped after ${counted(doneCount, "change")}; restoring the same time again does the rest: ${reasonOf(cause)}`,
+    { cause, details: { ...cause.details, count: String(doneCount) } },
+  );
+}
