@@ -292,3 +292,10 @@ describe("on a cluster", () => {
     expect(told).toEqual(["1 b", "3 "]);
   });
 });
+
+test("a cluster refuses to read or restore an earlier time, and says what to do", async () => {
+  const { store } = await clientOf((await startThree()).endpoints);
+  const request = { store: "any", atMs: 1n };
+  await expect(store.callAt({ ...request, method: "Get" })).rejects.toThrow("restore a snapshot");
+  expect(await codeOf(store.restore(request))).toBe("failed-precondition");
+});

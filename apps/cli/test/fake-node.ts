@@ -168,6 +168,8 @@ export class FakeNode {
         }),
       listTasks: async () => ({}),
       pipeline: unimplemented,
+      callAt: unimplemented,
+      restore: unimplemented,
       export: unimplemented,
       checkImport: unimplemented,
       putChunk: unimplemented,

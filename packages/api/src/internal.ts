@@ -6,6 +6,7 @@
  * their classes would make every page much larger.
  */
 export { call, methodOf, subscribe } from "./calls/call-handlers.ts";
+export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { toStore } from "./stores/store-message.ts";
 export { changeRole } from "./members/change-role.ts";

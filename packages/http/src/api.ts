@@ -1,6 +1,7 @@
 /** Handles calls to `/api/SERVICE/METHOD`. */
 import { setPosition } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
+import { atOf } from "./at-parameter.ts";
 import type { BodyReader } from "./body-reader.ts";
 import { deadlineOf } from "./deadline.ts";
 import type { Endpoint, EndpointCall, Endpoints } from "./endpoints.ts";
@@ -62,6 +63,7 @@ export class Api {
       signal: deadline.signal,
       store: exchange.query.get("store") ?? "",
       wait: waitOf(exchange),
+      atMs: atOf(exchange),
       onWarnings: warnIn(exchange),
     };
     if (endpoint.method.serverStreaming) {

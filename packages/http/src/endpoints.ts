@@ -21,6 +21,8 @@ export interface EndpointCall {
   readonly store: string;
   /** Methods that only read ignore it. */
   readonly wait?: WaitOptions | undefined;
+  /** Makes a query of a store type read the past. All other methods refuse it. */
+  readonly atMs?: number | undefined;
   /** Gets the warnings of the store, for which the replies of a store type have no field. */
   readonly onWarnings?: (warnings: readonly string[]) => void;
 }
@@ -97,15 +99,23 @@ function ownEndpoint(handlers: AnyServiceHandlers, method: MethodInfo): Endpoint
     summary: summaryOf(method),
     isSafe,
     storeTypes: undefined,
-    async unary(request, { signal, wait }) {
+    async unary(request, { signal, wait, atMs }) {
+      if (atMs !== undefined) throw noPast(method);
       if (wait === undefined || isSafe) return callUnary(handlers, method, request, { signal });
       throw new LatticeError(
         "invalid-argument",
         "lattice-wait works only for methods of a store type; call StoreService/Wait afterwards instead",
       );
     },
-    stream: (request, { signal }) => callStream(handlers, method, request, { signal }),
+    stream(request, { signal, atMs }) {
+      if (atMs !== undefined) throw noPast(method);
+      return callStream(handlers, method, request, { signal });
+    },
   };
+}
+
+function noPast({ name }: MethodInfo): LatticeError {
+  return new LatticeError("invalid-argument", `at works only for queries of a store type, not for ${name}`);
 }
 
 function storeEndpoint(
@@ -121,6 +131,7 @@ function storeEndpoint(
     idempotency: isSafe ? "NO_SIDE_EFFECTS" : undefined,
   };
   const resolve = handlers.store.service.methods.find(({ name }) => name === "Resolve")!;
+  const callAt = handlers.store.service.methods.find(({ name }) => name === "CallAt")!;
   const waitMethod = handlers.store.service.methods.find(({ name }) => name === "Wait")!;
   const waitFor = async (
     { store, wait, signal }: EndpointCall,
@@ -151,9 +162,12 @@ function storeEndpoint(
     isSafe,
     storeTypes,
     async unary(request, call) {
+      const { atMs, signal } = call;
       const wrapped = await callOf(request, call);
       await waitFor(call, { dryRun: true });
-      const reply = await callUnary(handlers.dynamic, callMethod, wrapped, { signal: call.signal });
+      const reply = await (atMs === undefined
+        ? callUnary(handlers.dynamic, callMethod, wrapped, { signal })
+        : callUnary(handlers.store, callAt, { ...wrapped, atMs: BigInt(atMs) }, { signal }));
       call.onWarnings?.((reply as daemon.CallReply).warnings);
       await waitFor(call, { dryRun: false, files: filesIn(request) }).catch((error: unknown) => {
         throw unconfirmed(LatticeError.from(error));
@@ -161,6 +175,7 @@ function storeEndpoint(
       return decode(reply);
     },
     async *stream(request, call) {
+      if (call.atMs !== undefined) throw noPast(method);
       const wrapped = await callOf(request, call);
       const events = callStream(handlers.dynamic, dynamicMethod("Subscribe"), wrapped, {
         signal: call.signal,

@@ -27,6 +27,7 @@ import { lifecycleHandlers } from "./lifecycle-handlers.ts";
 import { memberHandlers } from "../members/member-handlers.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
+import { callAt, restoreStore } from "../calls/past-handlers.ts";
 import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
@@ -61,6 +62,8 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       return { ...toStore(node, copy), warnings: [...copy.warnings] };
     },
     pipeline: (request, { signal }) => pipeline(node, request, signal),
+    callAt: (request, { signal }) => callAt(node, request, signal),
+    restore: (request, { signal }) => restoreStore(node, request, signal),
     ...backupHandlers(node),
     ...fileHandlers(node),
     ...memberHandlers(node),

@@ -14,6 +14,7 @@ import { BODY_BYTES_MAX, mediaTypeOf, queryEncoding, type Encoding } from "../en
 import { decodeBody, encodeBody, exact } from "../encoding/message-codec.ts";
 import { HttpError, problemOf, type Problem } from "../problem.ts";
 import { sendStream } from "../stream.ts";
+import { atOf } from "../at-parameter.ts";
 import { waitOf } from "../wait-header.ts";
 import { warnIn } from "../warning-header.ts";
 import { sendConnectError } from "./connect-error.ts";
@@ -79,6 +80,7 @@ export class Connect {
       signal: deadline.signal,
       store: storeOf(exchange, endpoint),
       wait: waitOf(exchange),
+      atMs: atOf(exchange),
       onWarnings: warnIn(exchange),
     };
     if (isStream) {

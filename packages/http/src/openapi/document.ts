@@ -30,7 +30,7 @@ export function openApiOf(
     paths: { ...Object.fromEntries(paths), ...OTHER_PATHS },
     components: {
       schemas: { ...schemas.all(), Problem: PROBLEM },
-      parameters: { store: STORE, timeout: TIMEOUT, lastEventId: LAST_EVENT_ID, encoding: ENCODING },
+      parameters: { store: STORE, at: AT, timeout: TIMEOUT, lastEventId: LAST_EVENT_ID, encoding: ENCODING },
       responses: {
         Problem: { description: "Error.", content: { [PROBLEM_TYPE]: { schema: refer("Problem") } } },
       },
@@ -76,6 +76,9 @@ function parametersOf({ storeTypes, method, isSafe }: Endpoint): readonly Schema
     ...(storeTypes === undefined ? [] : [{ $ref: "#/components/parameters/store" }]),
     { $ref: "#/components/parameters/timeout" },
     ...(storeTypes === undefined || isSafe ? [] : WAIT),
+    ...(storeTypes !== undefined && isSafe && !method.serverStreaming
+      ? [{ $ref: "#/components/parameters/at" }]
+      : []),
     ...(method.serverStreaming ? [{ $ref: "#/components/parameters/lastEventId" }] : []),
   ];
 }
@@ -133,6 +136,15 @@ const STORE: Schema = {
   required: true,
   description: "The store's name, its id, or the start of its id.",
   schema: { type: "string", minLength: 1 },
+};
+
+const AT: Schema = {
+  name: "at",
+  in: "query",
+  description:
+    "Read the store as it was then: a time with a zone, a date in UTC, or milliseconds since 1970. The reply " +
+    "repeats it in the header `lattice-at`. Without that header, the node is too old and has ignored it.",
+  schema: { type: "string" },
 };
 
 const TIMEOUT: Schema = {
@@ -195,6 +207,7 @@ const OTHER_PATHS: Schema = {
           description: "Hash of a write in the key's history, in hex.",
           schema: { type: "string" },
         },
+        { $ref: "#/components/parameters/at" },
       ],
       responses: {
         200: { description: "The value.", content: VALUE },

@@ -28,17 +28,17 @@ export function keyAddressOf({ rawPath }: Exchange): KeyAddress | undefined {
 }
 
 /**
- * Returns the hash in `?version=HASH` of a read. Throws status 400 for any other query, because an unencoded question
+ * Returns the hash in `?version=HASH` of a read. Throws status 400 for any other query except `?at=TIME`, because an unencoded question
  * mark would silently shorten the key.
  */
 export function versionOf({ request: { method, url = "" } }: Exchange): string | undefined {
   if (!url.includes("?")) return undefined;
-  const [, version] = /^[^?]*\?version=([0-9a-f]+)$/i.exec(url) ?? [];
-  if (version !== undefined && (method === "GET" || method === "HEAD")) return version.toLowerCase();
+  const [query, version] = /^[^?]*\?(?:version=([0-9a-fA-F]+)|at=[^&]+)$/.exec(url) ?? [];
+  if (query !== undefined && (method === "GET" || method === "HEAD")) return version?.toLowerCase();
   throw new HttpError(
     400,
     "invalid-argument",
-    'this path takes no query except ?version=HASH for a read: write "?" in a key as %3F',
+    'this path takes no query except ?version=HASH or ?at=TIME for a read: write "?" in a key as %3F',
   );
 }
 

@@ -1,5 +1,6 @@
 /** Reads and writes the values of key-value stores as they are, without JSON: `/stores/STORE/keys/KEY`. */
 import { LatticeError, sha256, toHex, type FileRef } from "@lattice/model";
+import { atOf } from "../at-parameter.ts";
 import type { BodyReader } from "../body-reader.ts";
 import { isNotModified } from "../conditions.ts";
 import { compressionNamed, IDENTITY } from "../encoding/compression.ts";
@@ -64,7 +65,7 @@ export class Values {
 
   async #read(exchange: Exchange, { key, version }: KeyVersion, call: EndpointCall): Promise<void> {
     const { request, response } = exchange;
-    const heads = version === undefined ? await this.#heads(key, call) : [];
+    const heads = version === undefined ? await this.#heads(key, { ...call, atMs: atOf(exchange) }) : [];
     const shown =
       version === undefined
         ? heads[0]

@@ -13,6 +13,7 @@ import {
 } from "@lattice/store/methods";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import type { LatticeClient } from "./client.ts";
+import { pastTimeMs, refuseStreamAt } from "./past-time.ts";
 
 export interface StoreOfType<Client> {
   /** The store's name, its id as bytes or text, or a unique prefix of the id. */
@@ -22,6 +23,8 @@ export interface StoreOfType<Client> {
    * is called.
    */
   readonly service: ServiceClass<Client>;
+  /** Makes queries read the store as it was then: a date, or milliseconds since 1970. Commands and streams are refused. */
+  readonly at?: Date | number | undefined;
   /** Gets each warning that comes with a reply, for example that this node was removed and its writes do not count. */
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
@@ -42,21 +45,35 @@ export interface EncodedCalls {
 
 /** Throws `invalid-argument` if an argument has the wrong type. */
 export function methodsOfStore<Client>(
-  client: Pick<LatticeClient, "dynamic">,
+  client: Pick<LatticeClient, "dynamic"> & Partial<Pick<LatticeClient, "store">>,
   options: StoreOfType<Client>,
 ): Methods<Client> {
   checkOptions("the client of methodsOfStore", client, { dynamic: "object" });
   checkOptions("methodsOfStore", options, { service: "function", onWarning: "function?" });
   const { store, service, onWarning } = options;
+  const calls = options.at === undefined ? client.dynamic : callsAt(client, options.at);
   const dynamic: EncodedCalls = {
     async call(request, callOptions) {
-      const reply = await client.dynamic.call(request, callOptions);
+      const reply = await calls.call(request, callOptions);
       if (onWarning !== undefined) for (const warning of reply.warnings) onWarning(warning);
       return reply;
     },
-    subscribe: (request, callOptions) => client.dynamic.subscribe(request, callOptions),
+    subscribe: (request, callOptions) => calls.subscribe(request, callOptions),
   };
   return methodsOver(dynamic, storeText(store), serviceInfoOf(service));
+}
+
+/** The time goes to a method of its own, which an older node refuses. It would ignore an unknown field. */
+function callsAt(
+  client: Partial<LatticeClient>,
+  at: Date | number,
+): Pick<LatticeClient["dynamic"], "call" | "subscribe"> {
+  checkOptions("the client of methodsOfStore", client, { store: "object" });
+  const atMs = BigInt(pastTimeMs(at));
+  return {
+    call: (request, options) => client.store!.callAt({ ...request, atMs }, options),
+    subscribe: ({ method = "" }) => refuseStreamAt(method),
+  };
 }
 
 /** The same for any way to send encoded calls, without checks of the arguments. */

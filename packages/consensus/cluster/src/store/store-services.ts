@@ -93,12 +93,20 @@ function storeHandlers(host: StoreHost): LatticeHandlers {
     list: async () => ({ stores: host.rows().map((row) => toStore(host, row)) }),
     resolve: async ({ store }: daemon.StoreRequest) => toStore(host, host.resolve(store)),
     status: async ({ store }: daemon.StoreRequest, call) => statusOf(host, await opened(call, store)),
+    callAt: refusePast,
+    restore: refusePast,
     digest: async ({ store }: daemon.StoreRequest, call) => digestOf(await opened(call, store)),
     history: async (request: daemon.PageRequest, call) =>
       pageOf(await opened(call, request.store), request, true),
     log: async (request: daemon.PageRequest, call) =>
       pageOf(await opened(call, request.store), request, false),
   };
+}
+
+function refusePast(): Promise<never> {
+  const text =
+    "a cluster cannot read or restore a store at an earlier time: restore a snapshot into another cluster, and read it there";
+  return Promise.reject(new LatticeError("failed-precondition", text));
 }
 
 function dynamicHandlers(host: StoreHost): LatticeHandlers {

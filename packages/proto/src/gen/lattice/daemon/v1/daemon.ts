@@ -3724,6 +3724,143 @@ export interface CallReply {
      */
     warnings: string[];
 }
+/**
+ * @generated from protobuf message lattice.daemon.v1.CallAtRequest
+ */
+export interface CallAtRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Must be a query.
+     *
+     * @generated from protobuf field: string method = 2
+     */
+    method: string;
+    /**
+     * The method's own message, encoded.
+     *
+     * @generated from protobuf field: bytes message = 3
+     */
+    message: Uint8Array;
+    /**
+     * Milliseconds since 1970. Writes that are dated later do not count. For a time before the store was created, the call fails
+     * with failed-precondition, and the detail `earliest` has the first valid time.
+     *
+     * @generated from protobuf field: uint64 at_ms = 4
+     */
+    atMs: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RestoreStoreRequest
+ */
+export interface RestoreStoreRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * As in CallAtRequest.
+     *
+     * @generated from protobuf field: uint64 at_ms = 2
+     */
+    atMs: bigint;
+    /**
+     * Only keys that start with this; empty for all.
+     *
+     * @generated from protobuf field: bytes prefix = 3
+     */
+    prefix: Uint8Array;
+    /**
+     * Writes nothing, but fetches the files that it would need.
+     *
+     * @generated from protobuf field: bool dry_run = 4
+     */
+    dryRun: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RestoreStoreReply
+ */
+export interface RestoreStoreReply {
+    /**
+     * Keys that existed then, and not now.
+     *
+     * @generated from protobuf field: uint32 added_count = 1
+     */
+    addedCount: number;
+    /**
+     * @generated from protobuf field: uint32 changed_count = 2
+     */
+    changedCount: number;
+    /**
+     * Keys that did not exist then.
+     *
+     * @generated from protobuf field: uint32 deleted_count = 3
+     */
+    deletedCount: number;
+    /**
+     * @generated from protobuf field: uint32 unchanged_count = 4
+     */
+    unchangedCount: number;
+    /**
+     * Added or changed keys that had a conflict then. They get the value that was shown.
+     *
+     * @generated from protobuf field: uint32 conflict_count = 5
+     */
+    conflictCount: number;
+    /**
+     * Keys that stay as they are, because neither this node nor a member that is online has the content of their file.
+     *
+     * @generated from protobuf field: uint32 missing_file_count = 6
+     */
+    missingFileCount: number;
+    /**
+     * The first 200, in the order of their keys.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.RestoredChange changes = 7
+     */
+    changes: RestoredChange[];
+    /**
+     * The first 500 keys of `missing_file_count`.
+     *
+     * @generated from protobuf field: repeated bytes missing_files = 8
+     */
+    missingFiles: Uint8Array[];
+    /**
+     * Restoring this time undoes the restore. 0 if nothing was written, or if an earlier write has the same millisecond.
+     *
+     * @generated from protobuf field: uint64 undo_ms = 9
+     */
+    undoMs: bigint;
+    /**
+     * As in CallReply.
+     *
+     * @generated from protobuf field: repeated string warnings = 10
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RestoredChange
+ */
+export interface RestoredChange {
+    /**
+     * Such as a key.
+     *
+     * @generated from protobuf field: bytes subject = 1
+     */
+    subject: Uint8Array;
+    /**
+     * added, changed or deleted.
+     *
+     * @generated from protobuf field: string action = 2
+     */
+    action: string;
+    /**
+     * @generated from protobuf field: bool had_conflict = 3
+     */
+    hadConflict: boolean;
+}
 // @generated message type with reflection information, may provide speed optimized methods
 class GetStatusRequest$Type extends MessageType<GetStatusRequest> {
     constructor() {
@@ -5851,6 +5988,71 @@ class CallReply$Type extends MessageType<CallReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.CallReply
  */
 export const CallReply = /* @__PURE__ */ new CallReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CallAtRequest$Type extends MessageType<CallAtRequest> {
+    constructor() {
+        super("lattice.daemon.v1.CallAtRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "method", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "message", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "at_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CallAtRequest
+ */
+export const CallAtRequest = /* @__PURE__ */ new CallAtRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RestoreStoreRequest$Type extends MessageType<RestoreStoreRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RestoreStoreRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "at_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "prefix", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RestoreStoreRequest
+ */
+export const RestoreStoreRequest = /* @__PURE__ */ new RestoreStoreRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RestoreStoreReply$Type extends MessageType<RestoreStoreReply> {
+    constructor() {
+        super("lattice.daemon.v1.RestoreStoreReply", [
+            { no: 1, name: "added_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "changed_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "deleted_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "unchanged_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 5, name: "conflict_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "missing_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => RestoredChange },
+            { no: 8, name: "missing_files", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 9, name: "undo_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 10, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RestoreStoreReply
+ */
+export const RestoreStoreReply = /* @__PURE__ */ new RestoreStoreReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RestoredChange$Type extends MessageType<RestoredChange> {
+    constructor() {
+        super("lattice.daemon.v1.RestoredChange", [
+            { no: 1, name: "subject", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "action", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "had_conflict", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RestoredChange
+ */
+export const RestoredChange = /* @__PURE__ */ new RestoredChange$Type();
 /**
  * @generated ServiceType for protobuf service lattice.daemon.v1.NodeService
  */
@@ -5888,6 +6090,8 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds" }, I: ListTasksRequest, O: ListTasksReply },
     { name: "Copy", options: { "lattice.options.v1.summary": "Copy the current data of a store and its child stores into a new root store, as new writes of this node" }, I: CopyStoreRequest, O: Store },
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error" }, I: PipelineRequest, O: PipelineReply },
+    { name: "CallAt", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Call a query of a store as it was at an earlier time" }, I: CallAtRequest, O: CallReply },
+    { name: "Restore", options: { "lattice.options.v1.summary": "Write the values of an earlier time again, and delete the keys that did not exist then" }, I: RestoreStoreRequest, O: RestoreStoreReply },
     { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file" }, I: ExportRequest, O: ExportPart },
     { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header" }, I: ExportHeader, O: CheckImportReply },
     { name: "Import", options: { "lattice.options.v1.summary": "Import one batch of an export file, and add the store if this node lacks it" }, I: ImportRequest, O: ImportReply },

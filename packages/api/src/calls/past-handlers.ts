@@ -1,0 +1,74 @@
+/** Reads and restores the past of a store. Pages serve these handlers too, and load them on first use. */
+import { Past } from "@lattice/kernel/internal";
+import { LatticeError } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
+import { decodeStoreRequest } from "@lattice/rpc/decoding";
+import { isRepaired, methodOf } from "./call-handlers.ts";
+
+/** All stores of a node share one bound on scratch states. */
+const pasts = new WeakMap<Node, Past>();
+
+export async function callAt(
+  node: Node,
+  request: daemon.CallAtRequest,
+  signal: AbortSignal,
+): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings">>> {
+  const { store, method: name, message, atMs } = request;
+  const opened = node.open(store);
+  const method = methodOf(opened, name);
+  const { I, O } = method.info;
+  await node.noticeClock();
+  try {
+    const call = { method, request: decodeStoreRequest(I, message, name), atMs: timeOf(atMs), signal };
+    const reply = await pastOf(node).query(opened, call);
+    return { message: O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
+  } catch (cause) {
+    const error = LatticeError.from(cause);
+    // A rebuild closes the store, and a replay takes long enough to meet one.
+    const switched = (error.code === "closed" || isRepaired(error, method.kind)) && node.whenSwitched(store);
+    if (!switched) throw cause;
+    await switched;
+    return await callAt(node, request, signal);
+  }
+}
+
+export async function restoreStore(
+  node: Node,
+  { store, atMs, prefix, dryRun }: daemon.RestoreStoreRequest,
+  signal: AbortSignal,
+): Promise<WithReasons<daemon.RestoreStoreReply>> {
+  const opened = node.open(store);
+  await node.noticeClock();
+  const report = await pastOf(node).restore(opened, { atMs: timeOf(atMs), prefix, dryRun, signal });
+  await node.settleTimes(opened);
+  const { counts } = report;
+  return {
+    addedCount: counts.added,
+    changedCount: counts.changed,
+    deletedCount: counts.deleted,
+    unchangedCount: counts.unchanged,
+    conflictCount: report.conflictCount,
+    missingFileCount: counts["missing-file"],
+    changes: report.changes.map(({ subject, action, hadConflict = false }) => ({
+      subject,
+      action,
+      hadConflict,
+    })),
+    missingFiles: report.missingFiles,
+    undoMs: BigInt(report.undoMs ?? 0),
+    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+  };
+}
+
+function timeOf(atMs: bigint): number {
+  if (atMs === 0n)
+    throw new LatticeError("invalid-argument", "no time given: set at_ms to milliseconds since 1970");
+  return Number(atMs);
+}
+
+function pastOf(node: Node): Past {
+  if (!pasts.has(node)) pasts.set(node, new Past());
+  return pasts.get(node)!;
+}
