@@ -18,6 +18,20 @@ describe("a single command", () => {
     expect(await run(["get", "hello"], { node })).toEqual({ code: 0, out: "world\n", err: "" });
   });
 
+  test("refuses a time if the node is too old for it, instead of showing today's data", async () => {
+    const node = nodeWithStore();
+    await run(["put", "hello", "world"], { node });
+    for (const words of [
+      ["get", "hello", "--at", "2h"],
+      ["store", "restore", "2h", "--yes"],
+    ])
+      expect(await run(words, { node })).toEqual({
+        code: 1,
+        out: "",
+        err: expect.stringContaining("the running node is too old"),
+      });
+  });
+
   test("prints the id of a store that it creates", async () => {
     const node = new FakeNode();
     const created = await run(["store", "create", "--root"], { node });

@@ -17,6 +17,7 @@ import { pruningCommands } from "./pruning.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
+import { restoreCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
@@ -34,6 +35,7 @@ export const COMMANDS: readonly Command[] = [
   ...transferCommands,
   explainCommand,
   activityCommand,
+  restoreCommand,
   ...receiptCommands,
   filesCommand,
   ...peerCommands,
@@ -110,6 +112,7 @@ export function parseCommand(
   );
   const stray = given.words.find((word) => word.startsWith("--"));
   if (stray !== undefined && !rest) {
+    if (/^--at(=|$)/.test(stray)) throw noPast(command);
     const names = flags.map((flag) => flag.name);
     throw unknownFlag(stray, { known: names, usage: usageOf(command) });
   }
@@ -117,6 +120,14 @@ export function parseCommand(
   const literal = given.literal === undefined ? [] : [...(rest ? ["--"] : []), ...given.literal];
   const positionals = assign(command, [...given.words, ...literal]);
   return { args: new CommandArguments({ ...given, positionals }), given };
+}
+
+function noPast({ group }: Command): UsageError {
+  return new UsageError(
+    group === "cluster"
+      ? 'a cluster keeps revisions, not times: use "cluster get --rev" instead of --at'
+      : "--at works only for the queries of a store, such as get and list",
+  );
 }
 
 function emptyArguments(): CommandArguments {

@@ -6,13 +6,14 @@ import { isBool } from "../fields/message.ts";
 import { fieldSpellings } from "../fields/names.ts";
 import { outputFlagsOf } from "../files/flags.ts";
 import type { Flag } from "./flags.ts";
+import { atFlagsOf } from "../session/at-flag.ts";
 import { pageFlagsOf } from "../session/method-pages.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 import { waitFlagsOf } from "../session/wait.ts";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 
 export function methodFlagsOf(method: StoreMethod): readonly Flag[] {
-  return [...waitFlagsOf(method), ...outputFlagsOf(method), ...pageFlagsOf(method)];
+  return [...waitFlagsOf(method), ...outputFlagsOf(method), ...pageFlagsOf(method), ...atFlagsOf(method)];
 }
 
 /** Fields and other flags of the method keep their names. */

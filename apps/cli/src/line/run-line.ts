@@ -13,6 +13,8 @@ import {
   rejectHalfCommand,
   suggestCommand,
 } from "../commands/registry.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import { takeAt } from "../session/at-flag.ts";
 import { AuthorNames } from "../session/author-names.ts";
 import type { Context } from "./context.ts";
 import { UsageError } from "../errors.ts";
@@ -206,12 +208,17 @@ interface Call {
 
 async function call(context: Context, { method: named, given, label }: Call): Promise<void> {
   const { method, words: own } = chooseVariant(named, given.words);
-  const { values, switches, words } = takeFlags(own, methodFlagsOf(method));
+  const { atMs, words: others } = takeAt(method, own);
+  const { values, switches, words } = takeFlags(others, methodFlagsOf(method));
   const [path] = values.get("output") ?? [];
   if (path === undefined && switches.has("force")) throw new UsageError("--force needs --output");
   const target = path === undefined ? undefined : { path, mayReplace: switches.has("force") };
   await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
-    send(context, { method, given: { ...given, words }, label }, { target, wantsAll: switches.has("all") }),
+    send(
+      context,
+      { method, given: { ...given, words }, label },
+      { target, wantsAll: switches.has("all"), atMs },
+    ),
   );
 }
 
@@ -224,7 +231,7 @@ interface Target {
 async function send(
   context: Context,
   { method, given, label }: Call,
-  { target, wantsAll }: { target: Target | undefined; wantsAll: boolean },
+  { target, wantsAll, atMs }: { target: Target | undefined; wantsAll: boolean; atMs: number | undefined },
 ): Promise<readonly FileRef[]> {
   const { message, files } = await buildRequest(context, method, given);
   const { stale, signal } = context;
@@ -238,7 +245,12 @@ async function send(
     method,
     message,
     wantsAll,
-    send: (page) => client.dynamic.call({ ...request, message: page }, { signal }),
+    send: (page) =>
+      atMs === undefined
+        ? client.dynamic.call({ ...request, message: page }, { signal })
+        : client.store
+            .callAt({ ...request, message: page, atMs: BigInt(atMs) }, { signal })
+            .catch((error: unknown) => explainOldNode(error, "--at")),
   };
   const names = new AuthorNames(client, request.store, signal);
   const answer = isSearch(method) ? await runSearch(context.output, pages, names) : await callForPages(pages);

@@ -1,0 +1,53 @@
+/** Implements `store restore`, which writes the values of an earlier time again. */
+import { LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { explainOldNode } from "../compat/old-node.ts";
+import { UsageError } from "../errors.ts";
+import { bytesOfWord } from "../fields/value.ts";
+import type { Context } from "../line/context.ts";
+import { parseMomentMs } from "../line/moment.ts";
+import { storeKey } from "../session/store-key.ts";
+import type { Command, CommandArguments } from "./command.ts";
+
+export const restoreCommand: Command = {
+  path: ["store", "restore"],
+  json: "RestoreStoreReply",
+  group: "store",
+  summary: "Give all keys, or those with a prefix, the values that they had at a time, such as 2h ago",
+  writes: true,
+  positionals: [{ name: "time" }, { name: "prefix", optional: true, completes: "subject" }],
+  flags: [
+    { name: "dry-run", help: "only show what would change" },
+    { name: "yes", help: "confirm it; otherwise it only says how many keys it would change" },
+  ],
+  run: restore,
+};
+
+async function restore(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const atMs = parseMomentMs(args.text("time"), Date.now());
+  const word = args.maybeText("prefix");
+  const prefix = bytesOfWord(word ?? "", "PREFIX", await context.input([word ?? ""]));
+  // An empty prefix often comes from an unset variable in a script.
+  if (word !== undefined && prefix.length === 0)
+    throw new UsageError("PREFIX is empty; leave it out to restore all keys");
+  const dryRun = args.has("dry-run") || !args.has("yes");
+  const request = { store: storeKey(await context.store()), atMs: BigInt(atMs), prefix, dryRun };
+  const reply = await (await context.client()).store.restore(request, { signal }).catch(explainOldNode);
+  const { countsText, missingFilesText, restoreLines } = await import("../print/restore.ts");
+  if (dryRun && !args.has("dry-run") && changeCountOf(reply) > 0)
+    throw new LatticeError(
+      "failed-precondition",
+      `this would ${countsText(reply, { isDone: false })}: --dry-run shows the details, --yes continues`,
+    );
+  for (const text of reply.warnings) output.warn(text);
+  output.show("RestoreStoreReply", reply, () => restoreLines(reply, { atMs, isDone: !dryRun, output }));
+  if (reply.missingFileCount > 0) output.warn(missingFilesText(reply));
+  if (dryRun && changeCountOf(reply) > 0) output.note("nothing has changed yet");
+  if (reply.undoMs > 0n)
+    output.note(`to undo this, restore the time ${new Date(Number(reply.undoMs)).toISOString()}`);
+}
+
+function changeCountOf({ addedCount, changedCount, deletedCount }: daemon.RestoreStoreReply): number {
+  return addedCount + changedCount + deletedCount;
+}
