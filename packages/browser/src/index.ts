@@ -15,6 +15,8 @@ export type {
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  RestoreOptions,
+  RestoreResult,
   Role,
   SignalOptions,
   StoreInfo,

@@ -5,7 +5,15 @@
  * name: an older tab refuses an unknown call, but would ignore an unknown field.
  */
 import type { FileRef } from "@lattice/model/file-ref";
-import type { Holding, JoinProgress, MemberInfo, Role, StoreInfo, StoreStatus } from "./types.ts";
+import type {
+  Holding,
+  JoinProgress,
+  MemberInfo,
+  RestoreResult,
+  Role,
+  StoreInfo,
+  StoreStatus,
+} from "./types.ts";
 
 /** Each takes one argument that can be cloned, and returns a promise or a stream of such values. A `store` is an id. */
 export interface Handlers {
@@ -19,6 +27,8 @@ export interface Handlers {
   ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
   call(call: MethodCall, signal: AbortSignal): Promise<Uint8Array>;
   subscribe(call: MethodCall, signal: AbortSignal): AsyncIterable<StreamEvent>;
+  callAt(call: PastCall, signal: AbortSignal): Promise<Uint8Array>;
+  restore(request: RestoreRequest, signal: AbortSignal): Promise<RestoreResult>;
   putChunk(request: { store: string; data: Uint8Array }): Promise<Uint8Array>;
   putFile(request: { store: string; size: bigint; hashes: Uint8Array[] }): Promise<FileRef>;
   readChunk(request: ChunkRequest, signal: AbortSignal): Promise<Uint8Array>;
@@ -101,6 +111,17 @@ export interface MethodCall {
   readonly resume?: Uint8Array;
   /** An event to send before those of the stream. */
   readonly first?: Uint8Array | undefined;
+}
+
+export interface PastCall extends Pick<MethodCall, "store" | "method" | "message"> {
+  readonly atMs: number;
+}
+
+export interface RestoreRequest {
+  readonly store: string;
+  readonly atMs: number;
+  readonly prefix: Uint8Array;
+  readonly dryRun: boolean;
 }
 
 export interface StreamEvent {

@@ -6,6 +6,8 @@ import type {
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  RestoreOptions,
+  RestoreResult,
   Role,
   SignalOptions,
   StoreInfo,
@@ -57,6 +59,17 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   readonly isInviteUnused: boolean;
   /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
   readonly client: Methods<Client>;
+
+  /**
+   * Returns the same methods for an earlier time: a date, or milliseconds since 1970. Queries read the store as it was then.
+   * Commands and streams fail with `invalid-argument`.
+   */
+  at(time: Date | number): Methods<Client>;
+  /**
+   * Gives keys the values that they had then, as new writes, and deletes those that did not exist. Throws
+   * `failed-precondition` if the store type cannot do that.
+   */
+  restore(time: Date | number, options?: RestoreOptions): Promise<RestoreResult>;
 
   status(options?: SignalOptions): Promise<StoreStatus>;
   watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void>;

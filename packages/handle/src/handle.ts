@@ -2,12 +2,14 @@
 import { checkOptions, kindOf } from "@lattice/model/check-options";
 import { LatticeError } from "@lattice/model/errors";
 import type { FileRef } from "@lattice/model/file-ref";
+import { pastTimeMs } from "@lattice/rpc/calling";
 import type { Methods } from "@lattice/store";
 import { checkBlob } from "./blob-bytes.ts";
 import type { Argument, CallName, Opened, Reply } from "./calls.ts";
 import { checkText, checkCalledType } from "./check-arguments.ts";
 import type { ChildOptions, ForceOptions, StoreHandle, TypeOptions } from "./device.ts";
 import { linkStart } from "./invite-link.ts";
+import { pastClient } from "./past-client.ts";
 import { keeping, type Share } from "./share.ts";
 import { storeClient } from "./store-client.ts";
 import { checkedFile, download, upload } from "./transfer.ts";
@@ -15,6 +17,8 @@ import type {
   Holding,
   InviteOptions,
   MemberInfo,
+  RestoreOptions,
+  RestoreResult,
   Role,
   SignalOptions,
   StoreInfo,
@@ -25,6 +29,7 @@ import type { CalledType } from "./store-service.ts";
 export class Handle<Client> implements StoreHandle<Client> {
   readonly #share: Share;
   readonly #warning: string;
+  readonly #type: CalledType<Client>;
   readonly id: string;
   readonly name: string;
   readonly isInviteUnused: boolean;
@@ -37,10 +42,24 @@ export class Handle<Client> implements StoreHandle<Client> {
   ) {
     this.#share = share;
     this.#warning = warning;
+    this.#type = type;
     this.isInviteUnused = isInviteUnused;
     this.id = id;
     this.name = name;
     this.client = storeClient(share, id, type);
+  }
+
+  at(time: Date | number): Methods<Client> {
+    return pastClient(this.#share, { store: this.id, type: this.#type, time });
+  }
+
+  async restore(time: Date | number, options: RestoreOptions = {}): Promise<RestoreResult> {
+    checkOptions("restore", options, { dryRun: "boolean?" });
+    const { prefix = "", dryRun = false, signal } = options;
+    if (!(prefix instanceof Uint8Array)) checkText("the prefix", prefix);
+    const bytes = typeof prefix === "string" ? new TextEncoder().encode(prefix) : prefix;
+    const request = { store: this.id, atMs: pastTimeMs(time), prefix: bytes, dryRun };
+    return await (dryRun ? this.#read("restore", request, signal) : this.#write("restore", request, signal));
   }
 
   async status({ signal }: SignalOptions = {}): Promise<StoreStatus> {

@@ -69,3 +69,33 @@ export interface InviteOptions {
   /** The address of a page. The result is then a link to it. */
   readonly page?: string | undefined;
 }
+
+export interface RestoreOptions extends SignalOptions {
+  /** Only keys that start with this. Default: all. */
+  readonly prefix?: string | Uint8Array | undefined;
+  /** Writes nothing, and returns what would change. */
+  readonly dryRun?: boolean | undefined;
+}
+
+export interface RestoreResult {
+  /** Keys that existed then, and not now. */
+  readonly addedCount: number;
+  readonly changedCount: number;
+  /** Keys that did not exist then. */
+  readonly deletedCount: number;
+  readonly unchangedCount: number;
+  /** Added or changed keys that had a conflict then. They get the value that was shown. */
+  readonly conflictCount: number;
+  /** Keys that stay as they are, because neither this device nor a member that is online has their file. */
+  readonly missingFileCount: number;
+  /** The first 200. A `subject` is a key. */
+  readonly changes: readonly {
+    readonly subject: Uint8Array;
+    readonly action: "added" | "changed" | "deleted";
+    readonly hadConflict: boolean;
+  }[];
+  /** The first 500 keys of `missingFileCount`. */
+  readonly missingFiles: readonly Uint8Array[];
+  /** Restoring this time undoes the restore. Undefined if nothing was written, or if an earlier write has the same millisecond. */
+  readonly undoMs: number | undefined;
+}

@@ -6,6 +6,8 @@ export type {
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  RestoreOptions,
+  RestoreResult,
   Role,
   StoreHandle,
   StoreInfo,

@@ -6,6 +6,8 @@ import type {
   Holding,
   InviteOptions,
   MemberInfo,
+  RestoreOptions,
+  RestoreResult,
   Role,
   SignalOptions,
   StoreHandle,
@@ -78,6 +80,14 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string> {
     return this.#handle.invite(options);
+  }
+
+  at(time: Date | number): Methods<KvStoreClient> {
+    return this.#handle.at(time);
+  }
+
+  restore(time: Date | number, options?: RestoreOptions): Promise<RestoreResult> {
+    return this.#handle.restore(time, options);
   }
 
   status(options?: SignalOptions): Promise<StoreStatus> {

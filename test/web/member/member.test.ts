@@ -68,6 +68,19 @@ describeInBrowser("pages that are members", () => {
     });
   });
 
+  it("reads and restores the past", async () => {
+    await run(ann, `await notes.put("past", "old"); then = Date.now()`);
+    await expectSoon(() => run(ann, "return Date.now() > then")).toBe(true);
+    await run(ann, `await notes.put("past", "new")`);
+    const listed = `(await notes.at(then).list({ prefix: model.utf8("past") })).entries`;
+    expect(await run(ann, `return ${listed}.map(({ value }) => new TextDecoder().decode(value))`)).toEqual([
+      "old",
+    ]);
+    expect(await run(ann, `return (await notes.restore(then, { prefix: "past" })).changedCount`)).toBe(1);
+    expect(await run(ann, `return notes.get("past")`)).toBe("old");
+    await run(ann, `await notes.delete("past"); await notes.confirmed()`);
+  });
+
   it("converges although a page wrote offline and its browser was killed", async () => {
     await run(ann, "await notes.close()");
     await annsBrowser.setOffline(true);

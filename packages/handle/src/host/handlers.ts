@@ -62,6 +62,9 @@ export function handlersOf(host: Host): Handlers {
     },
     call: (call, signal) => callMethod(host, call, signal),
     subscribe: (call, signal) => streamMethod(host, call, signal),
+    callAt: async (call, signal) => await (await import("./past-calls.ts")).callMethodAt(host, call, signal),
+    restore: async (request, signal) =>
+      await (await import("./past-calls.ts")).restore(host, request, signal),
     putChunk: async (request) => (await putChunk(node, writable(request))).hash,
     putFile: async ({ store, size, hashes }) =>
       await putFile(node, writable({ store, size, chunkHashes: hashes })),

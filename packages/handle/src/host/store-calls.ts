@@ -37,7 +37,7 @@ export async function* streamMethod(
 }
 
 /** Throws if the method is missing. The caller took it from its own copy of the type, which may be newer. */
-function checkedMethod({ words }: Host, store: Store, { method }: MethodCall): StoreMethod {
+export function checkedMethod({ words }: Host, store: Store, { method }: MethodCall): StoreMethod {
   try {
     return methodOf(store, method);
   } catch (cause) {

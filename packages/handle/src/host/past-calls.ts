@@ -1,0 +1,28 @@
+/** Passes the calls of handles on the past of a store to the node's handlers. A page loads this file on first use. */
+import { callAt, restoreStore } from "@lattice/api/internal";
+import type { PastCall, RestoreRequest } from "../calls.ts";
+import type { RestoreResult } from "../types.ts";
+import { openedStore } from "./find-store.ts";
+import type { Host } from "./host.ts";
+import { assertMember } from "./members.ts";
+import { checkedMethod } from "./store-calls.ts";
+
+export async function callMethodAt(host: Host, request: PastCall, signal: AbortSignal): Promise<Uint8Array> {
+  checkedMethod(host, openedStore(host, request.store), request);
+  return (await callAt(host.node, { ...request, atMs: BigInt(request.atMs) }, signal)).message;
+}
+
+export async function restore(
+  host: Host,
+  request: RestoreRequest,
+  signal: AbortSignal,
+): Promise<RestoreResult> {
+  assertMember(host.node, openedStore(host, request.store));
+  const reply = await restoreStore(host.node, { ...request, atMs: BigInt(request.atMs) }, signal);
+  const { undoMs, warnings: _warnings, changes, ...rest } = reply;
+  return {
+    ...rest,
+    changes: changes as RestoreResult["changes"],
+    undoMs: undoMs === 0n ? undefined : Number(undoMs),
+  };
+}
