@@ -18,12 +18,18 @@ export interface StoreMethod {
   readonly reply: MessageType;
 }
 
+interface MethodOptions {
+  readonly signal?: AbortSignal;
+  /** Makes a query read the store as it was then. */
+  readonly atMs?: number;
+}
+
 export interface StoreMethods {
   /** Full name of the service. */
   readonly service: string;
   readonly byName: ReadonlyMap<string, StoreMethod>;
   /** Calls a method by name. Fails like the node if there is no such method. */
-  call<Reply>(name: string, request: object, options?: { readonly signal?: AbortSignal }): Promise<Reply>;
+  call<Reply>(name: string, request: object, options?: MethodOptions): Promise<Reply>;
   subscribe<Event>(
     name: string,
     request: object,
@@ -73,10 +79,10 @@ function callable(
     byName,
     call: async (name, request, options) => {
       const method = methodOf(name);
-      const reply = await client.dynamic.call(
-        { store, method: name, message: encode(method, request) },
-        options,
-      );
+      const call = { store, method: name, message: encode(method, request) };
+      const reply = await (options?.atMs === undefined
+        ? client.dynamic.call(call, options)
+        : client.store.callAt({ ...call, atMs: BigInt(options.atMs) }, options));
       return method.reply.fromBinary(reply.message) as never;
     },
     async *subscribe(name, request, options) {

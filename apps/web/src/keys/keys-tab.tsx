@@ -8,10 +8,12 @@ import { Button } from "../parts/button.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { Lead } from "../parts/lead.tsx";
+import { Loading } from "../parts/loading.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { useThrottled } from "../parts/use-throttled.ts";
 import { UserText } from "../parts/user-text.tsx";
+import { useAtMs } from "../past/at-param.ts";
 import { navigate, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
@@ -33,16 +35,28 @@ import { useFileIntake } from "./use-file-intake.tsx";
 import { useKeyChanges } from "./use-key-changes.ts";
 
 const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "ImportDialog");
+const PastKeys = lazyView(() => import("../past/past-keys.tsx"), "PastKeys");
+const TimeDialog = lazyView(() => import("../past/time-dialog.tsx"), "TimeDialog");
 
 const COUNTED_CONFLICTS_MAX = 99;
 
-export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode {
+export function KeysTab(props: StoreTabProps): ReactNode {
+  const atMs = useAtMs();
+  if (atMs === undefined) return <PresentKeys {...props} />;
+  return (
+    <Suspense fallback={<Loading what="the past" />}>
+      <PastKeys {...props} atMs={atMs} />
+    </Suspense>
+  );
+}
+
+function PresentKeys({ store, id, methods, item }: StoreTabProps): ReactNode {
   const { mayWrite } = useStoreAccess(id);
   const names = useMemberNames(id);
   const [filter] = useParam("filter");
   const [text] = useParam("q");
   const prefix = folderOf(useParam("folder")[0]);
-  const [dialog, setDialog] = useState<"new" | "import">();
+  const [dialog, setDialog] = useState<"new" | "import" | "time">();
   const selected = item === undefined ? undefined : fromHex(item);
   const select = (key?: Uint8Array): void =>
     navigate(storePath(id, "data", key && toHex(key)) + location.search);
@@ -69,17 +83,23 @@ export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode 
           `Text files of up to ${sizeText(INLINE_BYTES_MAX)} count as values and are not listed.`
         }
         actions={
-          mayWrite &&
-          !isEmpty && (
-            <>
-              <Button icon="upload" onClick={intake.choose}>
-                Upload
+          <>
+            {isEmpty && !summary.hasDeletedKeys ? null : (
+              <Button icon="clock" onClick={() => setDialog("time")}>
+                Earlier time
               </Button>
-              <Button variant="primary" icon="plus" onClick={() => setDialog("new")}>
-                New key
-              </Button>
-            </>
-          )
+            )}
+            {mayWrite && !isEmpty && (
+              <>
+                <Button icon="upload" onClick={intake.choose}>
+                  Upload
+                </Button>
+                <Button variant="primary" icon="plus" onClick={() => setDialog("new")}>
+                  New key
+                </Button>
+              </>
+            )}
+          </>
         }
       >
         <UserText text={store.name || "This store"} clip />
@@ -128,6 +148,11 @@ export function KeysTab({ store, id, methods, item }: StoreTabProps): ReactNode 
       {dialog === "import" ? (
         <Suspense>
           <ImportDialog store={store} onClose={() => setDialog(undefined)} />
+        </Suspense>
+      ) : null}
+      {dialog === "time" ? (
+        <Suspense>
+          <TimeDialog onClose={() => setDialog(undefined)} />
         </Suspense>
       ) : null}
       {dialog === "new" ? (

@@ -6,8 +6,13 @@ import { toastProblem } from "../parts/toast.ts";
 import type { Head } from "./kv-messages.ts";
 import type { OpenKey } from "./open-key.ts";
 
+interface DownloadButtonProps {
+  readonly of: Pick<OpenKey, "id" | "key">;
+  readonly version: Head;
+}
+
 /** Shows nothing for a deletion. */
-export function DownloadButton({ of, version }: { readonly of: OpenKey; readonly version: Head }): ReactNode {
+export function DownloadButton({ of, version }: DownloadButtonProps): ReactNode {
   const { mutate, isPending } = useMutation({
     mutationFn: () => download(of.id, { ...version, key: of.key }),
     onError: (error) => toastProblem("Could not download the file", error),

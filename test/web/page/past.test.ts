@@ -1,0 +1,76 @@
+import type { Locator } from "playwright-core";
+import { expect, it } from "vitest";
+import { expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { describeOnScreens } from "./screens.ts";
+
+const SECOND_MS = 1_000;
+
+describeOnScreens(
+  "the past of a store",
+  (screen) => {
+    const ann = new WebNode();
+    const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
+    const names = (): Promise<string[]> => screen.page.locator(".keys-name").allInnerTexts();
+    const stored = (): Promise<string> => ann.node.answer("list");
+    const enter = async (ms: number): Promise<void> => {
+      const field = screen.page.getByLabel("Time", { exact: true });
+      // The order of the parts of a date depends on the machine, so they cannot be typed.
+      await field.fill(new Date(ms).toISOString().slice(0, 19).replace(/:00$/, ""));
+      await screen.use(button("Show"));
+    };
+
+    it("is browsed, and a folder of it is restored after a preview", async () => {
+      await ann.node.answer("node", "set-name", "ann");
+      const id = (await ann.node.answer("store", "create", "team", "--root")).replaceAll("-", "");
+      for (const key of ["notes/kept", "notes/lost", "notes/plan", "readme"])
+        await ann.node.answer("put", key, "Ship on Friday");
+      // The field takes whole seconds.
+      const thenMs = Date.now();
+      await expectSoon(async () => Math.floor(Date.now() / SECOND_MS)).toBeGreaterThan(
+        Math.floor(thenMs / SECOND_MS),
+      );
+      for (const key of ["notes/new", "notes/plan", "readme"]) await ann.node.answer("put", key, "Oops");
+      await ann.node.answer("delete", "notes/lost");
+      const today = await stored();
+
+      const page = await screen.open(ann.node, `/stores/${id}`);
+      await screen.use(button("Earlier time"));
+      await screen.use(button("1 week ago"));
+      await screen.check("past-time");
+      await screen.use(button("Show"));
+      await expectShown(page.getByText("The store did not exist yet"));
+      await screen.check("past-too-early");
+      await screen.use(button("Change the time"));
+      await enter(thenMs + 86_400_000);
+      await expectShown(page.getByText("enter a time in the past"));
+      await enter(thenMs);
+      await expectShown(page.getByRole("heading", { name: /team had 4 keys on/ }));
+      await screen.use(button("notes/"));
+      await expectSoon(names).toEqual(["kept", "lost", "plan"]);
+      await screen.check("past-keys");
+      await screen.use(button("plan"));
+      await expectShown(page.locator(".value-detail").getByText("Ship on Friday"));
+      await screen.check("past-key");
+      await screen.use(button("Back to the keys"));
+
+      await screen.use(button("Restore this folder"));
+      await expectShown(
+        page.getByText("This brings back 1 key, changes 1 key, and deletes 1 key. 1 key is the same."),
+      );
+      await screen.check("past-restore");
+      expect(await stored()).toBe(today);
+      await screen.use(button("Restore 3 keys"));
+      await expectShown(button("Earlier time"));
+      await expectSoon(names).toEqual(["kept", "lost", "plan"]);
+      expect([await ann.node.answer("get", "notes/plan"), await ann.node.answer("get", "readme")]).toEqual([
+        "Ship on Friday",
+        "Oops",
+      ]);
+      await screen.check("past-restored");
+      await screen.use(button("Undo"));
+      await expectSoon(stored).toBe(today);
+    });
+  },
+  { timezoneId: "UTC" },
+);
