@@ -10,6 +10,7 @@ import { benchFirstSync } from "./mesh/first-sync.ts";
 import { benchGet } from "./mesh/get.ts";
 import { benchGrpcFront } from "./consensus/grpc-front.ts";
 import { benchHelp } from "./help.ts";
+import { benchPast } from "./history/past.ts";
 import { benchIdle } from "./mesh/idle.ts";
 import { benchMembers } from "./mesh/members.ts";
 import { benchMvcc } from "./consensus/mvcc.ts";
@@ -30,6 +31,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   files: benchFiles,
   scale: benchScale,
   search: benchSearch,
+  history: benchHistory,
   text: benchText,
   members: benchMembers,
   idle: benchIdle,
@@ -44,6 +46,10 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   mvcc: benchMvcc,
   grpc: benchGrpcFront,
 };
+
+async function benchHistory(): Promise<void> {
+  await benchPast();
+}
 
 async function benchRaft(): Promise<void> {
   await benchRaftCore();

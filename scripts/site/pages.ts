@@ -23,6 +23,7 @@ export const SECTIONS: readonly Section[] = [
       page("Concepts", "docs/concepts.md"),
       page("Members", "docs/members.md"),
       page("Activity", "docs/activity.md"),
+      page("History", "docs/history.md"),
       page("Build an app", "docs/tutorial.md"),
       page("Pages as members", "docs/browser.md"),
       page("Tables", "docs/tables.md"),
