@@ -15,6 +15,7 @@ export type { Mark, SharedHistory } from "./history/history.ts";
 export type { HistoryRecord, HistoryStep, LocalHistory } from "./history/local-history.ts";
 export { isMerge } from "./log/citations.ts";
 export { lostLog } from "./log/lost-log.ts";
+export type { ArchiveFinder } from "./past/archived-state.ts";
 export { Past } from "./past/past.ts";
 export { decodePayload } from "./state/payload.ts";
 export { MissingType } from "./state/missing-type.ts";

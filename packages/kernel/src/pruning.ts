@@ -10,6 +10,7 @@ export {
   readCheckpoints,
   type Checkpoint,
 } from "./prune/checkpoints.ts";
+export { timeText } from "./past/moment.ts";
 export { coveredEnd } from "./prune/covered-end.ts";
 export { offerArchive, reviewArchive, type ArchiveReview } from "./prune/left-behind.ts";
 export { copiedSnapshot, type SnapshotSource } from "./prune/snapshot-source.ts";

@@ -1,5 +1,6 @@
 /** Reads and restores the past of a store. Pages serve these handlers too, and load them on first use. */
-import { Past } from "@lattice/kernel/internal";
+import type { Store } from "@lattice/kernel";
+import { Past, type ArchiveFinder } from "@lattice/kernel/internal";
 import { LatticeError } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
@@ -22,14 +23,15 @@ export async function callAt(
   await node.noticeClock();
   try {
     const call = { method, request: decodeStoreRequest(I, message, name), atMs: timeOf(atMs), signal };
-    const reply = await pastOf(node).query(opened, call);
+    const reply = await pastOf(node).query(opened, { ...call, ...archivesOf(node, opened) });
     return { message: O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
   } catch (cause) {
     const error = LatticeError.from(cause);
     // A rebuild closes the store, and a replay takes long enough to meet one.
-    const switched = (error.code === "closed" || isRepaired(error, method.kind)) && node.whenSwitched(store);
-    if (!switched) throw cause;
-    await switched;
+    if (error.code !== "closed" && !isRepaired(error, method.kind)) throw cause;
+    await node.whenSwitched(store);
+    const { store: reopened } = node.resolve(store);
+    if (reopened === opened || reopened?.isOpen !== true) throw cause;
     return await callAt(node, request, signal);
   }
 }
@@ -41,7 +43,7 @@ export async function restoreStore(
 ): Promise<WithReasons<daemon.RestoreStoreReply>> {
   const opened = node.open(store);
   await node.noticeClock();
-  const report = await pastOf(node).restore(opened, { atMs: timeOf(atMs), prefix, dryRun, signal });
+  const report = await pastOf(node).restore(opened, { atMs: timeOf(atMs), prefix, dryRun, signal, ...archivesOf(node, opened) });
   await node.settleTimes(opened);
   const { counts } = report;
   return {
@@ -60,6 +62,10 @@ export async function restoreStore(
     undoMs: BigInt(report.undoMs ?? 0),
     warnings: opened.isOpen ? node.storeWarnings(opened) : [],
   };
+}
+
+function archivesOf(node: Node, store: Store): { findArchive: ArchiveFinder } {
+  return { findArchive: (atMs, use) => node.pruning.readArchive(store, atMs, use) };
 }
 
 function timeOf(atMs: bigint): number {

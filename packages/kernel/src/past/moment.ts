@@ -26,7 +26,13 @@ export function lastTimestampAt(log: WitnessLog, { atMs, nowMs }: { atMs: number
       { details: { earliest: timeText(earliestMs) } },
     );
   const [last] = log.idsBackwards(firstIdAt(atMs + 1));
-  return idTimestamp(last!);
+  const covered = (log.coverage?.latest ?? 0n) as Hlc;
+  return idTimestamp(last!) > covered ? idTimestamp(last!) : covered;
+}
+
+/** Whether the log's snapshot has writes from after that time, so that only an archive can show it. */
+export function isBeforeSnapshot({ coverage }: WitnessLog, atMs: number): boolean {
+  return coverage !== undefined && atMs < hlcToMs(coverage.latest);
 }
 
 function firstIdAt(ms: number): Uint8Array {
@@ -35,7 +41,7 @@ function firstIdAt(ms: number): Uint8Array {
   return start;
 }
 
-function timeText(ms: number): string {
+export function timeText(ms: number): string {
   // oxlint-disable-next-line no-restricted-globals -- It only formats a time, and reads no clock.
   return new Date(ms).toISOString();
 }

@@ -10,7 +10,8 @@ import { toMessage } from "../base/to-message.ts";
 import { assertMayCall } from "../driver/call-permission.ts";
 import { stateOf } from "../driver/state.ts";
 import type { Store } from "../driver/store.ts";
-import { lastTimestampAt } from "./moment.ts";
+import { withArchivedState, type ArchivedState, type ArchiveFinder } from "./archived-state.ts";
+import { isBeforeSnapshot, lastTimestampAt } from "./moment.ts";
 import { pastContext, withoutPresence } from "./past-context.ts";
 import { assertRestorable, restoreFrom, type RestoreReport } from "./restore.ts";
 import { ScratchStates } from "./scratch-states.ts";
@@ -19,6 +20,8 @@ interface AtOptions {
   /** Milliseconds since 1970. */
   readonly atMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** For a store with a window. */
+  readonly findArchive?: ArchiveFinder | undefined;
 }
 
 interface PastCall extends AtOptions {
@@ -48,6 +51,11 @@ export class Past {
     assertMayCall(store.replica, method);
     const request = toMessage(I, call.request);
     const today = pacedContext(store, signal);
+    if (isBeforeSnapshot(store.log, call.atMs)) {
+      const run = async (state: ArchivedState): Promise<object> =>
+        method.run(pastContext({ ...today, ...state }, state), request);
+      return toMessage(O, await inArchive(store, call, run));
+    }
     const reply =
       (await ifLatest(store, until, async () => method.run(withoutPresence(today), request))) ??
       (await answerDirectly(store, today, { name: method.info.localName, request, until })) ??
@@ -64,6 +72,8 @@ export class Past {
     const until = await untilOf(store, options);
     store.gate.assert("write");
     const task = { prefix, dryRun, signal };
+    if (isBeforeSnapshot(store.log, options.atMs))
+      return await inArchive(store, options, ({ read }) => restoreFrom(store, { ...task, past: read }));
     if (until >= store.log.head.maxTimestamp)
       return await restoreFrom(store, { ...task, past: stateOf(store).tables });
     return await this.#states.with({ store, until, signal }, (past) => restoreFrom(store, { ...task, past }));
@@ -74,6 +84,11 @@ async function untilOf(store: Store, { atMs, signal }: AtOptions): Promise<Hlc> 
   const { whenReadable, clock } = stateOf(store).parts;
   await whenReadable({ signal });
   return lastTimestampAt(store.log, { atMs, nowMs: clock.now() });
+}
+
+function inArchive<T>(store: Store, { atMs, signal, findArchive }: AtOptions, use: (state: ArchivedState) => Promise<T>): Promise<T> {
+  if (findArchive === undefined) throw new LatticeError("failed-precondition", "a checkpoint has replaced that time");
+  return findArchive(atMs, (archive) => withArchivedState(store, { archive, atMs, signal }, use));
 }
 
 /** Its `pause` is cheap, and ends a query that was cancelled. */

@@ -53,7 +53,7 @@ async function isSmall(basis: Basis, lastWseq: number, pacer: Pacer): Promise<bo
 }
 
 /** Returns a type that ignores later writes. It has no `undo`, because that could ask for them. */
-function upTo(type: StoreType, until: Hlc): StoreType {
+export function upTo(type: StoreType, until: Hlc): StoreType {
   return {
     ...type,
     apply: (tx, op) => (op.timestamp <= until ? type.apply(tx, op) : []),

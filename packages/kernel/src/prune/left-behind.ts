@@ -23,17 +23,24 @@ export interface ArchiveReview {
   readonly since: bigint;
   /** The latest writes that it has or covers. Everything else precedes one of them. */
   readonly tips: readonly (Tip & { readonly isCovered: boolean })[];
+  /** The last write of each branch in its snapshot. */
+  readonly coveredTips: readonly Tip[];
+  /** Whether it has all that the next snapshot covers. If the node was behind at the switch, it shows only part of the past. */
+  readonly isWhole: boolean;
   /** Whether the checkpoint that has replaced it may wrongly cover a write of this node. */
   readonly hasUnproven: boolean;
 }
 
-export function reviewArchive(archive: Storage): ArchiveReview {
+/** `next` are the `coveredTips` of the log that has replaced it. */
+export function reviewArchive(archive: Storage, next: readonly Tip[]): ArchiveReview {
   const log = new WitnessLog(archive);
   const coverage = log.coverage!;
   return {
     checkpoint: log.snapshot?.ref,
     since: coverage.latest,
     tips: log.tips().map((tip) => ({ ...tip, isCovered: coverage.covers(tip) })),
+    coveredTips: coverage.tips(),
+    isWhole: next.every((tip) => log.holds(tip)),
     hasUnproven: archive.table("meta").has(UNPROVEN_KEY),
   };
 }

@@ -2,17 +2,19 @@
  * Keeps the logs that checkpoints have replaced for as long as they may be needed, and then deletes them (pruning.md §6).
  * Service. Every method that returns a promise needs the store's turn.
  */
-import { equalBytes, formatStoreId, type Clock, type StoreId } from "@lattice/model";
+import { equalBytes, formatStoreId, hlcToMs, LatticeError, type Clock, type StoreId } from "@lattice/model";
 import type { Store, Tip } from "@lattice/kernel";
 import {
   archivesOf,
   lineOf,
   offerArchive,
   reviewArchive,
+  timeText,
   withArchive,
   type ArchiveReview,
   type Checkpoint,
 } from "@lattice/kernel/pruning";
+import type { Storage } from "@lattice/storage";
 import { ERASURE_DELAY_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Inventory } from "../../stores/inventory.ts";
@@ -76,10 +78,13 @@ export class ArchiveKeeper {
 
   async review(store: Store): Promise<Archive[]> {
     const archives = archivesOf(store.place!);
-    const [before, reviews] = [this.#reviews.get(store), new Map<number, ArchiveReview>()];
-    for (const name of archives.list())
-      reviews.set(name, before?.get(name) ?? (await withArchive(archives, name, reviewArchive)));
-    this.#reviews.set(store, reviews);
+    const reviews: [number, ArchiveReview][] = [];
+    for (const name of archives.list().toReversed()) {
+      const next = (): readonly Tip[] => reviews[0]?.[1].coveredTips ?? store.history.snapshot?.coverage.tips() ?? [];
+      const known = this.#reviews.get(store)?.get(name);
+      reviews.unshift([name, known ?? (await withArchive(archives, name, (archive) => reviewArchive(archive, next())))]);
+    }
+    this.#reviews.set(store, new Map(reviews));
     return store.isOpen ? this.list(store) : [];
   }
 
@@ -88,6 +93,24 @@ export class ArchiveKeeper {
     for (const { switchedMs, lacked } of await this.review(store))
       if (lacked.length > 0)
         await withArchive(archivesOf(store.place!), switchedMs, (archive) => offerArchive(archive, store));
+  }
+
+  /** Opens the archive that has the state at a time before the store's snapshot. Throws if there is none. */
+  async read<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
+    const all = await this.review(store);
+    if (!store.isOpen) throw new LatticeError("closed", "the store is closed");
+    let earliestMs = hlcToMs(store.history.snapshot!.coverage.latest);
+    for (const { switchedMs, since, isErased, isWhole } of all.toReversed()) {
+      if (isErased || !isWhole) break;
+      if (hlcToMs(since) <= atMs) return await withArchive(archivesOf(store.place!), switchedMs, use);
+      earliestMs = Math.min(earliestMs, hlcToMs(since));
+    }
+    const earliest = timeText(earliestMs);
+    throw new LatticeError(
+      "failed-precondition",
+      `this node does not have the store's past from before ${earliest}: give a later time, or ask a member that keeps its archives for longer`,
+      { details: { earliest } },
+    );
   }
 
   async deleteExpired(store: Store): Promise<void> {

@@ -11,6 +11,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import type { Storage } from "@lattice/storage";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "../../error-log.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
@@ -87,6 +88,11 @@ export class Pruning implements NodeFeature {
     await this.#parts.switches.follow(store);
     await this.#turns.idle(store.id);
     return this.#open(store.id);
+  }
+
+  /** See `ArchiveKeeper.read`. The store does not switch meanwhile. */
+  readArchive<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
+    return this.#turns.take(store.id, () => this.#parts.archives.read(store, atMs, use));
   }
 
   /** `keepMs` may be infinite. Undefined stands for the store's window. */
