@@ -65,6 +65,7 @@ export const SECTIONS: readonly Section[] = [
     title: "How it works",
     pages: [
       page("Protocol", "docs/weaver.md"),
+      page("Pruning", "docs/pruning.md"),
       page("Cluster design", "docs/cluster/design.md"),
       page("Raft", "docs/cluster/raft.md"),
       page("Simulation", "docs/simulation.md"),
