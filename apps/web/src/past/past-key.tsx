@@ -42,6 +42,9 @@ export function PastKey({ id, methods, atMs, keyBytes: key, onClose }: PastKeyPr
         </h2>
         <Button variant="quiet" icon="close" aria-label="Back to the keys" onClick={onClose} />
       </header>
+      <Notice kind="warning">
+        As it was on <Time ms={atMs} />
+      </Notice>
       <Problem what="Could not read the key" error={error} onRetry={() => void refetch()} />
       {heads === undefined && error === null ? <Loading what="the key" /> : null}
       {heads?.length === 0 ? <Lead>This key did not exist then</Lead> : null}
