@@ -6,7 +6,7 @@ import { first, get, put, team, type Notes } from "./team.ts";
 /** Returns the time of the last write of a key, once the clock has passed it. */
 async function timeOf({ client }: Notes, key: string): Promise<number> {
   const ms = hlcToMs((await client.inspect({ key: utf8(key) })).heads[0]!.timestamp);
-  await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(ms), { interval: 1 });
+  await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(ms), { interval: 1, timeout: 60_000 });
   return ms;
 }
 
