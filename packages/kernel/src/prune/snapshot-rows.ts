@@ -4,7 +4,7 @@
  * It takes long, so it also yields undefined wherever other work may run. It keeps no range scan open meanwhile.
  */
 import { bytesKey, concatBytes, type IntentionId, type PubKey } from "@lattice/model";
-import type { Row, Storage, TableReader } from "@lattice/storage";
+import type { Row, Storage } from "@lattice/storage";
 import type { StateReader, StoreType } from "@lattice/store";
 import { authorKey } from "../base/author-key.ts";
 import { StepBudget } from "../base/step-budget.ts";
@@ -13,6 +13,7 @@ import type { Tip } from "../base/tips.ts";
 import { encodeSpan } from "../log/coverage.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { encodeSeen, findWrite } from "../state/cited-seeing.ts";
+import { inSteps, readInSteps } from "./in-steps.ts";
 import { SpanBuilder } from "./span-builder.ts";
 
 const SPANS_PER_ROW = 512;
@@ -38,7 +39,7 @@ export function* snapshotRows(content: SnapshotContent): Steps<SnapshotRow> {
   for (const row of inSteps(state.table(SYSTEM_OPS_TABLE)))
     yield row && isCovered(row[0]) ? [SYSTEM_OPS_TABLE, ...row] : undefined;
   const read: StateReader = { table: (name) => state.table(appTable(name)) };
-  if (type.tracksSeen === true) yield* seenRows(content, read);
+  if (type.tracksSeen === true) yield* seenRows(content, readInSteps(read));
   for (const table of type.tables) {
     for (const row of inSteps(state.table(appTable(table)))) {
       if (row === undefined) yield;
@@ -115,20 +116,5 @@ function* seenRows({ log, lastWseq, state, type }: SnapshotContent, read: StateR
     // A row may name a write that its author had not seen, and that is still to come.
     if (write !== undefined && write.seq > 0 && (log.wseqOf(write.id) ?? 0) <= lastWseq)
       yield [SEEN_TABLE, id.slice(), encodeSeen(write)];
-  }
-}
-
-function* inSteps(table: TableReader): Steps<Row> {
-  for (let after: Uint8Array | undefined; ; yield) {
-    const budget = new StepBudget();
-    const rows: Row[] = [];
-    for (const row of table.range(after && { gt: after })) {
-      rows.push(row);
-      budget.spendOnRow(row[1].length);
-      if (budget.isSpent) break;
-    }
-    if (rows.length === 0) return;
-    yield* rows;
-    after = rows.at(-1)![0];
   }
 }
