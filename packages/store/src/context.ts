@@ -15,6 +15,8 @@ export interface QueryContext<Payload> {
   readonly op: (id: IntentionId) => Op<Payload> | undefined;
   /** Returns an operation only if it is cut. Absent in a cluster, which has no cuts. */
   readonly cutOp?: (id: IntentionId) => Op<Payload> | undefined;
+  /** True in a store with a window. `op` and `cutOp` then lack the operations that a checkpoint covers. */
+  readonly hasWindow?: boolean;
   /** Returns a value in memory that matches the state now. Do not change it, and do not keep it across an `await`. */
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
   /** A method that only sets presence is a query, so readers may call it too. */

@@ -21,7 +21,8 @@ export interface PruningHooks<Payload> {
   readonly asksSeen?: ((payload: Payload) => boolean) | undefined;
   /**
    * Whether a snapshot may leave this row out, such as a tombstone. Operations that were written before the row can still
-   * arrive, and queries must give the same answers without it. `read` has all rows. Default: every row stays.
+   * arrive, and the data must be the same without it. `read` has all rows, and is one unchanging object for a whole snapshot.
+   * Default: every row stays.
    */
   readonly isObsolete?: ((row: StateRow, read: StateReader) => boolean) | undefined;
   /**

@@ -118,6 +118,7 @@ export class State<Client = unknown> {
       read: this.#replica.projection.app,
       op: (id) => this.#op(id),
       cutOp: (id) => this.#op(id, PoisonReason.cut),
+      hasWindow: this.#replica.log.windowMs !== undefined,
       cached: (cache) => this.#cached(cache),
       presence: options.presence,
       pause: async () => {
