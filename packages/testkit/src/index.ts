@@ -32,6 +32,7 @@ export { MemoryReplica, type ReplicaOptions, type RoleChange } from "./store/mem
 export { MemoryState, type StateRow } from "./store/memory-state.ts";
 export { checkCommands, checkDefinition, checkQueries } from "./store/method-checks.ts";
 export { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./store/order-checks.ts";
+export { checkCheckpoints, checkObsoleteRows } from "./store/pruning-checks.ts";
 export { checkRoles, checkUndo } from "./store/role-checks.ts";
 export type { StoreSuiteOptions, StoreUnderTest, Writing } from "./store/store-under-test.ts";
 export { checkStreams } from "./store/stream-checks.ts";

@@ -14,6 +14,8 @@ export const DAG_COUNT_MAX = 12;
 export const PULLS_MAX = 2;
 /** DAGs up to this size are delivered in every causal order, at most 120. */
 export const EVERY_ORDER_COUNT_MAX = 5;
+/** How many requests each query gets in one case with checkpoints. */
+export const PRUNED_REQUESTS = 3;
 export const MESSAGE_DEPTH_MAX = 3;
 /**
  * How many turns of the event loop a stream may take to deliver its events or end. Nothing in these tests

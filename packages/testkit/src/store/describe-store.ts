@@ -16,10 +16,12 @@ import {
   checkTables,
 } from "./apply-checks.ts";
 import { checkCommands, checkDefinition, checkQueries } from "./method-checks.ts";
+import { isPrunable } from "./memory-snapshot.ts";
 import { methodsOf } from "./method-call.ts";
 import { checkIds } from "./id-checks.ts";
 import { checkIndexes } from "./index-checks.ts";
 import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./order-checks.ts";
+import { checkCheckpoints, checkObsoleteRows } from "./pruning-checks.ts";
 import { checkRoles, checkUndo } from "./role-checks.ts";
 import type { StoreSuiteOptions, StoreUnderTest } from "./store-under-test.ts";
 import { checkStreams } from "./stream-checks.ts";
@@ -50,6 +52,12 @@ export function storeChecks(under: StoreUnderTest): Checks<StoreUnderTest> {
     }),
     ...(under.type.indexes !== undefined && {
       "can rebuild its indexes from its other tables": checkIndexes,
+    }),
+    ...(isPrunable(under.type) && {
+      "reaches the same state if checkpoints replace its old operations": checkCheckpoints,
+      ...(under.type.isObsolete !== undefined && {
+        "shows the same content without its obsolete rows": checkObsoleteRows,
+      }),
     }),
     ...(has("query") && { "does not write in queries, and repeats their answers": checkQueries }),
     ...(has("command") && {

@@ -2,6 +2,7 @@
 import type { StateTx, StoreIndexes } from "@lattice/store";
 import { holdForAll } from "./hold-for-all.ts";
 import { MemoryReplica } from "./memory-replica.ts";
+import { fillIndexes } from "./memory-snapshot.ts";
 import type { MemoryState } from "./memory-state.ts";
 import { opDag, writeOps } from "./op-dag.ts";
 import { assertSamePicture, pictureOf } from "./picture.ts";
@@ -23,9 +24,7 @@ function makeAnew(state: MemoryState, indexes: StoreIndexes): void {
   state.transaction((tx) => {
     for (const name of indexes.tables) emptyTable(tx, name);
   });
-  let after: Uint8Array | undefined;
-  do after = state.transaction((tx) => indexes.fill(tx, after));
-  while (after !== undefined);
+  fillIndexes(state, indexes);
 }
 
 function emptyTable(tx: StateTx, name: string): void {

@@ -41,6 +41,7 @@ import { CHANGES_PENDING_MAX, CLOCK_START, PAYLOAD_BYTES_MAX } from "../limits.t
 import { assertEvents } from "./assert-events.ts";
 import { composeOp, readOp, type MemoryOp, type OpRole } from "./memory-op.ts";
 import { MemoryPresence } from "./memory-presence.ts";
+import { loadSnapshot, NO_SNAPSHOT, takeSnapshot } from "./memory-snapshot.ts";
 import { MemoryState } from "./memory-state.ts";
 
 export interface ReplicaOptions {
@@ -50,12 +51,16 @@ export interface ReplicaOptions {
   readonly clock?: bigint;
   /** The role with which its operations count. Default: writer. The option `role` of methods is not enforced. */
   readonly role?: AuthorRole;
+  /** Whether its store has a window, which `prune` needs. */
+  readonly hasWindow?: boolean;
 }
 
 export interface RoleChange {
   readonly id: IntentionId;
   readonly role: OpRole;
 }
+
+const MAY_BE_COVERED = new Error("the operation may be covered");
 
 /** Applies its own operations at once. */
 export class MemoryReplica<Client = unknown> {
@@ -90,6 +95,7 @@ export class MemoryReplica<Client = unknown> {
     opsSince: (position) => this.opsSince(position),
   });
   #state: MemoryState;
+  #snapshot = NO_SNAPSHOT;
   #waiting: Change<unknown>[] = [];
   #clock: bigint;
 
@@ -117,9 +123,9 @@ export class MemoryReplica<Client = unknown> {
     return this.#byId.has(bytesKey(id));
   }
 
-  /** Returns undefined if the replica does not have the operation, if it is cut, or if it cannot be decoded. */
+  /** Returns undefined if the replica does not have the operation, if it is cut or covered, or if it cannot be decoded. */
   op(id: IntentionId): Op<any> | undefined {
-    const entry = this.#byId.get(bytesKey(id));
+    const entry = this.#uncovered(id);
     return entry === undefined || entry.role === "cut" ? undefined : readOp(this.type, entry);
   }
 
@@ -161,26 +167,35 @@ export class MemoryReplica<Client = unknown> {
 
   /**
    * Does what a node does when it learns of a revocation: undoes the operations in the given order, then applies them
-   * with their new roles. Rebuilds the state if the type has no `undo`. Each id may occur once.
+   * with their new roles. Rebuilds the state if the type has no `undo`. Each id may occur once, and must not be covered.
    */
   reapply(changes: readonly RoleChange[]): void {
-    const undone = new Set<string>();
-    const applied = (id: IntentionId): AppliedOp<any> | undefined =>
-      undone.has(bytesKey(id)) ? undefined : this.#applied(id);
-    for (const { id } of changes) {
-      const op = applied(id);
-      if (op !== undefined) this.state.transaction((tx) => this.type.undo?.(tx, op, applied));
-      undone.add(bytesKey(id));
-    }
+    const isUndone = this.#undo(changes);
     this.#caches.clear();
     const entries = changes.map((change) => this.#changeRole(change));
-    if (this.type.undo === undefined) this.#state = new MemoryState(allTables(this.type));
-    for (const entry of this.type.undo === undefined ? this.log : entries) {
+    if (!isUndone) this.#state = loadSnapshot(this.type, this.#snapshot);
+    for (const entry of isUndone ? entries : this.log.slice(this.#snapshot.count)) {
       this.refused.delete(toHex(entry.op.id));
       this.#applyToState(entry);
     }
-    this.flush();
-    this.#changes.publish({ kind: "gap", position: this.position() });
+    this.#publishGap();
+  }
+
+  /**
+   * Does what a checkpoint does: replaces all operations so far with a snapshot of the tables. The type cannot get them
+   * any more, but they stay in `log`, so that other replicas can pull them.
+   */
+  prune(): void {
+    if (this.#options.hasWindow !== true)
+      throw new LatticeError(
+        "failed-precondition",
+        "this replica cannot be pruned: create it with hasWindow: true",
+      );
+    const covered = new Set(this.#byId.keys());
+    this.#snapshot = takeSnapshot(this.type, { state: this.state, covered, before: this.#snapshot });
+    this.#state = loadSnapshot(this.type, this.#snapshot);
+    this.#caches.clear();
+    this.#publishGap();
   }
 
   /** Applies all operations that only the other replica has, in its order. */
@@ -203,6 +218,7 @@ export class MemoryReplica<Client = unknown> {
     for (const [id, reason] of this.refused) next.refused.set(id, reason);
     for (const { author, key, value } of this.presence.list()) next.presence.receive(author, key, value);
     next.#state = new MemoryState(allTables(this.type), this.state.rows());
+    next.#snapshot = this.#snapshot;
     return next;
   }
 
@@ -214,7 +230,7 @@ export class MemoryReplica<Client = unknown> {
     const count = [...Array(this.log.length + 1).keys()].find(
       (index) => compareBytes(concatBytes(u64be(0), u64be(index)), position) === 0,
     );
-    if (count === undefined) return undefined;
+    if (count === undefined || count < this.#snapshot.count) return undefined;
     return this.log
       .slice(count)
       .flatMap(({ op }) => (this.refused.has(toHex(op.id)) ? [] : (this.op(op.id) ?? [])));
@@ -225,6 +241,7 @@ export class MemoryReplica<Client = unknown> {
       read: { table: (name) => this.state.reader.table(name) },
       op: (id) => this.op(id),
       cutOp: (id) => this.#cutOp(id),
+      hasWindow: this.#options.hasWindow === true,
       cached: (cache) => this.#caches.get(cache),
       presence: this.presence,
     };
@@ -268,14 +285,39 @@ export class MemoryReplica<Client = unknown> {
     if (op.timestamp > this.#clock) this.#clock = op.timestamp;
   }
 
+  #uncovered(id: IntentionId): MemoryOp | undefined {
+    return this.#snapshot.covered.has(bytesKey(id)) ? undefined : this.#byId.get(bytesKey(id));
+  }
+
+  /** Returns false if the state must be rebuilt. As in the kernel, it must if `undo` asks for an operation that may be covered. */
+  #undo(changes: readonly RoleChange[]): boolean {
+    if (this.type.undo === undefined) return false;
+    const undone = new Set<string>();
+    const applied = (id: IntentionId): AppliedOp<any> | undefined => {
+      if (this.#snapshot !== NO_SNAPSHOT && this.#uncovered(id) === undefined) throw MAY_BE_COVERED;
+      return undone.has(bytesKey(id)) ? undefined : this.#applied(id);
+    };
+    try {
+      for (const { id } of changes) {
+        const op = applied(id);
+        if (op !== undefined) this.state.transaction((tx) => this.type.undo?.(tx, op, applied));
+        undone.add(bytesKey(id));
+      }
+    } catch (error) {
+      if (error !== MAY_BE_COVERED) throw error;
+      return false;
+    }
+    return true;
+  }
+
   #cutOp(id: IntentionId): Op<any> | undefined {
-    const entry = this.#byId.get(bytesKey(id));
+    const entry = this.#uncovered(id);
     return entry?.role === "cut" && !this.refused.has(toHex(id)) ? readOp(this.type, entry) : undefined;
   }
 
   #changeRole({ id, role }: RoleChange): MemoryOp {
-    const entry = this.#byId.get(bytesKey(id));
-    assert(entry !== undefined, "the replica has the operation");
+    const entry = this.#uncovered(id);
+    assert(entry !== undefined, "the replica has the operation, and no checkpoint covers it");
     const changed = { ...entry, role };
     this.#byId.set(bytesKey(id), changed);
     this.log[this.log.indexOf(entry)] = changed;
@@ -311,8 +353,11 @@ export class MemoryReplica<Client = unknown> {
     }
   }
 
-  #hasSeen({ parents }: MemoryOp, id: Uint8Array): boolean {
+  #hasSeen({ op, parents }: MemoryOp, id: Uint8Array): boolean {
     if (this.type.tracksSeen !== true) throw new Error("op.hasSeen needs tracksSeen: true in defineStore");
+    if (this.#options.hasWindow === true && this.type.asksSeen?.(op.payload) === false)
+      throw new Error("op.hasSeen was called for an operation for which asksSeen returns false");
+    if (this.#snapshot.forgotten.has(bytesKey(id))) return false;
     // The loop of a set also visits what is added meanwhile.
     const past = new Set(parents.map(bytesKey));
     for (const key of past) for (const parent of this.#byId.get(key)!.parents) past.add(bytesKey(parent));
@@ -322,6 +367,11 @@ export class MemoryReplica<Client = unknown> {
   #publish(change: Change<unknown>): void {
     this.#waiting.push(change);
     if (!this.holdsChanges) this.flush();
+  }
+
+  #publishGap(): void {
+    this.flush();
+    this.#changes.publish({ kind: "gap", position: this.position() });
   }
 
   #subscribe(signal: AbortSignal): AsyncIterable<Change<any> | Gap> {

@@ -1,6 +1,6 @@
 /** Calls the methods of store types with many kinds of requests, and checks how they fail. */
-import { LatticeError } from "@lattice/model";
-import type { StoreMethod } from "@lattice/store";
+import { equalBytes, LatticeError } from "@lattice/model";
+import { neededRole, type StoreMethod } from "@lattice/store";
 import fc from "fast-check";
 import { authorNamed } from "../fakes/named-keys.ts";
 import { anyMessage } from "../message/any-message.ts";
@@ -41,7 +41,7 @@ export async function holdForCalls<Case extends CallCase>(
 /**
  * Combines requests from the suite's options, empty ones, and random ones with values from the operations.
  */
-function requestCases(under: StoreUnderTest, method: StoreMethod): fc.Arbitrary<CallCase["request"]> {
+export function requestCases(under: StoreUnderTest, method: StoreMethod): fc.Arbitrary<CallCase["request"]> {
   const given = under.requests?.[method.info.localName];
   const random = anyMessage(method.info.I).map((draft): CallCase["request"] => {
     return (replica) => draft(knownFrom(replica.log));
@@ -63,7 +63,13 @@ export function beginCall(
   method: StoreMethod,
   { nodes, request }: CallCase,
 ): { replica: MemoryReplica; message: object } {
-  const replica = new MemoryReplica(under.type, { author: "reader" });
+  const role = neededRole(method);
+  const replica = new MemoryReplica(under.type, {
+    author: "reader",
+    ...((role === "admin" || role === "owner") && { role }),
+    // Such a type may have methods that need a window.
+    hasWindow: under.type.isObsolete !== undefined,
+  });
   for (const entry of writeOps(under.type, nodes)) replica.apply(entry);
   replica.presence.receive(authorNamed("mallory"), "", Uint8Array.of(0xff, 0xff, 0xff));
   return { replica, message: method.info.I.create(request(replica)) as object };
@@ -78,6 +84,11 @@ export async function outcomeOf(method: StoreMethod, request: object, call: () =
   } catch (error) {
     return { refusal: promisedError(method, request, error) };
   }
+}
+
+export function isSameOutcome(a: Outcome, b: Outcome): boolean {
+  if ("reply" in a) return "reply" in b && equalBytes(a.reply, b.reply);
+  return "refusal" in b && a.refusal.code === b.refusal.code && a.refusal.message === b.refusal.message;
 }
 
 /** Encodes a reply or an event of a stream as it is sent. */

@@ -2,7 +2,7 @@
  * Checks the methods of a store type: they exist, fail with clear errors, and respect the rules of their
  * kind.
  */
-import { equalBytes, toHex } from "@lattice/model";
+import { toHex } from "@lattice/model";
 import { allTables, type Cache } from "@lattice/store";
 import fc from "fast-check";
 import { LARGE_BYTES, LARGE_CALLS } from "../limits.ts";
@@ -13,11 +13,11 @@ import {
   assertAnswered,
   beginCall,
   holdForCalls,
+  isSameOutcome,
   methodsOf,
   outcomeOf,
   type CallCase,
   type MethodOf,
-  type Outcome,
 } from "./method-call.ts";
 import { MemoryReplica } from "./memory-replica.ts";
 import { assertSamePicture, pictureOf } from "./picture.ts";
@@ -73,12 +73,17 @@ async function checkQuery(under: StoreUnderTest, method: MethodOf<"query">): Pro
       throw new ContractViolation(`the query ${name} changed the state. The request: ${inWords(message)}`);
     }
     const second = await outcomeOf(method, message, ask);
-    if (!isSame(first, second)) {
+    if (!isSameOutcome(first, second)) {
       throw new ContractViolation(
         `the query ${name} gave different answers to the same request: ${inWords(message)}`,
       );
     }
-    if (!isSame(first, await outcomeOf(method, message, () => askWithWarmCaches(replica, method, message)))) {
+    if (
+      !isSameOutcome(
+        first,
+        await outcomeOf(method, message, () => askWithWarmCaches(replica, method, message)),
+      )
+    ) {
       throw new ContractViolation(
         `the query ${name} gave another answer with a cached value that was updated instead of built. The request: ${inWords(message)}`,
       );
@@ -99,11 +104,6 @@ function askWithWarmCaches(replica: MemoryReplica, method: MethodOf<"query">, me
     return fresh.queryContext().cached(cache);
   };
   return method.run({ ...replica.queryContext(), cached }, message);
-}
-
-function isSame(a: Outcome, b: Outcome): boolean {
-  if ("reply" in a) return "reply" in b && equalBytes(a.reply, b.reply);
-  return "refusal" in b && a.refusal.code === b.refusal.code && a.refusal.message === b.refusal.message;
 }
 
 async function checkCommand(under: StoreUnderTest, method: MethodOf<"command">): Promise<void> {

@@ -42,15 +42,24 @@ export function opDag<Client>(
   return causalDag({ ...size, values });
 }
 
-/** Returns the operations of a DAG, at the indices of its nodes. */
+/**
+ * Returns the operations of a DAG, at the indices of its nodes. An author that has seen all of `covered` writes on a replica that
+ * has pruned them.
+ */
 export function writeOps<Client>(
   type: StoreType<Client>,
   nodes: readonly OpNode<Client>[],
+  covered: readonly OpNode<Client>[] = [],
 ): readonly MemoryOp[] {
   const ops: MemoryOp[] = [];
   for (const node of nodes) {
     const replica = (): MemoryReplica<Client> => {
-      const made = new MemoryReplica(type, { author: node.author });
+      const hasWindow = covered.length > 0 && covered.every(({ index }) => node.past.has(index));
+      const made = new MemoryReplica(type, { author: node.author, hasWindow });
+      if (hasWindow) {
+        for (const { index } of covered) made.apply(ops[index]!);
+        made.prune();
+      }
       for (const index of [...node.past].sort((a, b) => a - b)) made.apply(ops[index]!);
       return made;
     };

@@ -25,17 +25,15 @@ export function pictureOf(replica: MemoryReplica, of: string): Picture {
   return { of, digest: toHex(replica.state.digest()), lines: [...rows, ...refusals.toSorted()] };
 }
 
-export function assertSamePicture(a: Picture, b: Picture): void {
+export function assertSamePicture(
+  a: Picture,
+  b: Picture,
+  fault = "the same operations give different states",
+): void {
   const differ = a.digest !== b.digest || a.lines.join("\n") !== b.lines.join("\n");
   if (!differ) return;
   throw new ContractViolation(
-    [
-      "the same operations give different states",
-      `  only ${a.of}:`,
-      ...onlyIn(a, b),
-      `  only ${b.of}:`,
-      ...onlyIn(b, a),
-    ].join("\n"),
+    [fault, `  only ${a.of}:`, ...onlyIn(a, b), `  only ${b.of}:`, ...onlyIn(b, a)].join("\n"),
   );
 }
 

@@ -1,22 +1,16 @@
 /** Checks operations with different roles, operations that are cut, and `undo`. */
-import { equalBytes } from "@lattice/model";
-import type { StoreType } from "@lattice/store";
 import fc from "fast-check";
 import { causalOrder } from "../dag/causal-order.ts";
 import { seededRandom } from "../fakes/seeded-random.ts";
-import { DAG_COUNT_MAX } from "../limits.ts";
 import { ambientUseIn } from "./ambient.ts";
 import { ContractViolation } from "./contract-violation.ts";
 import { holdForAll } from "./hold-for-all.ts";
-import type { MemoryOp, OpRole } from "./memory-op.ts";
-import { opDag, writeOps, type OpNode } from "./op-dag.ts";
+import { opDag, writeOps } from "./op-dag.ts";
+import { anyRole, anyRoles, firstIndex, rolesInWords, withRoles } from "./op-roles.ts";
 import { assertConverges, deliver } from "./order-checks.ts";
 import { assertSamePicture, pictureOf } from "./picture.ts";
 import type { StoreUnderTest } from "./store-under-test.ts";
 
-const anyRole = fc.constantFrom<OpRole>("writer", "cut", "cut", "admin", "owner");
-/** One for each operation. Each has its own, because an author's role can change at any time. */
-const anyRoles = fc.array(anyRole, { minLength: DAG_COUNT_MAX, maxLength: DAG_COUNT_MAX });
 /** The operations that are undone together, and their new roles. */
 const anyRound = fc.array(fc.record({ pick: fc.nat(99), role: anyRole }), { minLength: 1, maxLength: 4 });
 
@@ -24,7 +18,7 @@ const anyRound = fc.array(fc.record({ pick: fc.nat(99), role: anyRole }), { minL
 export async function checkRoles(under: StoreUnderTest): Promise<void> {
   const { type } = under;
   await holdForAll(under, fc.record({ nodes: opDag(under), roles: anyRoles }), ({ nodes, roles }) => {
-    const ops = withRoles(type, nodes, roles);
+    const ops = withRoles(writeOps(type, nodes), roles);
     assertConverges(type, { nodes, ops, note: `, with ${rolesInWords(ops)}` });
     assertNoAmbientUse("apply or applyCut", () => deliver(type, ops));
   });
@@ -36,7 +30,7 @@ export async function checkUndo(under: StoreUnderTest): Promise<void> {
   const rounds = fc.array(anyRound, { minLength: 1, maxLength: 6 });
   const cases = fc.record({ nodes: opDag(under), roles: anyRoles, rounds, seed: fc.nat(20) });
   await holdForAll(under, cases, (found) => {
-    let ops = withRoles(type, found.nodes, found.roles);
+    let ops = withRoles(writeOps(type, found.nodes), found.roles);
     const order = causalOrder(found.nodes, seededRandom(found.seed));
     const replica = deliver(
       type,
@@ -59,27 +53,6 @@ export async function checkUndo(under: StoreUnderTest): Promise<void> {
       );
     }
   });
-}
-
-/** The authors do not know of the cuts, so they build on operations that are cut. */
-function withRoles(
-  type: StoreType,
-  nodes: readonly OpNode<any>[],
-  roles: readonly OpRole[],
-): readonly MemoryOp[] {
-  return writeOps(type, nodes).map((entry, index, ops) => ({
-    ...entry,
-    role: roles[firstIndex(ops, index)]!,
-  }));
-}
-
-/** A fork can repeat an operation exactly. Both are then the same operation, with one role. */
-function firstIndex(ops: readonly MemoryOp[], index: number): number {
-  return ops.findIndex(({ op }) => equalBytes(op.id, ops[index]!.op.id));
-}
-
-function rolesInWords(ops: readonly MemoryOp[]): string {
-  return ops.map(({ role }, index) => (role === "cut" ? `#${index} cut` : `#${index} as ${role}`)).join(", ");
 }
 
 function assertNoAmbientUse(name: string, body: () => unknown): void {

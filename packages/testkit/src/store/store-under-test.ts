@@ -22,6 +22,13 @@ export interface StoreSuiteOptions<Client> {
    * values from the operations.
    */
   readonly requests?: Readonly<Record<string, fc.Arbitrary<Writing<Client>>>>;
+  /** For a type with `isObsolete`, which must not change what the store contains. */
+  readonly pruning?: {
+    /** Replaces `ops` in that comparison, if they include malicious ones. */
+    readonly ops?: fc.Arbitrary<Writing<Client>>;
+    /** Returns what must be equal with and without the obsolete rows. Default: the answers of all queries. */
+    readonly contentOf?: (replica: MemoryReplica<Client>) => unknown;
+  };
   /** Random cases per check. Default: 60. */
   readonly runs?: number;
   /** Repeats the random cases of a failure, which prints this number. */
