@@ -19,8 +19,9 @@ export function explain(context: QueryContext<KvOp>, key: Uint8Array): Contest {
   checkKey(key);
   const heads = readChoices(readRegisters(context.read, KEYS), key);
   return {
-    heads: heads.map(({ id, value, file }) => ({
+    heads: heads.map(({ id, author, value, file }) => ({
       id,
+      author,
       value: file === undefined ? value : utf8(`(${fileText(file)})`),
     })),
     rule: RULE,

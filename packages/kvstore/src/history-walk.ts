@@ -4,6 +4,8 @@
  * contains. Nothing supersedes a dormant write, which a revocation has cut, so each of these leads to the dormant one
  * before it instead.
  *
+ * In a store with a window, the only covered writes that are left are heads. They come from the state, and lead nowhere.
+ *
  * A write leads only to older ones, so the walk never meets a write twice, and `pending` is its whole state.
  */
 import { bytesKey, compareBytes, equalBytes, type IntentionId } from "@lattice/model";
@@ -13,7 +15,8 @@ import { KEYS, refusalOfOp } from "./kv-op.ts";
 import { HEAD_COUNT_MAX, HISTORY_PENDING_COUNT_MAX } from "./limits.ts";
 import { isDormant, lastDormant } from "./registers/dormant.ts";
 import { compareHeads, type Head } from "./registers/head.ts";
-import { readHeads } from "./registers/read-registers.ts";
+import { findLoser } from "./registers/losers.ts";
+import { readHeads, readRegister } from "./registers/read-registers.ts";
 import { readRegisters, type RegisterReader } from "./registers/register-tables.ts";
 
 type Context = QueryContext<KvOp>;
@@ -60,16 +63,30 @@ export class HistoryWalk {
     return [...heads.map((head) => head.id), ...this.#dormantIds()];
   }
 
+  /** Skips covered ones up to a limit, because one author can write any number of them. */
   #dormantIds(below?: IntentionId): readonly IntentionId[] {
-    const id = lastDormant(this.#registers.graves, this.#key, below);
-    return id === undefined ? [] : [id];
+    let id = below;
+    for (let count = 0; count < HEAD_COUNT_MAX; count++) {
+      id = lastDormant(this.#registers.graves, this.#key, id);
+      if (id === undefined) break;
+      if (this.#context.hasWindow !== true || this.#context.cutOp?.(id) !== undefined) return [id];
+    }
+    return [];
+  }
+
+  #coveredHead(id: IntentionId): PastWrite | undefined {
+    const winner =
+      this.#context.hasWindow === true ? readRegister(this.#registers, this.#key)?.winner : undefined;
+    if (winner === undefined) return undefined;
+    const head = equalBytes(winner.id, id) ? winner : findLoser(this.#registers.losers, this.#key, id);
+    return head && { ...head, supersedes: [], isCut: false };
   }
 
   #add(ids: readonly IntentionId[]): void {
     for (const id of ids) {
       const name = bytesKey(id);
       if (this.#pending.has(name)) continue;
-      const write = pastWrite(this.#context, id, this.#key);
+      const write = pastWrite(this.#context, id, this.#key) ?? this.#coveredHead(id);
       if (write !== undefined) this.#pending.set(name, write);
     }
   }

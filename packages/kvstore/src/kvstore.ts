@@ -6,6 +6,7 @@
  */
 import { registerIndexes } from "./registers/register-indexes.ts";
 import { headFiles } from "./registers/head-files.ts";
+import { obsoleteRegisterRows } from "./registers/obsolete-rows.ts";
 import { readRegisters, registerTables } from "./registers/register-tables.ts";
 import { defineStore } from "@lattice/store";
 import { batch, put, remove, resolve } from "./commands.ts";
@@ -47,6 +48,7 @@ export const kvstore = defineStore({
   apply: applyOp,
   applyCut: applyCutOp,
   undo: undoOp,
+  isObsolete: obsoleteRegisterRows(KEYS),
   commands: { put, delete: remove, deletePrefix, batch, restore, resolve },
   queries: { get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
   streams: { watch },

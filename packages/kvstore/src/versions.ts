@@ -48,11 +48,13 @@ function findVersion(context: QueryContext<KvOp>, { key, version }: GetVersionRe
   const walk = new HistoryWalk(context, key);
   let found = walk.next();
   while (found !== undefined && !isMatch(found)) found = walk.next();
-  if (found === undefined)
+  if (found === undefined) {
+    const pruned = context.hasWindow === true ? ", or a checkpoint has pruned it" : "";
     throw new LatticeError(
       "not-found",
-      `${formatBytes(key)} has no version ${version}: history lists its versions`,
+      `${formatBytes(key)} has no version ${version}${pruned}: history lists its versions`,
     );
+  }
   for (let count = 0; count < VERSION_RIVAL_COUNT_MAX; count++) {
     const other = walk.next();
     if (other === undefined) break;

@@ -13,8 +13,8 @@ function headsOf(on: KvReplica, at: Uint8Array): readonly IntentionId[] {
 }
 
 /** An honest author names all heads that it has seen. The others name arbitrary writes. */
-const named = fc.option(fc.array(fc.nat(), { maxLength: 4 }), { nil: undefined, freq: 3 });
-const write = fc.record({ key, value: fc.option(fc.nat(99), { nil: undefined, freq: 3 }), named });
+const anyNamed = fc.option(fc.array(fc.nat(), { maxLength: 4 }), { nil: undefined, freq: 3 });
+const value = fc.option(fc.nat(99), { nil: undefined, freq: 3 });
 
 /** Every third value is one of a few files. */
 function contentOf(number: number) {
@@ -22,16 +22,17 @@ function contentOf(number: number) {
   return number % 3 === 0 ? { value: new Uint8Array(), file } : { value: utf8(`${number}`) };
 }
 
-const writes = fc
-  .array(write, { minLength: 1, maxLength: 3 })
-  .map((all) => (on: KvReplica, world: readonly IntentionId[]) => ({
-    writes: all.map((each) => {
-      const pool = [...world, ...PHANTOM_IDS];
-      const picked = each.named?.map((pick) => pool[pick % pool.length]!);
-      const value = each.value === undefined ? {} : contentOf(each.value);
-      return { key: each.key, ...value, supersedes: picked ?? headsOf(on, each.key) };
-    }),
-  }));
+const writes = (named: fc.Arbitrary<number[] | undefined>) =>
+  fc
+    .array(fc.record({ key, value, named }), { minLength: 1, maxLength: 3 })
+    .map((all) => (on: KvReplica, world: readonly IntentionId[]) => ({
+      writes: all.map((each) => {
+        const pool = [...world, ...PHANTOM_IDS];
+        const picked = each.named?.map((pick) => pool[pick % pool.length]!);
+        const content = each.value === undefined ? {} : contentOf(each.value);
+        return { key: each.key, ...content, supersedes: picked ?? headsOf(on, each.key) };
+      }),
+    }));
 
 const outOfBounds = fc.constantFrom(
   { writes: [] },
@@ -61,7 +62,23 @@ const batch = fc
   .array(fc.record({ key, value: fc.constant(utf8("v")) }), { minLength: 1, maxLength: 3 })
   .map((all) => () => ({ writes: all }));
 
+/** Everything except the removals among the heads, and the conflicts that only they cause. */
+async function valuesOf(on: KvReplica) {
+  const { entries } = await on.methods.list({});
+  const registers = readRegisters(on.state, "keys");
+  return {
+    count: await on.methods.count({}),
+    entries: entries.map((entry) => ({
+      ...entry,
+      conflicted: undefined,
+      heads: readHeads(registers, entry.key, 1024).filter((head) => head.value !== undefined),
+    })),
+    files: [...kvstore.files!.inState(on.state)],
+  };
+}
+
 describeStore<KvStoreClient>(kvstore, {
-  ops: fc.oneof({ weight: 9, arbitrary: writes }, { weight: 1, arbitrary: outOfBounds }),
+  ops: fc.oneof({ weight: 9, arbitrary: writes(anyNamed) }, { weight: 1, arbitrary: outOfBounds }),
   requests: { batch, resolve: resolution, getVersion: version, restore: version },
+  pruning: { ops: writes(fc.constant(undefined)), contentOf: valuesOf },
 });

@@ -41,6 +41,11 @@ export function removeLoser(
   return loser;
 }
 
+export function findLoser(losers: StateTableReader, key: Uint8Array, id: IntentionId): Head | undefined {
+  const stored = losers.get(concatBytes(sha256(key), id));
+  return stored && decodeLoser(id, stored);
+}
+
 /** Ignores removals. */
 export function addRival({ rivals }: Losers, keyHash: Uint8Array, head: Head): void {
   if (head.value !== undefined) rivals.put(rivalKey(keyHash, head), head.id);

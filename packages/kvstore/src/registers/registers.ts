@@ -51,7 +51,7 @@
  *
  * Cost: among honest authors, a grave remains only when two concurrent writes supersede the same head. It takes
  * one row of 73 bytes, while the two intentions take 300 bytes or more. A hostile author pays 40 bytes for each
- * grave. Such graves are never deleted, because the write could still arrive.
+ * grave. The write could still arrive, so only a checkpoint deletes such graves (obsolete-rows.ts).
  */
 import { ID_BYTES, type IntentionId } from "@lattice/model";
 import { compareTime, type Head } from "./head.ts";

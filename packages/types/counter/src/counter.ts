@@ -31,6 +31,10 @@ export const counter = defineStore({
   payload: CounterOp,
   tables: ["totals", "additions"],
   tracksSeen: true,
+  asksSeen: ({ change }) => change.oneofKind === "reset",
+  *idsInState(read) {
+    for (const [key] of read.table("additions").range()) yield key.subarray(-ID_BYTES);
+  },
   describe: ({ name, change }) => [
     { action: change.oneofKind === "add" ? `added ${change.add} to` : "reset", subject: name },
   ],

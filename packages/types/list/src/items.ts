@@ -28,6 +28,11 @@ export function originOf(id: Uint8Array): { writeId: Uint8Array; at: number } {
   return { writeId: id.subarray(2).toReversed(), at: (id[0]! << 8) | id[1]! };
 }
 
+/** Yields the ids of the writes that have inserted the present items. */
+export function* insertionIds(read: StateReader): Iterable<Uint8Array> {
+  for (const [, id] of read.table("order").range()) yield originOf(id).writeId;
+}
+
 export function getItem(read: StateReader, id: Uint8Array): StoredItem | undefined {
   const row = read.table("items").get(id);
   try {

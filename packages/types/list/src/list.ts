@@ -9,7 +9,7 @@ import {
   type ListReply,
   type WatchEvent,
 } from "./gen/lattice/list/v1/list.ts";
-import { getItem, idsOf, listedItem, namesOf, TABLES } from "./items.ts";
+import { getItem, idsOf, insertionIds, listedItem, namesOf, TABLES } from "./items.ts";
 import { PAGE_BYTES, PAGE_COUNT } from "./limits.ts";
 import { applyListOp, problemOfName, replaceIds, type Touched } from "./list-op.ts";
 import { positionIn } from "./sort-keys.ts";
@@ -21,6 +21,8 @@ export const list = defineStore({
   payload: ListOp,
   tables: TABLES,
   tracksSeen: true,
+  asksSeen: ({ change }) => change.oneofKind !== "insert",
+  idsInState: insertionIds,
   apply: applyListOp,
   replaceIds,
   recreate,

@@ -6,9 +6,9 @@
  *
  * There is no `undo`, because a snapshot of a rich text cannot be taken back. After a revocation, the node rebuilds the state.
  */
-import { registerTables } from "@lattice/kvstore/internal";
+import { obsoleteRegisterRows, registerTables } from "@lattice/kvstore/internal";
 import { defineStore, type StoreType } from "@lattice/store";
-import { CUTS, UPDATES } from "@lattice/yjs/internal";
+import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 import { RowsOp } from "./gen/lattice/rows/v1/rows.ts";
@@ -22,7 +22,7 @@ import { followPresence, setPresence } from "./presence.ts";
 import { recreate } from "./recreate.ts";
 import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
 import { filesInState, indexes } from "./state/indexes.ts";
-import { CELLS } from "./state/keys.ts";
+import { CELLS, isElementKey } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
@@ -36,6 +36,9 @@ export const rows: StoreType<RowsClient> = defineStore({
   indexes,
   files: { inOp: namesFile, inState: filesInState },
   tracksSeen: true,
+  asksSeen: (op) => op.rows.some(({ texts }) => texts.some(({ snapshot }) => snapshot !== undefined)),
+  idsInState: updateIds,
+  isObsolete: obsoleteRegisterRows(CELLS, isElementKey),
   apply,
   applyCut,
   replaceIds,

@@ -29,7 +29,7 @@ const update = fc.nat(2).map((client) => {
   return Y.encodeStateAsUpdate(doc);
 });
 
-const row = fc.record({
+const row = {
   table,
   id,
   isDeleted: fc.nat(4).map((n) => n === 0),
@@ -38,25 +38,27 @@ const row = fc.record({
   texts: fc.array(fc.record({ field, update, snapshot: sometimes(fc.record({ cutCount: fc.nat(1) })) }), {
     maxLength: 1,
   }),
-  /** An honest author names all heads that it has seen. The others name arbitrary writes. */
-  named: fc.option(fc.array(fc.nat(), { maxLength: 3 }), { nil: undefined, freq: 2 }),
-});
+};
 
-const ops = fc
-  .uniqueArray(row, { selector: (each) => each.id, minLength: 1 })
-  .map((all) => (on: Replica, world: readonly IntentionId[]) => ({
-    rows: all.map(({ named, ...each }) => {
-      const pool = [...world, ...PHANTOM_IDS];
-      const naming = <Part>(part: Part, name: string) => ({
-        ...part,
-        supersedes:
-          named?.map((pick) => pool[pick % pool.length]!) ??
-          readHeads(readRegisters(on.state, CELLS), cellKey(each, name), 9).map((head) => head.id),
-      });
-      const cells = each.cells.map((one) => naming(one, cellOf(one)));
-      return { ...naming(each, EXISTENCE), birth: each.birth && naming(each.birth, BIRTH), cells };
-    }),
-  }));
+/** An honest author names all heads that it has seen. The others name arbitrary writes. */
+const anyNamed = fc.option(fc.array(fc.nat(), { maxLength: 3 }), { nil: undefined, freq: 2 });
+
+const ops = (picks: fc.Arbitrary<number[] | undefined>) =>
+  fc
+    .uniqueArray(fc.record({ ...row, named: picks }), { selector: (each) => each.id, minLength: 1 })
+    .map((all) => (on: Replica, world: readonly IntentionId[]) => ({
+      rows: all.map(({ named, ...each }) => {
+        const pool = [...world, ...PHANTOM_IDS];
+        const naming = <Part>(part: Part, name: string) => ({
+          ...part,
+          supersedes:
+            named?.map((pick) => pool[pick % pool.length]!) ??
+            readHeads(readRegisters(on.state, CELLS), cellKey(each, name), 9).map((head) => head.id),
+        });
+        const cells = each.cells.map((one) => naming(one, cellOf(one)));
+        return { ...naming(each, EXISTENCE), birth: each.birth && naming(each.birth, BIRTH), cells };
+      }),
+    }));
 
 const invalid = fc
   .constantFrom<Partial<rowsV1.CellWrite>>(
@@ -111,7 +113,8 @@ describeStore<RowsClient>(
   { ...rows, methods },
   {
     runs: 8,
-    ops: fc.oneof({ weight: 9, arbitrary: ops }, { weight: 1, arbitrary: invalid }),
+    ops: fc.oneof({ weight: 9, arbitrary: ops(anyNamed) }, { weight: 1, arbitrary: invalid }),
+    pruning: { ops: ops(fc.constant(undefined)) },
     requests: {
       fields: any,
       dump: any,

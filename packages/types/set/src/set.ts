@@ -28,7 +28,11 @@ export const set = defineStore({
   service: SetsClient,
   payload: SetOp,
   tables: [TABLE],
+  // There is no `asksSeen`, because an addition asks too: it replaces the earlier ones of its element.
   tracksSeen: true,
+  *idsInState(read) {
+    for (const [key] of read.table(TABLE).range()) yield readKey(key).id;
+  },
   describe: ({ kind, name }) => [
     {
       action: kind === SetOp_Kind.ADD ? "added to" : kind === SetOp_Kind.REMOVE ? "removed from" : "cleared",

@@ -7,7 +7,7 @@ import { DocumentOp, type ListReply, type ListRequest } from "./gen/lattice/yjs/
 import { PAGE_COUNT } from "./limits.ts";
 import { openDocument } from "./open-document.ts";
 import { recreateDocument } from "./recreate.ts";
-import { CUTS, hasDocument, keyAfter, namesFrom, UPDATES } from "./rows.ts";
+import { CUTS, hasDocument, keyAfter, namesFrom, updateIds, UPDATES } from "./rows.ts";
 import { insertion, textOf } from "./text.ts";
 import { watch } from "./watch.ts";
 import { compact, push } from "./write.ts";
@@ -19,6 +19,8 @@ export const documents: StoreType<DocumentsClient> = defineStore({
   payload: DocumentOp,
   tables: [UPDATES, CUTS],
   tracksSeen: true,
+  asksSeen: ({ snapshot }) => snapshot !== undefined,
+  idsInState: updateIds,
   apply,
   applyCut,
   recreate,

@@ -2,6 +2,7 @@
 import {
   concatBytes,
   damagedState,
+  ID_BYTES,
   LatticeError,
   type StateReader,
   type StateTableReader,
@@ -44,6 +45,12 @@ export function rowsOf(table: StateTableReader, name: string): KeyedRow[] {
     ...decodeRow(row),
     id: new Uint8Array(key.subarray(gte.length)),
   }));
+}
+
+/** Yields the ids of all stored updates. A snapshot asks about the cut ones too. */
+export function* updateIds(read: StateReader): Iterable<Uint8Array> {
+  for (const name of [UPDATES, CUTS])
+    for (const [key] of read.table(name).range()) yield key.subarray(-ID_BYTES);
 }
 
 export function hasDocument(read: StateReader, name: string): boolean {

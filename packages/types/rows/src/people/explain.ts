@@ -25,6 +25,7 @@ export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): C
   return {
     heads: versions.map(({ head, content }) => ({
       id: head.id,
+      author: head.author,
       value: isFile(content) ? utf8(`(${fileText(content)})`) : head.value,
     })),
     rule: RULE,

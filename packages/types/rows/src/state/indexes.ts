@@ -24,7 +24,7 @@ import { TURN_COST_MAX } from "../limits.ts";
 import type { Json } from "../query.ts";
 import { textFieldsOf } from "../text/document-name.ts";
 import { fileOf, isFile, isValue, valueOf } from "./content.ts";
-import { below, CELLS, ELEMENT, ELEMENTS, rowKey, textOf } from "./keys.ts";
+import { below, CELLS, ELEMENTS, isElementKey, rowKey, textOf } from "./keys.ts";
 import { encodeUnits, RANK, sortKey } from "./sort-key.ts";
 import { allRows, versionsOf, type StoredRow } from "./stored-row.ts";
 
@@ -142,8 +142,7 @@ function fillElements(tx: StateTx, after: Uint8Array | undefined): Uint8Array | 
   let last: Uint8Array | undefined;
   const range = { ...(after && { gt: after }), limit: TURN_COST_MAX / 4 };
   for (const [key, { shown }] of rangeRegisters(readRegisters(tx, CELLS), range)) {
-    const isElement = textOf(key).split("\0")[2]![0] === ELEMENT;
-    if (isElement && shown.value !== undefined) tx.table(ELEMENTS).put(key, NOTHING);
+    if (isElementKey(key) && shown.value !== undefined) tx.table(ELEMENTS).put(key, NOTHING);
     last = key;
   }
   return last;

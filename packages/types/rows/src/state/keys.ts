@@ -53,6 +53,10 @@ export function cellOf({
   return element === "" ? FIELD + field : `${ELEMENT}${field}\0${element}`;
 }
 
+export function isElementKey(key: Uint8Array): boolean {
+  return textOf(key).split("\0")[2]![0] === ELEMENT;
+}
+
 /** The keys that continue `start` with a zero. */
 export function below(start: string): StateRange & { readonly gte: Uint8Array; readonly lt: Uint8Array } {
   return { gte: utf8(`${start}\0`), lt: utf8(`${start}\x01`) };
