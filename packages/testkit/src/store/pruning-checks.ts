@@ -23,7 +23,7 @@ import {
   type Outcome,
 } from "./method-call.ts";
 import { opDag, writeOps, type OpNode } from "./op-dag.ts";
-import { anyRole, firstIndex, rolesInWords, withRoles } from "./op-roles.ts";
+import { anyRole, anyRoles, firstIndex, rolesInWords, withRoles } from "./op-roles.ts";
 import { deliver } from "./order-checks.ts";
 import { assertSamePicture, pictureOf } from "./picture.ts";
 import type { StoreUnderTest } from "./store-under-test.ts";
@@ -90,9 +90,9 @@ export async function checkObsoleteRows(under: StoreUnderTest): Promise<void> {
 }
 
 function pruningCases(nodes: fc.Arbitrary<Nodes>): fc.Arbitrary<PruningCase> {
-  // With many cuts, few operations would meet.
+  // Some cases have few cuts, so that more operations meet.
   const role = fc.oneof(fc.constant<OpRole>("writer"), anyRole);
-  const roles = fc.array(role, { minLength: DAG_COUNT_MAX, maxLength: DAG_COUNT_MAX });
+  const roles = fc.oneof(anyRoles, fc.array(role, { minLength: DAG_COUNT_MAX, maxLength: DAG_COUNT_MAX }));
   const end = fc.nat(99);
   return fc.record({ nodes, ends: fc.tuple(end, end), roles, firstRoles: roles, seed: fc.nat(20) });
 }
