@@ -1084,6 +1084,9 @@ importers:
         specifier: 2.11.1
         version: 2.11.1
     devDependencies:
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -1423,6 +1426,9 @@ importers:
         specifier: 3.0.0
         version: 3.0.0
     devDependencies:
+      '@lattice/counter':
+        specifier: workspace:*
+        version: link:../types/counter
       '@lattice/list':
         specifier: workspace:*
         version: link:../types/list
@@ -1432,6 +1438,9 @@ importers:
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@lattice/yjs':
+        specifier: workspace:*
+        version: link:../types/yjs
 
   packages/storage:
     dependencies:

@@ -3,6 +3,8 @@
  *
  *   order key   HLC u64 ‖ author [32] ‖ seq u64, big-endian
  *
+ * Keys with the time 0 are not entries, but the rules of retention.ts. A table of their own would change the digest of every log.
+ *
  * Invariants
  *  1. An entry's key depends only on its intention, so the table is a function of the set of ops.
  *  2. An author's timestamps always rise, so keys are unique except in a fork: intentions with the same author,
@@ -36,14 +38,34 @@ const HLC_BYTES = 8;
 export const ORDER_KEY_BYTES = HLC_BYTES + PUBKEY_BYTES + 8;
 export const FORKED_KEY_BYTES = ORDER_KEY_BYTES + HASH_BYTES;
 
+/** Below all entries, and above all rules. */
+export const FIRST_ENTRY: Uint8Array = u64be(1);
+
 export interface Entry {
   readonly key: Uint8Array;
   readonly hash: Hash;
   readonly content: Uint8Array;
 }
 
+/** The table without the rules. */
 export function entriesOf(read: StateReader): StateTableReader {
-  return read.table(ENTRIES);
+  const table = read.table(ENTRIES);
+  return {
+    get: (key) => table.get(key),
+    has: (key) => table.has(key),
+    count: () => table.count() - Array.from(table.range({ lt: FIRST_ENTRY })).length,
+    range({ gt, gte, ...rest } = {}) {
+      const upper = rest.lt ?? rest.lte;
+      if (upper !== undefined && !isEntryKey(upper)) return [];
+      return table.range(
+        gt && isEntryKey(gt) ? { ...rest, gt } : { ...rest, gte: gte && isEntryKey(gte) ? gte : FIRST_ENTRY },
+      );
+    },
+  };
+}
+
+export function isEntryKey(key: Uint8Array): boolean {
+  return compareBytes(key, FIRST_ENTRY) > 0;
 }
 
 export function applyAppend(tx: StateTx, op: Op<LogOp>): readonly Entry[] {

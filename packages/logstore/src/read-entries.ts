@@ -86,7 +86,7 @@ function timeRange(fromMs: bigint, toMs: bigint): EntryRange {
 const TIME_MS_MAX = (1n << 48n) - 1n;
 
 /** The lowest possible key of this millisecond. */
-function timeKey(ms: bigint): Uint8Array {
+export function timeKey(ms: bigint): Uint8Array {
   return u64be((ms > TIME_MS_MAX ? TIME_MS_MAX : ms) << 16n);
 }
 

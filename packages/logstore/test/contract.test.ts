@@ -8,4 +8,14 @@ const content = fc.oneof(
   { weight: 1, arbitrary: fc.constant(new Uint8Array(CONTENT_BYTES_MAX + 1)) },
 );
 
-describeStore(logstore, { ops: fc.record({ content }) });
+const rule = fc.constantFrom({ last: 1 }, { last: 2 }, { days: 1 }, {}, { last: 1, days: 1 });
+const entry = fc.record({ content });
+
+describeStore(logstore, {
+  ops: fc.oneof(entry, entry, entry, fc.record({ keep: rule })),
+  requests: { keep: rule },
+  // Every rule keeps the last entry, unless the log is idle for days.
+  pruning: {
+    contentOf: async ({ methods }) => [await methods.retention({}), await methods.read({ tail: 1 })],
+  },
+});

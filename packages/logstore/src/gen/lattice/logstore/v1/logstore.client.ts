@@ -5,6 +5,10 @@
 import type { RpcTransport } from "@protobuf-ts/runtime-rpc";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { LogStore } from "./logstore.ts";
+import type { RetentionReply } from "./logstore.ts";
+import type { RetentionRequest } from "./logstore.ts";
+import type { KeepReply } from "./logstore.ts";
+import type { KeepRequest } from "./logstore.ts";
 import type { FollowEvent } from "./logstore.ts";
 import type { FollowRequest } from "./logstore.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
@@ -37,6 +41,16 @@ export interface ILogStoreClient {
      * @generated from protobuf rpc: Follow
      */
     follow(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent>;
+    /**
+     * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
+     *
+     * @generated from protobuf rpc: Keep
+     */
+    keep(input: KeepRequest, options?: RpcOptions): UnaryCall<KeepRequest, KeepReply>;
+    /**
+     * @generated from protobuf rpc: Retention
+     */
+    retention(input: RetentionRequest, options?: RpcOptions): UnaryCall<RetentionRequest, RetentionReply>;
 }
 /**
  * @generated from protobuf service lattice.logstore.v1.LogStore
@@ -74,5 +88,21 @@ export class LogStoreClient implements ILogStoreClient, ServiceInfo {
     follow(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent> {
         const method = this.methods[3], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowRequest, FollowEvent>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
+     * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
+     *
+     * @generated from protobuf rpc: Keep
+     */
+    keep(input: KeepRequest, options?: RpcOptions): UnaryCall<KeepRequest, KeepReply> {
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        return stackIntercept<KeepRequest, KeepReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Retention
+     */
+    retention(input: RetentionRequest, options?: RpcOptions): UnaryCall<RetentionRequest, RetentionReply> {
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RetentionRequest, RetentionReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -191,6 +191,54 @@ export enum FollowEvent_Kind {
     GAP = 3
 }
 /**
+ * Give exactly one field.
+ *
+ * @generated from protobuf message lattice.logstore.v1.KeepRequest
+ */
+export interface KeepRequest {
+    /**
+     * @generated from protobuf field: uint32 last = 1
+     */
+    last: number;
+    /**
+     * @generated from protobuf field: uint32 days = 2
+     */
+    days: number;
+    /**
+     * @generated from protobuf field: bool all = 3
+     */
+    all: boolean;
+}
+/**
+ * @generated from protobuf message lattice.logstore.v1.KeepReply
+ */
+export interface KeepReply {
+}
+/**
+ * @generated from protobuf message lattice.logstore.v1.RetentionRequest
+ */
+export interface RetentionRequest {
+}
+/**
+ * @generated from protobuf message lattice.logstore.v1.RetentionReply
+ */
+export interface RetentionReply {
+    /**
+     * The rule in words, such as "all entries".
+     *
+     * @generated from protobuf field: string keeps = 1
+     */
+    keeps: string;
+    /**
+     * @generated from protobuf field: optional uint32 last = 2
+     */
+    last?: number;
+    /**
+     * @generated from protobuf field: optional uint32 days = 3
+     */
+    days?: number;
+}
+/**
  * The operation of an intention.
  *
  * @generated from protobuf message lattice.logstore.v1.LogOp
@@ -200,6 +248,38 @@ export interface LogOp {
      * @generated from protobuf field: bytes content = 1
      */
     content: Uint8Array;
+    /**
+     * Sets the rule instead of appending. Needs schema 2, an admin, and an empty `content`.
+     *
+     * @generated from protobuf field: lattice.logstore.v1.KeepRule keep = 2
+     */
+    keep?: KeepRule;
+}
+/**
+ * A LogOp as schema 1 reads it.
+ *
+ * @generated from protobuf message lattice.logstore.v1.LogOp1
+ */
+export interface LogOp1 {
+    /**
+     * @generated from protobuf field: bytes content = 1
+     */
+    content: Uint8Array;
+}
+/**
+ * At most one field is set. Without one, all entries stay.
+ *
+ * @generated from protobuf message lattice.logstore.v1.KeepRule
+ */
+export interface KeepRule {
+    /**
+     * @generated from protobuf field: uint32 last = 1
+     */
+    last: number;
+    /**
+     * @generated from protobuf field: uint32 days = 2
+     */
+    days: number;
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class AppendRequest$Type extends MessageType<AppendRequest> {
@@ -727,10 +807,211 @@ class FollowEvent$Type extends MessageType<FollowEvent> {
  */
 export const FollowEvent = /* @__PURE__ */ new FollowEvent$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class KeepRequest$Type extends MessageType<KeepRequest> {
+    constructor() {
+        super("lattice.logstore.v1.KeepRequest", [
+            { no: 1, name: "last", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "keep at least this many entries, up to 100000", "lattice.options.v1.named": true } },
+            { no: 2, name: "days", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "keep at least the entries of this many days", "lattice.options.v1.named": true } },
+            { no: 3, name: "all", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "drop no more entries", "lattice.options.v1.named": true } }
+        ]);
+    }
+    create(value?: PartialMessage<KeepRequest>): KeepRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.last = 0;
+        message.days = 0;
+        message.all = false;
+        if (value !== undefined)
+            reflectionMergePartial<KeepRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeepRequest): KeepRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 last */ 1:
+                    message.last = reader.uint32();
+                    break;
+                case /* uint32 days */ 2:
+                    message.days = reader.uint32();
+                    break;
+                case /* bool all */ 3:
+                    message.all = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeepRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 last = 1; */
+        if (message.last !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.last);
+        /* uint32 days = 2; */
+        if (message.days !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.days);
+        /* bool all = 3; */
+        if (message.all !== false)
+            writer.tag(3, WireType.Varint).bool(message.all);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.KeepRequest
+ */
+export const KeepRequest = /* @__PURE__ */ new KeepRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeepReply$Type extends MessageType<KeepReply> {
+    constructor() {
+        super("lattice.logstore.v1.KeepReply", []);
+    }
+    create(value?: PartialMessage<KeepReply>): KeepReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<KeepReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeepReply): KeepReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeepReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.KeepReply
+ */
+export const KeepReply = /* @__PURE__ */ new KeepReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RetentionRequest$Type extends MessageType<RetentionRequest> {
+    constructor() {
+        super("lattice.logstore.v1.RetentionRequest", []);
+    }
+    create(value?: PartialMessage<RetentionRequest>): RetentionRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<RetentionRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RetentionRequest): RetentionRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RetentionRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.RetentionRequest
+ */
+export const RetentionRequest = /* @__PURE__ */ new RetentionRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RetentionReply$Type extends MessageType<RetentionReply> {
+    constructor() {
+        super("lattice.logstore.v1.RetentionReply", [
+            { no: 1, name: "keeps", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "last", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "days", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<RetentionReply>): RetentionReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.keeps = "";
+        if (value !== undefined)
+            reflectionMergePartial<RetentionReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RetentionReply): RetentionReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string keeps */ 1:
+                    message.keeps = reader.string();
+                    break;
+                case /* optional uint32 last */ 2:
+                    message.last = reader.uint32();
+                    break;
+                case /* optional uint32 days */ 3:
+                    message.days = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RetentionReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string keeps = 1; */
+        if (message.keeps !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.keeps);
+        /* optional uint32 last = 2; */
+        if (message.last !== undefined)
+            writer.tag(2, WireType.Varint).uint32(message.last);
+        /* optional uint32 days = 3; */
+        if (message.days !== undefined)
+            writer.tag(3, WireType.Varint).uint32(message.days);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.RetentionReply
+ */
+export const RetentionReply = /* @__PURE__ */ new RetentionReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class LogOp$Type extends MessageType<LogOp> {
     constructor() {
         super("lattice.logstore.v1.LogOp", [
-            { no: 1, name: "content", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 1, name: "content", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "keep", kind: "message", T: () => KeepRule }
         ]);
     }
     create(value?: PartialMessage<LogOp>): LogOp {
@@ -741,6 +1022,59 @@ class LogOp$Type extends MessageType<LogOp> {
         return message;
     }
     internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LogOp): LogOp {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes content */ 1:
+                    message.content = reader.bytes();
+                    break;
+                case /* lattice.logstore.v1.KeepRule keep */ 2:
+                    message.keep = KeepRule.internalBinaryRead(reader, reader.uint32(), options, message.keep);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: LogOp, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes content = 1; */
+        if (message.content.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.content);
+        /* lattice.logstore.v1.KeepRule keep = 2; */
+        if (message.keep)
+            KeepRule.internalBinaryWrite(message.keep, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.LogOp
+ */
+export const LogOp = /* @__PURE__ */ new LogOp$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LogOp1$Type extends MessageType<LogOp1> {
+    constructor() {
+        super("lattice.logstore.v1.LogOp1", [
+            { no: 1, name: "content", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<LogOp1>): LogOp1 {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.content = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<LogOp1>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LogOp1): LogOp1 {
         let message = target ?? this.create(), end = reader.pos + length;
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
@@ -759,7 +1093,7 @@ class LogOp$Type extends MessageType<LogOp> {
         }
         return message;
     }
-    internalBinaryWrite(message: LogOp, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+    internalBinaryWrite(message: LogOp1, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
         /* bytes content = 1; */
         if (message.content.length)
             writer.tag(1, WireType.LengthDelimited).bytes(message.content);
@@ -770,9 +1104,64 @@ class LogOp$Type extends MessageType<LogOp> {
     }
 }
 /**
- * @generated MessageType for protobuf message lattice.logstore.v1.LogOp
+ * @generated MessageType for protobuf message lattice.logstore.v1.LogOp1
  */
-export const LogOp = /* @__PURE__ */ new LogOp$Type();
+export const LogOp1 = /* @__PURE__ */ new LogOp1$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeepRule$Type extends MessageType<KeepRule> {
+    constructor() {
+        super("lattice.logstore.v1.KeepRule", [
+            { no: 1, name: "last", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "days", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<KeepRule>): KeepRule {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.last = 0;
+        message.days = 0;
+        if (value !== undefined)
+            reflectionMergePartial<KeepRule>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeepRule): KeepRule {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 last */ 1:
+                    message.last = reader.uint32();
+                    break;
+                case /* uint32 days */ 2:
+                    message.days = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeepRule, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 last = 1; */
+        if (message.last !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.last);
+        /* uint32 days = 2; */
+        if (message.days !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.days);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.KeepRule
+ */
+export const KeepRule = /* @__PURE__ */ new KeepRule$Type();
 /**
  * @generated ServiceType for protobuf service lattice.logstore.v1.LogStore
  */
@@ -780,5 +1169,7 @@ export const LogStore = /* @__PURE__ */ new ServiceType("lattice.logstore.v1.Log
     { name: "Append", options: { "lattice.options.v1.summary": "Append an entry" }, I: AppendRequest, O: AppendReply },
     { name: "Read", options: { "lattice.options.v1.summary": "List entries in order" }, I: ReadRequest, O: ReadReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the entries" }, I: CountRequest, O: CountReply },
-    { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch new entries" }, I: FollowRequest, O: FollowEvent }
+    { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch new entries" }, I: FollowRequest, O: FollowEvent },
+    { name: "Keep", options: { "lattice.options.v1.summary": "Let checkpoints drop old entries", "lattice.options.v1.role": "admin" }, I: KeepRequest, O: KeepReply },
+    { name: "Retention", options: { "lattice.options.v1.summary": "Show which entries checkpoints keep" }, I: RetentionRequest, O: RetentionReply }
 ]);
