@@ -10,7 +10,7 @@ import { follow } from "./follow.ts";
 import { LogStoreClient } from "./gen/lattice/logstore/v1/logstore.client.ts";
 import { LogOp, LogOp1 } from "./gen/lattice/logstore/v1/logstore.ts";
 import { append, count, read } from "./read-entries.ts";
-import { applyRule, isObsolete, keep, retention, ruleText, undoRule, warnOfRule } from "./retention.ts";
+import { applyRule, isObsolete, retain, retention, ruleText, undoRule, warnOfRule } from "./retention.ts";
 
 /** Code of schema 1 would take a rule for an empty entry. */
 const RULE_SCHEMA = 2;
@@ -37,7 +37,7 @@ export const logstore = defineStore({
       ? { action: "appended", subject: op.content }
       : { action: "set the log to keep", subject: ruleText(op.keep) },
   ],
-  commands: { append, keep },
+  commands: { append, retain },
   queries: { read, count, retention },
   streams: { follow },
 });

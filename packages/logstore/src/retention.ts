@@ -28,8 +28,8 @@ import {
 import { ENTRIES, entriesOf, FIRST_ENTRY, isEntryKey, ORDER_KEY_BYTES } from "./entries.ts";
 import {
   KeepRule,
-  type KeepReply,
-  type KeepRequest,
+  type RetainReply,
+  type RetainRequest,
   type LogOp,
   type RetentionReply,
 } from "./gen/lattice/logstore/v1/logstore.ts";
@@ -43,10 +43,10 @@ interface StoredRule extends KeepRule {
   readonly key: Uint8Array;
 }
 
-export async function keep(
+export async function retain(
   context: CommandContext<LogOp>,
-  { last, days, all }: KeepRequest,
-): Promise<KeepReply> {
+  { last, days, all }: RetainRequest,
+): Promise<RetainReply> {
   if ([last > 0, days > 0, all].filter(Boolean).length !== 1)
     throw new LatticeError(
       "invalid-argument",
@@ -93,7 +93,7 @@ export function isObsolete({ key }: StateRow, read: StateReader): boolean {
 export function warnOfRule(read: StateReader, warn: (text: string) => void): void {
   const rule = latestRule(read);
   if (rule !== undefined && rule.last + rule.days > 0)
-    warn(`the copy keeps all entries, and not only ${ruleText(rule)}: set that again with keep`);
+    warn(`the copy keeps all entries, and not only ${ruleText(rule)}: set that again with retain`);
 }
 
 export function ruleText({ last, days }: KeepRule): string {

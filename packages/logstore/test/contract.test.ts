@@ -13,7 +13,7 @@ const entry = fc.record({ content });
 
 describeStore(logstore, {
   ops: fc.oneof(entry, entry, entry, fc.record({ keep: rule })),
-  requests: { keep: rule },
+  requests: { retain: rule },
   // Every rule keeps the last entry, unless the log is idle for days.
   pruning: {
     contentOf: async ({ methods }) => [await methods.retention({}), await methods.read({ tail: 1 })],

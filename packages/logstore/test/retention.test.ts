@@ -22,7 +22,7 @@ async function appendAll(on: LogReplica, texts: string): Promise<void> {
 it("keeps the last entries at each checkpoint, and shows a late one until the next", async () => {
   const [ann, ben] = [admin(), replica("ben")];
   await append(ben, "late");
-  await ann.methods.keep({ last: 2 });
+  await ann.methods.retain({ last: 2 });
   await appendAll(ann, "abcd");
   expect(await contents(ann)).toEqual(["a", "b", "c", "d"]);
   ann.prune();
@@ -36,7 +36,7 @@ it("keeps the last entries at each checkpoint, and shows a late one until the ne
 
 it("counts days back from the last entry, or from a later rule", async () => {
   const ann = admin();
-  await ann.methods.keep({ days: 7 });
+  await ann.methods.retain({ days: 7 });
   for (const day of [2, 4, 10]) {
     const writer = replica(`writer ${day}`, day * DAY_MS);
     await append(writer, `day ${day}`);
@@ -45,7 +45,7 @@ it("counts days back from the last entry, or from a later rule", async () => {
   ann.prune();
   expect(await contents(ann)).toEqual(["day 4", "day 10"]);
   const later = admin("ben", 18);
-  await later.methods.keep({ days: 7 });
+  await later.methods.retain({ days: 7 });
   ann.pull(later);
   ann.prune();
   expect(await contents(ann)).toEqual([]);
@@ -55,9 +55,9 @@ it("counts days back from the last entry, or from a later rule", async () => {
 it("follows the latest rule that is not cut, and none of a writer", async () => {
   const [ann, ben] = [admin(), replica("ben", 9 * DAY_MS)];
   await appendAll(ann, "abc");
-  await ann.methods.keep({ last: 1 });
-  await ann.methods.keep({ all: true });
-  await ann.methods.keep({ last: 2 });
+  await ann.methods.retain({ last: 1 });
+  await ann.methods.retain({ all: true });
+  await ann.methods.retain({ last: 2 });
   ann.reapply([{ id: ann.log.at(-1)!.op.id, role: "cut" }]);
   ben.submit({ keep: { last: 1 } });
   ann.pull(ben);
@@ -72,14 +72,14 @@ it("keeps the entries of a fork together", async () => {
   await append(ann, "a");
   await append(copy, "b");
   ann.pull(copy);
-  await ann.methods.keep({ last: 1 });
+  await ann.methods.retain({ last: 1 });
   ann.prune();
   expect((await contents(ann)).toSorted()).toEqual(["a", "b"]);
 });
 
 it("shows no rule as an entry, and a copy warns of it", async () => {
   const ann = admin();
-  await ann.methods.keep({ last: 5 });
+  await ann.methods.retain({ last: 5 });
   await append(ann, "a");
   const cursor = new Uint8Array(48);
   for (const request of [{}, { reverse: true }, { tail: 9 }, { cursor }])
@@ -91,16 +91,16 @@ it("shows no rule as an entry, and a copy warns of it", async () => {
     { content: utf8("a") },
   ]);
   expect(warnings).toEqual([
-    "the copy keeps all entries, and not only the last 5 entries: set that again with keep",
+    "the copy keeps all entries, and not only the last 5 entries: set that again with retain",
   ]);
 });
 
 it("refuses an unclear rule, and any rule without a window", async () => {
   const { methods } = admin();
   for (const request of [{}, { last: 1, days: 1 }, { days: 1, all: true }])
-    await expect(methods.keep(request)).rejects.toThrow("exactly one of last, days and all");
-  await expect(methods.keep({ last: 100_001 })).rejects.toThrow("use days to keep more");
-  await expect(replica("ben").methods.keep({ last: 1 })).rejects.toThrow("this log has no window");
+    await expect(methods.retain(request)).rejects.toThrow("exactly one of last, days and all");
+  await expect(methods.retain({ last: 100_001 })).rejects.toThrow("use days to keep more");
+  await expect(replica("ben").methods.retain({ last: 1 })).rejects.toThrow("this log has no window");
 });
 
 it("reads a rule in an operation of schema 1 as older code does", () => {

@@ -244,11 +244,11 @@ it("a log keeps only its last entries on every node, once a checkpoint covers th
       (await member.methods(LogStoreClient).read({})).entries.map(({ content }) => text(content)).join("");
     for (const letter of "abcd") await ben.methods(LogStoreClient).append({ content: utf8(letter) });
     await team.pause(WINDOW_MS + 1_000);
-    const keep = (member: Member): Promise<unknown> => member.methods(LogStoreClient).keep({ last: 2 });
-    await expect(keep(ben)).rejects.toMatchObject({ code: "permission-denied" });
-    await expect(keep(ann)).rejects.toThrow("upgrade");
+    const retain = (member: Member): Promise<unknown> => member.methods(LogStoreClient).retain({ last: 2 });
+    await expect(retain(ben)).rejects.toMatchObject({ code: "permission-denied" });
+    await expect(retain(ann)).rejects.toThrow("upgrade");
     await ann.client.store.upgrade(PRUNED);
-    await keep(ann);
+    await retain(ann);
     await ann.client.store.prune(PRUNED);
     expect(await contents(ann)).toBe("abcd");
     await prune(team, ann);

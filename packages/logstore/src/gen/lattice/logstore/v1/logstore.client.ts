@@ -7,8 +7,8 @@ import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { LogStore } from "./logstore.ts";
 import type { RetentionReply } from "./logstore.ts";
 import type { RetentionRequest } from "./logstore.ts";
-import type { KeepReply } from "./logstore.ts";
-import type { KeepRequest } from "./logstore.ts";
+import type { RetainReply } from "./logstore.ts";
+import type { RetainRequest } from "./logstore.ts";
 import type { FollowEvent } from "./logstore.ts";
 import type { FollowRequest } from "./logstore.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
@@ -44,9 +44,9 @@ export interface ILogStoreClient {
     /**
      * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
      *
-     * @generated from protobuf rpc: Keep
+     * @generated from protobuf rpc: Retain
      */
-    keep(input: KeepRequest, options?: RpcOptions): UnaryCall<KeepRequest, KeepReply>;
+    retain(input: RetainRequest, options?: RpcOptions): UnaryCall<RetainRequest, RetainReply>;
     /**
      * @generated from protobuf rpc: Retention
      */
@@ -92,11 +92,11 @@ export class LogStoreClient implements ILogStoreClient, ServiceInfo {
     /**
      * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
      *
-     * @generated from protobuf rpc: Keep
+     * @generated from protobuf rpc: Retain
      */
-    keep(input: KeepRequest, options?: RpcOptions): UnaryCall<KeepRequest, KeepReply> {
+    retain(input: RetainRequest, options?: RpcOptions): UnaryCall<RetainRequest, RetainReply> {
         const method = this.methods[4], opt = this._transport.mergeOptions(options);
-        return stackIntercept<KeepRequest, KeepReply>("unary", this._transport, method, opt, input);
+        return stackIntercept<RetainRequest, RetainReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Retention

@@ -193,9 +193,9 @@ export enum FollowEvent_Kind {
 /**
  * Give exactly one field.
  *
- * @generated from protobuf message lattice.logstore.v1.KeepRequest
+ * @generated from protobuf message lattice.logstore.v1.RetainRequest
  */
-export interface KeepRequest {
+export interface RetainRequest {
     /**
      * @generated from protobuf field: uint32 last = 1
      */
@@ -210,9 +210,9 @@ export interface KeepRequest {
     all: boolean;
 }
 /**
- * @generated from protobuf message lattice.logstore.v1.KeepReply
+ * @generated from protobuf message lattice.logstore.v1.RetainReply
  */
-export interface KeepReply {
+export interface RetainReply {
 }
 /**
  * @generated from protobuf message lattice.logstore.v1.RetentionRequest
@@ -807,24 +807,24 @@ class FollowEvent$Type extends MessageType<FollowEvent> {
  */
 export const FollowEvent = /* @__PURE__ */ new FollowEvent$Type();
 // @generated message type with reflection information, may provide speed optimized methods
-class KeepRequest$Type extends MessageType<KeepRequest> {
+class RetainRequest$Type extends MessageType<RetainRequest> {
     constructor() {
-        super("lattice.logstore.v1.KeepRequest", [
+        super("lattice.logstore.v1.RetainRequest", [
             { no: 1, name: "last", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "keep at least this many entries, up to 100000", "lattice.options.v1.named": true } },
             { no: 2, name: "days", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "keep at least the entries of this many days", "lattice.options.v1.named": true } },
             { no: 3, name: "all", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "drop no more entries", "lattice.options.v1.named": true } }
         ]);
     }
-    create(value?: PartialMessage<KeepRequest>): KeepRequest {
+    create(value?: PartialMessage<RetainRequest>): RetainRequest {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.last = 0;
         message.days = 0;
         message.all = false;
         if (value !== undefined)
-            reflectionMergePartial<KeepRequest>(this, message, value);
+            reflectionMergePartial<RetainRequest>(this, message, value);
         return message;
     }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeepRequest): KeepRequest {
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RetainRequest): RetainRequest {
         let message = target ?? this.create(), end = reader.pos + length;
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
@@ -849,7 +849,7 @@ class KeepRequest$Type extends MessageType<KeepRequest> {
         }
         return message;
     }
-    internalBinaryWrite(message: KeepRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+    internalBinaryWrite(message: RetainRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
         /* uint32 last = 1; */
         if (message.last !== 0)
             writer.tag(1, WireType.Varint).uint32(message.last);
@@ -866,21 +866,21 @@ class KeepRequest$Type extends MessageType<KeepRequest> {
     }
 }
 /**
- * @generated MessageType for protobuf message lattice.logstore.v1.KeepRequest
+ * @generated MessageType for protobuf message lattice.logstore.v1.RetainRequest
  */
-export const KeepRequest = /* @__PURE__ */ new KeepRequest$Type();
+export const RetainRequest = /* @__PURE__ */ new RetainRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
-class KeepReply$Type extends MessageType<KeepReply> {
+class RetainReply$Type extends MessageType<RetainReply> {
     constructor() {
-        super("lattice.logstore.v1.KeepReply", []);
+        super("lattice.logstore.v1.RetainReply", []);
     }
-    create(value?: PartialMessage<KeepReply>): KeepReply {
+    create(value?: PartialMessage<RetainReply>): RetainReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         if (value !== undefined)
-            reflectionMergePartial<KeepReply>(this, message, value);
+            reflectionMergePartial<RetainReply>(this, message, value);
         return message;
     }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeepReply): KeepReply {
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RetainReply): RetainReply {
         let message = target ?? this.create(), end = reader.pos + length;
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
@@ -896,7 +896,7 @@ class KeepReply$Type extends MessageType<KeepReply> {
         }
         return message;
     }
-    internalBinaryWrite(message: KeepReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+    internalBinaryWrite(message: RetainReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -904,9 +904,9 @@ class KeepReply$Type extends MessageType<KeepReply> {
     }
 }
 /**
- * @generated MessageType for protobuf message lattice.logstore.v1.KeepReply
+ * @generated MessageType for protobuf message lattice.logstore.v1.RetainReply
  */
-export const KeepReply = /* @__PURE__ */ new KeepReply$Type();
+export const RetainReply = /* @__PURE__ */ new RetainReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RetentionRequest$Type extends MessageType<RetentionRequest> {
     constructor() {
@@ -1170,6 +1170,6 @@ export const LogStore = /* @__PURE__ */ new ServiceType("lattice.logstore.v1.Log
     { name: "Read", options: { "lattice.options.v1.summary": "List entries in order" }, I: ReadRequest, O: ReadReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the entries" }, I: CountRequest, O: CountReply },
     { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch new entries" }, I: FollowRequest, O: FollowEvent },
-    { name: "Keep", options: { "lattice.options.v1.summary": "Let checkpoints drop old entries", "lattice.options.v1.role": "admin" }, I: KeepRequest, O: KeepReply },
+    { name: "Retain", options: { "lattice.options.v1.summary": "Let checkpoints drop old entries", "lattice.options.v1.role": "admin" }, I: RetainRequest, O: RetainReply },
     { name: "Retention", options: { "lattice.options.v1.summary": "Show which entries checkpoints keep" }, I: RetentionRequest, O: RetentionReply }
 ]);
