@@ -55,12 +55,11 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/node/src/node.ts":
     "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|isOutdated|link|receiptOf|addressesOf|relayUsage|planUpgrade|diskBytes|clockAheadMs",
   "packages/node/src/reach/reach.ts": "connect|#nearbySearch|#serve",
-  "packages/node/src/features/recovery/rebuilds.ts":
-    "run|#restore|#rebuild|#markRebuilding|#noteLoss|#change",
+  "packages/node/src/features/recovery/rebuilds.ts": "run|#restore",
   "packages/node/src/features/recovery/restores.ts": "findings|noteBatch",
   "packages/node/src/features/receipts/holdings.ts": "refresh",
   "packages/node/src/features/recovery/returns.ts": "findings|resume|isWholeBy",
-  "packages/node/src/stores/upkeep.ts": "run|tasks",
+  "packages/node/src/stores/upkeep.ts": "tasks",
   "packages/node/src/features/upgrade/upgrade.ts": "apply|#assertMayUpgrade",
   "packages/node/src/stores/store-catalog.ts": "setDraft",
   "packages/node/src/stores/inventory.ts": "putDraft|endDrafts",

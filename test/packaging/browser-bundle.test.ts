@@ -67,6 +67,6 @@ it.each([
   ["worker", ["Node"]],
 ])("loads no more classes than it needs at once, in the entry %s", (entry, needed) => {
   const text = firstScript(entry);
-  const classes = ["Tab", "Node", "SyncSession", "Libp2pTransport"];
+  const classes = ["Tab", "Node", "SyncSession", "Libp2pTransport", "Checkpointer"];
   expect(classes.filter((name) => new RegExp(`^var ${name} = class`, "m").test(text))).toEqual(needed);
 });

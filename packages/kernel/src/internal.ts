@@ -3,7 +3,7 @@ export { RootRoles } from "./core/root-roles.ts";
 export { changesMembers } from "./core/roster.ts";
 export { assertAdmin } from "./driver/assert-admin.ts";
 export { joinTypeName, splitTypeName } from "./base/window.ts";
-export { checkpointIn } from "./prune/checkpoints.ts";
+export { checkpointIn } from "./prune/checkpoint-in.ts";
 export { cutTipIds, isWithinCut } from "./driver/revoke.ts";
 export type { SharedStore } from "./driver/shared-store.ts";
 export { stateOf } from "./driver/state.ts";

@@ -9,7 +9,7 @@ import { checkpoint, weaver } from "@lattice/proto";
 import { mayAdminister, roleOfSystemOp } from "@lattice/systemstore";
 import type { Replica } from "../core/replica.ts";
 import type { CheckpointRef } from "../log/snapshot.ts";
-import { decodeMessage } from "../state/decode-ops.ts";
+import { checkpointIn } from "./checkpoint-in.ts";
 
 export interface Checkpoint extends CheckpointRef {
   /** The op in the root. */
@@ -84,11 +84,6 @@ export function readCheckpoints({ system, projection }: Replica): Map<string, Ch
     byStore.get(bytesKey(given.store))!.add({ id, author, counts }, given);
   }
   return byStore;
-}
-
-export function checkpointIn(op: weaver.SystemOp): checkpoint.Checkpoint | undefined {
-  if (op.op.oneofKind !== undefined) return undefined;
-  return decodeMessage(checkpoint.CheckpointOp, weaver.SystemOp.toBinary(op))?.checkpoint;
 }
 
 export function checkpointOp(given: checkpoint.Checkpoint): weaver.SystemOp {

@@ -20,6 +20,7 @@ import { ArchiveKeeper, type ArchiveKeeperOptions } from "./archive-keeper.ts";
 import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "./checkpointer.ts";
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
+import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "./turns.ts";
 
@@ -137,7 +138,7 @@ export class Pruning implements NodeFeature {
   }
 
   extend(session: SessionPort): SessionExtension[] {
-    return session.store.history.windowMs === undefined ? [] : [this.#parts.switches.extend(session)];
+    return extendWithSnapshots(session);
   }
 
   onHello({ store, apart }: SyncSession): Promise<void> | undefined {

@@ -22,8 +22,7 @@ import {
   type Checkpoint,
   type SnapshotSource,
 } from "@lattice/kernel/pruning";
-import type { SessionPort, SnapshotExtension } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import type { SessionPort } from "@lattice/sync";
 import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Repairs } from "../../stores/repairs.ts";
@@ -31,6 +30,7 @@ import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Upkeep } from "../../stores/upkeep.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
+import { snapshotsOf } from "./snapshot-extensions.ts";
 import type { Turns } from "./turns.ts";
 
 export interface SwitchesOptions {
@@ -58,19 +58,12 @@ export interface FailedSwitch {
 
 export class Switches {
   readonly #options: SwitchesOptions;
-  readonly #extensions = new WeakMap<SessionPort, SnapshotExtension>();
   /** A switch makes a new `Store`, so the failures end with it. */
   readonly #failures = new WeakMap<Store, Map<string, FailedSwitch>>();
   readonly #following = new WeakSet<Store>();
 
   constructor(options: SwitchesOptions) {
     this.#options = options;
-  }
-
-  extend(session: SessionPort): SnapshotExtension {
-    const extension = new (sessionCode().SnapshotExtension)(session);
-    this.#extensions.set(session, extension);
-    return extension;
   }
 
   /** The last failure for each checkpoint that is still better than this store's. */
@@ -144,7 +137,7 @@ export class Switches {
     { session, checkpoint }: { session: SessionPort; checkpoint: Checkpoint },
   ): Promise<void> {
     const { clock } = this.#options;
-    const extension = this.#extensions.get(session)!;
+    const extension = snapshotsOf(session);
     const get = (index: number, signal: AbortSignal): Promise<Uint8Array> =>
       withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) => {
         const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();

@@ -44,7 +44,7 @@ export class Rebuilds {
     // Opening the log would create an empty one, which overwrites the journal.
     if (isDamaged && !placeOf(id).exists()) throw new LatticeError("corrupt", problem);
     try {
-      const log = await repairs.track(id, this.#rebuild(id, options));
+      const log = await repairs.track(id, this.#rebuild(id, options, rebuildStore));
       return { entry: catalog.get(id)!, log };
     } catch (cause) {
       const error = advised(LatticeError.from(cause));
@@ -96,7 +96,7 @@ export class Rebuilds {
     return this.#options.repairs.track(id, this.#rebuild(id, options, build));
   }
 
-  async #rebuild(id: StoreId, options: UpkeepOptions, build = rebuildStore): Promise<RebuiltLog> {
+  async #rebuild(id: StoreId, options: UpkeepOptions, build: typeof rebuildStore): Promise<RebuiltLog> {
     const { placeOf, random, clock, catalog, stores, repairs } = this.#options;
     const { row, store } = catalog.get(id)!;
     let endSwitch: (() => void) | undefined;
