@@ -254,6 +254,11 @@ export class Node implements AsyncDisposable {
     return entry;
   }
 
+  /** Resolves when this node has the children that a store lists. It would create them in a moment anyway. */
+  adoptChildren(parent: Store): Promise<void> {
+    return this.#parts.adoption.adoptChildren(parent);
+  }
+
   /** Copies the present state of a store and of all stores below it into a new root store. See `copyStore`. */
   copyStore(from: Store, request: CopyRequest): Promise<Copy> {
     return copyStore(from, request, this.#parts);
@@ -377,8 +382,20 @@ export class Node implements AsyncDisposable {
   }
 
   /** See `Repairs.whenSwitched`. */
-  whenSwitched(text: string): Promise<void> | undefined {
+  whenSwitched(text?: string): Promise<void> | undefined {
     return this.#parts.repairs.whenSwitched(text);
+  }
+
+  /** Resolves with a store as it is open after its running repair or switch, however long that takes. Undefined if it is not open then. */
+  async reopened({ id }: Store): Promise<Store | undefined> {
+    const { catalog, repairs } = this.#parts;
+    const open = (): Store | undefined => {
+      const store = catalog.get(id)?.store;
+      return store?.isOpen === true ? store : undefined;
+    };
+    // The caller of the repair gets its error.
+    if (open() === undefined) await Promise.allSettled([repairs.of(id)]);
+    return open();
   }
 
   /** The disk space that a store uses. */

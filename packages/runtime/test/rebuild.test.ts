@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { methodsOfStore } from "@lattice/api";
+import { methodsOfStore, uploadFile } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
-import { equalBytes, utf8 } from "@lattice/model";
+import { equalBytes, idHash, toHex, utf8 } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
 import { openRuntime } from "../src/index.ts";
 
@@ -37,4 +37,23 @@ it("clients see the progress of a rebuild, and their writes and watches outlast 
   expect(await watching).toBe(true);
   expect([...stages]).toEqual(["rebuild copy"]);
   expect(await client.store.listTasks({})).toEqual({ tasks: [] });
+});
+
+it("a command that has not written yet runs again if its store is replaced under it", async () => {
+  const dataDirectory = mkdtempSync(join(tmpdir(), "lattice-rebuild-"));
+  onTestFinished(() => rmSync(dataDirectory, { recursive: true }));
+  await using runtime = await openRuntime({ dataDirectory, listen: [{ host: "127.0.0.1" }], serve: false });
+  const { client, node } = runtime;
+  await client.store.create({ name: "notes" });
+  const notes = methodsOfStore(client, { store: "notes", service: KvStoreClient });
+  const [key, file] = [utf8("k"), await uploadFile(client, { store: "notes", content: [utf8("content")] })];
+  await notes.put({ key, file });
+  const version = toHex(idHash(node.open("notes").history.local.ownTip().id));
+  await notes.delete({ key });
+  node.open("notes").state!.useFileHolder(async () => {
+    await client.store.rebuild({ store: "notes" });
+    return true;
+  });
+  await notes.restore({ key, version });
+  expect(await notes.get({ key })).toMatchObject({ file });
 });

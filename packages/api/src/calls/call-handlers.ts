@@ -18,18 +18,21 @@ export async function call(
   const opened = node.open(store);
   const { info, kind } = methodOf(opened, name);
   await node.noticeClock();
-  const wasOpen = opened.isOpen;
+  let hasWritten = false;
   let reply: object;
   try {
     reply = await stateOf(opened).call(info.localName, decodeStoreRequest(info.I, message, name), {
       signal,
       stale,
+      onWritten: () => (hasWritten = true),
     });
   } catch (error) {
     const known = LatticeError.from(error);
-    const isUntouched = known.code === "closed" && (kind === "query" || !wasOpen);
-    const switched = (isUntouched || isRepaired(known, kind)) && node.whenSwitched(store);
-    if (!switched) throw error;
+    const isUntouched = known.code === "closed" && !hasWritten;
+    if (!isUntouched && !isRepaired(known, kind)) throw error;
+    // A slow call may notice a switch only after its end.
+    const switched = node.whenSwitched(store);
+    if (switched === undefined && (opened.isOpen || (await node.reopened(opened)) === undefined)) throw error;
     await switched;
     return await call(node, request, signal);
   }
@@ -45,17 +48,14 @@ export function isRepaired({ details }: LatticeError, kind: StoreMethod["kind"])
 
 export async function* subscribe(
   node: Node,
-  { store, method: name, message, resume, stale }: daemon.CallRequest,
+  request: daemon.CallRequest,
   signal: AbortSignal,
 ): AsyncIterable<Pick<daemon.CallReply, "message" | "resume">> {
-  for (let position = resume; ;) {
+  const { store } = request;
+  for (let position = request.resume; ;) {
     await node.whenSwitched(store);
     const opened = node.open(store);
-    const { info } = methodOf(opened, name);
-    const request = decodeStoreRequest(info.I, message, name);
-    if (position.length > 0) setPosition(info.I, request, position);
-    for await (const event of stateOf(opened).subscribe(info.localName, request, { signal, stale })) {
-      const reply = { message: info.O.toBinary(event), resume: positionOf(info.O, event) };
+    for await (const reply of eventsOf(opened, { ...request, resume: position }, signal)) {
       if (reply.resume.length > 0) position = reply.resume;
       yield reply;
     }
@@ -64,6 +64,19 @@ export async function* subscribe(
     await node.whenSwitched(store);
     if (node.resolve(store).store?.isOpen !== true) return;
   }
+}
+
+/** Ends or fails when this `Store` closes. */
+export async function* eventsOf(
+  store: Store,
+  { method: name, message, resume, stale }: daemon.CallRequest,
+  signal: AbortSignal,
+): AsyncIterable<Pick<daemon.CallReply, "message" | "resume">> {
+  const { info } = methodOf(store, name);
+  const request = decodeStoreRequest(info.I, message, name);
+  if (resume.length > 0) setPosition(info.I, request, resume);
+  for await (const event of stateOf(store).subscribe(info.localName, request, { signal, stale }))
+    yield { message: info.O.toBinary(event), resume: positionOf(info.O, event) };
 }
 
 export function methodOf(store: Store, name: string): StoreMethod {

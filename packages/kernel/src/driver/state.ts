@@ -72,6 +72,8 @@ interface StateOptions<Client> {
 interface UnaryOptions extends CallOptions {
   /** Replaces the store's own `submit` for this call. */
   readonly submit?: CommandContext<unknown>["submit"];
+  /** Called as soon as the log has a write of this call, unless `submit` is given. */
+  readonly onWritten?: () => void;
 }
 
 /** What calls on an earlier state share with those on today's. */
@@ -290,10 +292,13 @@ export class State<Client = unknown> {
   }
 
   #commandContextOf(options: UnaryOptions): CommandContext<unknown> {
-    const { submit = this.#commandContext.submit } = options;
+    const { onWritten, submit = (payload) => this.#options.writer.submit(payload as object, onWritten) } =
+      options;
     const holder = this.#fileHolder;
     if (holder === undefined)
-      return options.submit === undefined ? this.#commandContext : { ...this.#commandContext, submit };
+      return (options.submit ?? onWritten) === undefined
+        ? this.#commandContext
+        : { ...this.#commandContext, submit };
     const holdFile = async (file: FileRef): Promise<boolean> => {
       const isHeld = await holder(file, options.signal);
       // The command reads the state next, and a rebuild may have begun.

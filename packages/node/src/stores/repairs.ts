@@ -53,10 +53,11 @@ export class Repairs {
 
   /**
    * If a rebuild is switching the files of this store or of its root, resolves when that is done or has taken too
-   * long. Otherwise returns undefined.
+   * long. Otherwise returns undefined. Without `text`, any store counts.
    */
-  whenSwitched(text: string): Promise<void> | undefined {
+  whenSwitched(text?: string): Promise<void> | undefined {
     if (this.#switching.size === 0) return undefined;
+    if (text === undefined) return Promise.all(this.#switching.values()).then(() => undefined);
     const { catalog } = this.#options;
     let rows: StoreRow[];
     try {
