@@ -32,6 +32,8 @@ export const CACHE_IDLE_SHARE = 1 / 32;
 export const CACHE_IDLE_MS = 2_000;
 /** The state is saved this long after a change. After a crash, the writes of that time are applied again. */
 export const STATE_DELAY_MS = 200;
+/** If the records of a removed file cannot be deleted, the next attempt comes after this time. */
+export const REMOVE_RETRY_MS = 2_000;
 
 export const PING_MS = 1_000;
 /** Without Web Locks, a new tab must ask whether there is a leader. It asks this often until it knows. */

@@ -94,9 +94,12 @@ export class BlockFile {
     return empty;
   }
 
-  async deleteLeftovers(): Promise<void> {
-    // If this fails, the next write does it.
+  /** Returns false if another attempt may help. The next write is one too. */
+  async deleteLeftovers(): Promise<boolean> {
+    // The result reports the failure.
     await this.#write("relaxed", () => undefined).catch(() => undefined);
+    const { isUnavailable, isReset } = this.#options.lease;
+    return !this.#hasLeftovers || this.#isRemoved || isUnavailable || isReset;
   }
 
   /** Resolves when no merge is running. */
@@ -153,6 +156,8 @@ export class BlockFile {
       });
       this.runs = replace(this.runs, this.runs.indexOf(old[0]!), new Run(id, chunks, cache.read));
       for (const run of old) this.#unused.add(run.id);
+      // `remove` did not know this run yet, and has left its copy.
+      if (this.#isRemoved) cache.drop(id);
     } catch (error) {
       this.#unused.add(id);
       throw error;

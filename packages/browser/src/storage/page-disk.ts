@@ -1,17 +1,18 @@
 /** What a data directory is to a node: the inventory, and the log, state and files of each store. */
-import { LOG_TABLES, type StorePlace } from "@lattice/kernel";
-import { formatStoreId, LatticeError, type StoreId } from "@lattice/model";
+import type { StorePlace } from "@lattice/kernel";
+import { formatStoreId, type StoreId } from "@lattice/model";
 import { INVENTORY_TABLES } from "@lattice/node";
 import type { Storage } from "@lattice/storage";
 import { FILE_LIMITS, LOG_CACHE_BYTES_MAX, STATE_CACHE_BYTES_MAX } from "../limits.ts";
 import { blobRange } from "./blob-keys.ts";
-import type { FileRecord } from "./file-record.ts";
+import type { FileNames, FileRecord } from "./file-record.ts";
 import { resultOf } from "./indexed-db.ts";
 import type { Lease } from "./lease.ts";
 import { PageCache } from "./runs/page-cache.ts";
 import { loadBlobs } from "./runs/read-blob.ts";
 import { RunCopies } from "./runs/run-copies.ts";
 import { SavedTables } from "./saved-tables.ts";
+import { storePlace } from "./store-place.ts";
 
 export class PageDisk {
   readonly #lease: Lease;
@@ -19,6 +20,7 @@ export class PageDisk {
   readonly #stateCache: PageCache;
   readonly #copies: RunCopies;
   readonly #files = new Map<string, SavedTables>();
+  readonly #places = new Map<string, StorePlace>();
   #removingBlobs: Promise<void> | undefined;
 
   private constructor(lease: Lease, records: readonly FileRecord[]) {
@@ -29,7 +31,10 @@ export class PageDisk {
     this.#copies = new RunCopies(lease.databaseName, copied);
     // Logs get no copies: they are larger, and are mostly read at their end.
     this.#stateCache = new PageCache(STATE_CACHE_BYTES_MAX, this.#copies);
-    for (const [name, own] of Map.groupBy(records, ({ file }) => file)) this.#file(name, own);
+    for (const [name, own] of Map.groupBy(records, ({ file }) => file)) {
+      if (own[0]!.seq === "names") this.#addPlace(name, own[0]);
+      else this.#file(name, own);
+    }
   }
 
   /** Outside a worker, it reads all runs into memory. */
@@ -50,28 +55,7 @@ export class PageDisk {
 
   placeOf(id: StoreId): StorePlace {
     const text = formatStoreId(id);
-    const [log, state] = [this.#file(`${text}/log`), this.#file(`${text}/state`)];
-    return {
-      name: `the browser's copy of store ${text}`,
-      exists: () => log.bytes > 0,
-      openLog: () => log.openDurable(LOG_TABLES),
-      openState: (tables, options) => state.openLazy(tables, options?.onDamage),
-      removeState: () => state.remove(),
-      // No crash can tear the state, so the log need not note who has opened it.
-      bootId: () => "",
-      openNewLog: refuseRebuild,
-      removeNewLog: () => undefined,
-      replaceLog: refuseRebuild,
-      bytes: () => log.bytes + state.bytes,
-      remove: () => {
-        state.remove();
-        log.remove();
-        // Transactions end in order, so the last one stands for all. If it fails, the content only takes up space.
-        this.#removingBlobs = this.#lease
-          .write("relaxed", ({ meta }) => void meta.delete(blobRange(text)))
-          .catch(() => undefined);
-      },
-    };
+    return this.#places.get(text) ?? this.#addPlace(text, undefined);
   }
 
   /** Resolves when the states are saved and removed files are gone, as far as there is room. */
@@ -86,6 +70,26 @@ export class PageDisk {
     this.#copies.close();
   }
 
+  #addPlace(store: string, saved: FileNames | undefined): StorePlace {
+    const place = storePlace({
+      lease: this.#lease,
+      store,
+      saved,
+      file: (name) => this.#file(name),
+      removeFiles: (test) => {
+        for (const [name, file] of this.#files) if (name.startsWith(store) && test(name)) file.remove();
+      },
+      removeBlobs: () => {
+        // Transactions end in order, so the last one stands for all. If it fails, the content only takes up space.
+        this.#removingBlobs = this.#lease
+          .write("relaxed", ({ meta }) => void meta.delete(blobRange(store)))
+          .catch(() => undefined);
+      },
+    });
+    this.#places.set(store, place);
+    return place;
+  }
+
   #file(name: string, records: readonly FileRecord[] = []): SavedTables {
     const cache = isState(name) ? this.#stateCache : this.#logCache;
     const options = { lease: this.#lease, cache, limits: FILE_LIMITS, name };
@@ -96,8 +100,4 @@ export class PageDisk {
 
 function isState(name: string): boolean {
   return name.endsWith("/state");
-}
-
-function refuseRebuild(): never {
-  throw new LatticeError("unimplemented", "a page cannot rebuild its log: forget the store and join again");
 }

@@ -4,7 +4,7 @@
  */
 import { LatticeError } from "@lattice/model";
 import { MemoryStorage, type MemoryRows, type RowChange, type Storage } from "@lattice/storage";
-import { STATE_DELAY_MS, type FileLimits } from "../limits.ts";
+import { REMOVE_RETRY_MS, STATE_DELAY_MS, type FileLimits } from "../limits.ts";
 import { putChange, readBlocks, type Block, type Changes, type Counts } from "./block.ts";
 import { BlockFile, type Durability, type FileOptions } from "./block-file.ts";
 import type { FileRecord } from "./file-record.ts";
@@ -77,12 +77,19 @@ export class SavedTables {
 
   /** A storage that is still open saves nothing more. */
   remove(): void {
-    const file = (this.#file = this.#file.remove());
+    this.#file = this.#file.remove();
     this.#unread = [];
     this.#rows = new Map();
     this.#unsaved = new Map();
     this.#gained = { bytes: 0, blockCount: 0 };
-    void this.#inTurn(() => file.deleteLeftovers());
+    void this.#deleteLeftovers();
+  }
+
+  /** A file that a switch has replaced gets no later write, and may hold what was erased. */
+  async #deleteLeftovers(): Promise<void> {
+    const file = this.#file;
+    if (await this.#inTurn(() => file.deleteLeftovers())) return;
+    setTimeout(() => void this.#deleteLeftovers(), REMOVE_RETRY_MS);
   }
 
   #open(tables: readonly string[], durability: Durability, onFault: OnFault): Storage {
