@@ -5,7 +5,7 @@
  * Each handler is a function of a node and a plain request. Its file imports the daemon's messages only as types, because
  * their classes would make every page much larger.
  */
-export { call, methodOf, subscribe } from "./calls/call-handlers.ts";
+export { call, eventsOf, methodOf } from "./calls/call-handlers.ts";
 export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { toStore } from "./stores/store-message.ts";

@@ -30,6 +30,8 @@ export type StoreOf<Client> = Client extends KvStoreClient ? PageMap : PageStore
 export interface ChildOptions<Client> extends SignalOptions {
   /** Default: `kvstore`. */
   readonly type?: CalledType<Client> | undefined;
+  /** For a new child: how long it keeps its writes, in milliseconds or as a text such as `30d`. Default: it keeps all. */
+  readonly window?: string | number | undefined;
 }
 
 /** This page's copy of a store. Use `join` or `open` to get one. */

@@ -25,6 +25,8 @@ export interface Handlers {
   findChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
   createChild(request: ChildRequest): Promise<StoreInfo>;
   ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
+  createChildWithWindow: Handlers["createChild"];
+  ensureChildWithWindow: Handlers["ensureChild"];
   call(call: MethodCall, signal: AbortSignal): Promise<Uint8Array>;
   subscribe(call: MethodCall, signal: AbortSignal): AsyncIterable<StreamEvent>;
   callAt(call: PastCall, signal: AbortSignal): Promise<Uint8Array>;
@@ -44,6 +46,7 @@ export interface Handlers {
   setRole(request: { store: string; member: string; role: Role }, signal: AbortSignal): Promise<void>;
   remove(request: { store: string; member: string; force: boolean }, signal: AbortSignal): Promise<void>;
   rename(request: { store: string; name: string }): Promise<void>;
+  prune(request: { store: string; isErasure: boolean; force: boolean }, signal: AbortSignal): Promise<void>;
   leave(store: string, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
 }
@@ -99,6 +102,8 @@ export interface ChildRequest {
   readonly parent: string;
   readonly name: string;
   readonly type: string;
+  /** Only the calls `…WithWindow` pass it. */
+  readonly windowMs?: number;
 }
 
 export interface MethodCall {

@@ -25,8 +25,16 @@ export interface JoinOptions<Client> extends TypeOptions<Client> {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
-export interface ChildOptions<Client> extends TypeOptions<Client> {
-  /** Creates the child if there is none. Its id follows from its name and type, so admins who do that while apart get one store. */
+export interface NewChildOptions<Client> extends TypeOptions<Client> {
+  /**
+   * How long a new child keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. It cannot be
+   * changed later. Default: the child keeps its whole history.
+   */
+  readonly window?: string | number | undefined;
+}
+
+export interface ChildOptions<Client> extends NewChildOptions<Client> {
+  /** Creates the child if there is none. Its id follows from its name, type and window, so admins who do that while apart get one store. */
   readonly create?: boolean | undefined;
 }
 
@@ -95,7 +103,15 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    */
   child<Child>(name: string, options: ChildOptions<Child>): Promise<StoreHandle<Child>>;
   /** Creates a new store below this one, which all members get. Only admins and owners may do that. Warns on the console if the name is taken. */
-  createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>>;
+  createChild<Child>(name: string, options: NewChildOptions<Child>): Promise<StoreHandle<Child>>;
+
+  /**
+   * Replaces the writes before the window of this store with a snapshot now, for all members. Only admins and owners may do that.
+   * Without `force`, throws `unavailable` if no other member is reachable.
+   */
+  prune(options?: ForceOptions): Promise<void>;
+  /** Like `prune`, for all writes so far. Members delete them after one window, or after seven days if that is sooner. */
+  erase(options?: ForceOptions): Promise<void>;
 
   /** Includes this device, and former members. */
   members(options?: SignalOptions): Promise<MemberInfo[]>;

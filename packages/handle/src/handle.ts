@@ -7,7 +7,7 @@ import type { Methods } from "@lattice/store";
 import { checkBlob } from "./blob-bytes.ts";
 import type { Argument, CallName, Opened, Reply } from "./calls.ts";
 import { checkText, checkCalledType } from "./check-arguments.ts";
-import type { ChildOptions, ForceOptions, StoreHandle, TypeOptions } from "./device.ts";
+import type { ChildOptions, ForceOptions, NewChildOptions, StoreHandle } from "./device.ts";
 import { linkStart } from "./invite-link.ts";
 import { pastClient } from "./past-client.ts";
 import { keeping, type Share } from "./share.ts";
@@ -25,6 +25,7 @@ import type {
   StoreStatus,
 } from "./types.ts";
 import type { CalledType } from "./store-service.ts";
+import { windowMsOf } from "./window.ts";
 
 export class Handle<Client> implements StoreHandle<Client> {
   readonly #share: Share;
@@ -116,9 +117,17 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#below(options.create === true ? "ensureChild" : "findChild", name, options);
   }
 
-  async createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>> {
+  async createChild<Child>(name: string, options: NewChildOptions<Child>): Promise<StoreHandle<Child>> {
     checkOptions("createChild", options, {});
     return await this.#below("createChild", name, options);
+  }
+
+  async prune(options: ForceOptions = {}): Promise<void> {
+    await this.#checkpoint("prune", options);
+  }
+
+  async erase(options: ForceOptions = {}): Promise<void> {
+    await this.#checkpoint("erase", options);
   }
 
   async members({ signal }: SignalOptions = {}): Promise<MemberInfo[]> {
@@ -196,6 +205,12 @@ export class Handle<Client> implements StoreHandle<Client> {
     return this.#share.writing(() => this.#share.calls.request(name, argument, { signal, isWrite: true }));
   }
 
+  #checkpoint(kind: "prune" | "erase", options: ForceOptions): Promise<void> {
+    checkOptions(kind, options, { force: "boolean?" });
+    const request = { store: this.id, isErasure: kind === "erase", force: options.force ?? false };
+    return this.#write("prune", request, options.signal);
+  }
+
   #withWarning(status: StoreStatus): StoreStatus {
     return this.#warning !== "" ? { ...status, warnings: [this.#warning, ...status.warnings] } : status;
   }
@@ -203,17 +218,21 @@ export class Handle<Client> implements StoreHandle<Client> {
   async #below<Child>(
     call: "findChild" | "createChild" | "ensureChild",
     name: string,
-    { type, signal }: TypeOptions<Child>,
+    { type, window, signal }: NewChildOptions<Child>,
   ): Promise<StoreHandle<Child>> {
     checkText("the name of a child store", name);
     checkCalledType(type);
+    if (window !== undefined && call === "findChild")
+      throw new LatticeError("invalid-argument", "only a new child can get a window: pass create: true");
+    const windowed = window === undefined ? undefined : { windowMs: windowMsOf(window) };
     const share = this.#share.another(type);
-    const request = { parent: this.id, name, type: type.type };
+    const request = { parent: this.id, name, type: type.type, ...windowed };
+    const callName = windowed && call !== "findChild" ? (`${call}WithWindow` as const) : call;
     const isWrite = call === "createChild";
     return await keeping(share, async () => {
       const isTaken =
         isWrite && name !== "" && (await this.children({ signal })).some((each) => each.name === name);
-      const info = await share.calls.request(call, request, { signal, isWrite });
+      const info = await share.calls.request(callName, request, { signal, isWrite });
       if (isTaken)
         // oxlint-disable-next-line no-console
         console.warn(`Lattice: another child is named "${name}" too: open them by id, or rename one`);

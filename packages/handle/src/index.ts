@@ -1,5 +1,13 @@
 /** The caller's side. It is in the first script of an app, so it imports no node, no kernel and no store type. */
-export type { ChildOptions, Device, ForceOptions, JoinOptions, StoreHandle, TypeOptions } from "./device.ts";
+export type {
+  ChildOptions,
+  Device,
+  ForceOptions,
+  JoinOptions,
+  NewChildOptions,
+  StoreHandle,
+  TypeOptions,
+} from "./device.ts";
 export type { CalledType, StoreService } from "./store-service.ts";
 export type {
   Holding,
@@ -22,3 +30,4 @@ export { Handle } from "./handle.ts";
 export { inviteIn } from "./invite-link.ts";
 export { joinOver } from "./join-over.ts";
 export { closedError, keeping, Share } from "./share.ts";
+export { windowMsOf } from "./window.ts";

@@ -5,6 +5,8 @@ export const STATUS_BUSY_MS = 100;
 export const STATUS_IDLE_MS = 2_000;
 /** How long to wait for a child store that has not arrived yet, or for the first answer of a member. */
 export const ARRIVAL_WAIT_MS = 5_000;
+/** A join waits until the children of its store are listed here, unless it has more than these. */
+export const JOIN_CHILD_COUNT_MAX = 16;
 /** A wait for a confirmation dials missing members this often. */
 export const CONFIRM_ROUND_MS = 30_000;
 /** How long a page waits for a node to confirm a new invite. */

@@ -6,6 +6,7 @@ import type {
   Holding,
   InviteOptions,
   MemberInfo,
+  NewChildOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -13,7 +14,6 @@ import type {
   StoreHandle,
   StoreInfo,
   StoreStatus,
-  TypeOptions,
 } from "@lattice/handle";
 import { kvstore, KvMap, KvStoreClient } from "@lattice/kvstore";
 import { checkOptions, equalBytes, idText, kindOf, LatticeError, type FileRef } from "@lattice/model";
@@ -130,8 +130,16 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.child(name, options);
   }
 
-  createChild<Child>(name: string, options: TypeOptions<Child>): Promise<StoreHandle<Child>> {
+  createChild<Child>(name: string, options: NewChildOptions<Child>): Promise<StoreHandle<Child>> {
     return this.#handle.createChild(name, options);
+  }
+
+  prune(options?: ForceOptions): Promise<void> {
+    return this.#handle.prune(options);
+  }
+
+  erase(options?: ForceOptions): Promise<void> {
+    return this.#handle.erase(options);
   }
 
   members(options?: SignalOptions): Promise<MemberInfo[]> {

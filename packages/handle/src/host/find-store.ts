@@ -61,7 +61,7 @@ export async function findChild(
 export async function ensureChild(
   node: Node,
   parent: Store,
-  { name, type }: ChildRequest,
+  { name, type, windowMs }: ChildRequest,
   signal: AbortSignal,
 ): Promise<Entry> {
   if (name.trim() === "" || name.includes("/"))
@@ -70,12 +70,14 @@ export async function ensureChild(
     const found = node.resolveBelow(node.entryOf(parent), name);
     return found !== undefined && !node.lifecycle.isDestroyed(found);
   };
+  // The parent may list it already, with another window than a new one would get.
+  if (!isHere()) await node.adoptChildren(parent);
   // Others can only wait for it.
   if (!parent.roster.can(node.self, "admin") && node.livePeers(parent).length > 0)
     await waitUntil(isHere, signal);
   if (isHere()) return await findChild(node, parent, name, signal);
   assertMember(node, parent);
-  return await node.ensureChild({ name, type, parent });
+  return await node.ensureChild({ name, type, parent, windowMs });
 }
 
 export function assertType({ row }: Entry, type: string): void {

@@ -3,15 +3,16 @@ import type { Store } from "@lattice/kernel";
 import { toHex, type FileRef } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { Holding } from "../types.ts";
+import type { Host } from "./host.ts";
 import { isOutside } from "./members.ts";
 import { watch } from "./watch.ts";
 
-export function watchHoldings(node: Node, store: Store, signal: AbortSignal): AsyncIterable<Holding[]> {
-  return watch(node, store, {
+export function watchHoldings(host: Host, id: string, signal: AbortSignal): AsyncIterable<Holding[]> {
+  return watch(host, id, {
     signal,
     causes: ["writes", "holders"],
     tellsFiles: true,
-    read: () => holdingsOf(node, store),
+    read: (store) => holdingsOf(host.node, store),
   });
 }
 

@@ -1,6 +1,7 @@
 import { equalBytes, LatticeError, say } from "@lattice/model";
 import { whyInviteAdmitsNobody, type Entry, type Node } from "@lattice/node";
 import type { JoinEvent, JoinRequest } from "../calls.ts";
+import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { isInSync } from "./is-in-sync.ts";
@@ -38,6 +39,8 @@ export async function* joinOnce(
   }
   const store = infoOf(node, node.storeOfInvite(invite)!);
   const opened = openedStore(host, store.id);
+  // An app looks for the child with its tables next.
+  if (isJoining && opened.system.children().length <= JOIN_CHILD_COUNT_MAX) await node.adoptChildren(opened);
   const unused = whyInviteAdmitsNobody(opened, invite);
   const oldName = opened.system.revocationsOf(node.self) && opened.system.memberName(node.self);
   // A device that already has a name keeps it, because the new one may be that of the next person who uses it.

@@ -4,7 +4,6 @@ import { roleName } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { MemberInfo, Role } from "../types.ts";
-import { watch } from "./watch.ts";
 
 export function membersOf(node: Node, store: Store): MemberInfo[] {
   const system = node.membersOf(store);
@@ -25,10 +24,6 @@ export function membersOf(node: Node, store: Store): MemberInfo[] {
     ...system.members().map((member) => infoOf(member, roleName(member.role) as Role)),
     ...system.formerMembers().map((member) => infoOf(member, undefined)),
   ];
-}
-
-export function watchMembers(node: Node, store: Store, signal: AbortSignal): AsyncIterable<MemberInfo[]> {
-  return watch(node, store, { signal, causes: [], read: () => membersOf(node, store) });
 }
 
 /** A node keeps a name that it cannot write, and says nothing. The user of an app expects to see it. */

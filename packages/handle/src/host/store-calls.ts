@@ -1,5 +1,5 @@
 /** Passes the calls of handles to the node's handlers for the methods of a store. */
-import { call, methodOf, subscribe } from "@lattice/api/internal";
+import { call, eventsOf, methodOf } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
 import type { StoreMethod } from "@lattice/store";
@@ -12,28 +12,50 @@ const NONE = new Uint8Array(0);
 
 export async function callMethod(host: Host, request: MethodCall, signal: AbortSignal): Promise<Uint8Array> {
   const { node } = host;
+  await node.whenSwitched(request.store);
   const store = openedStore(host, request.store);
   if (checkedMethod(host, store, request).kind === "command") assertMember(node, store);
   return (await call(node, { stale: false, resume: NONE, ...request }, signal)).message;
 }
 
-/** Fails with `closed` if the store closes, so that a watch does not end silently. */
+/** Continues after a switch. Fails with `closed` if the store stays closed, so that a watch does not end silently. */
 export async function* streamMethod(
   host: Host,
   request: MethodCall,
   signal: AbortSignal,
 ): AsyncIterable<StreamEvent> {
   const { node } = host;
-  const store = openedStore(host, request.store);
-  checkedMethod(host, store, request);
-  if (request.first !== undefined) yield { message: request.first, resume: NONE };
-  try {
-    yield* subscribe(node, { stale: false, resume: NONE, ...request }, signal);
-  } catch (error) {
-    // The node looks for a closed store again, and does not find one that was forgotten.
-    if (store.isOpen || LatticeError.from(error).code !== "not-found") throw error;
+  await node.whenSwitched(request.store);
+  let store = openedStore(host, request.store);
+  const method = checkedMethod(host, store, request);
+  let { first, resume = NONE } = request;
+  for (;;) {
+    if (first !== undefined) yield { message: first, resume: NONE };
+    let hasBegun = false;
+    let failure: unknown = new LatticeError("closed", "the store was forgotten or has failed: open it again");
+    try {
+      for await (const event of eventsOf(store, { stale: false, ...request, resume }, signal)) {
+        hasBegun = true;
+        if (event.resume.length > 0) resume = event.resume;
+        yield event;
+      }
+    } catch (error) {
+      if (store.isOpen) throw error;
+      failure = error;
+    }
+    if (store.isOpen || signal.aborted) return;
+    const next = await node.reopened(store);
+    if (next === undefined) throw failure;
+    store = next;
+    first = hasBegun && resume.length === 0 ? gapOf(method) : undefined;
   }
-  if (!store.isOpen) throw new LatticeError("closed", "the store was forgotten or has failed: open it again");
+}
+
+/** A watch that starts again would not report what was deleted meanwhile. Undefined if its events have no kind for a gap. */
+function gapOf({ info: { O: event } }: StoreMethod): Uint8Array | undefined {
+  const field = event.fields.find(({ name }) => name === "kind");
+  const kind = field?.kind === "enum" ? field.T()[1]["GAP"] : undefined;
+  return kind === undefined ? undefined : event.toBinary(event.create({ kind }));
 }
 
 /** Throws if the method is missing. The caller took it from its own copy of the type, which may be newer. */

@@ -14,6 +14,9 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   const { node } = host;
   await node.noticeClock();
   const isPersistent = (await host.isPersistent?.()) ?? true;
+  // Only a child can be stuck on a checkpoint, and apps watch the status of the root.
+  const pruningOf = ({ store: part }: PartReport): string[] =>
+    part === store ? [] : node.pruning.warnings(part).map((warning) => say(warning));
   const { parts, closed, unconfirmedCount, onlyHereFileCount } = await node.custody.report(store);
   return {
     isOnline: node.livePeers(store).length > 0,
@@ -26,7 +29,9 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
       ...node.storeWarnings(store).map((warning) => say(warning)),
       ...whyOffline(node, store),
       ...parts.flatMap((part) =>
-        problemsOf(host, part).map((text) => (part.store === store ? text : `${part.path}: ${text}`)),
+        [...problemsOf(host, part), ...pruningOf(part)].map((text) =>
+          part.store === store ? text : `${part.path}: ${text}`,
+        ),
       ),
       ...closed.map((part) =>
         failedAmong(node, [part]).length > 0
@@ -60,12 +65,12 @@ function problemsOf({ words }: Host, { store, filesProblem, lostFileCount }: Par
 }
 
 /** Yields the status now, and whenever it has changed. */
-export function watchStatus(host: Host, store: Store, signal: AbortSignal): AsyncIterable<StoreStatus> {
-  return watch(host.node, store, {
+export function watchStatus(host: Host, id: string, signal: AbortSignal): AsyncIterable<StoreStatus> {
+  return watch(host, id, {
     signal,
-    stores: () => host.node.familyOf(store).open.map((part) => part.store),
+    stores: (store) => host.node.familyOf(store).open.map((part) => part.store),
     causes: ["writes", "disk", "holders"],
-    read: () => statusOf(host, store),
+    read: (store) => statusOf(host, store),
     // The end of a comparison comes without an event.
     againMs: ({ isOnline, unconfirmedCount, unconfirmedFileCount }) =>
       isOnline && unconfirmedCount + unconfirmedFileCount > 0 ? STATUS_BUSY_MS : undefined,

@@ -1,15 +1,17 @@
 /** Turns something that can be read from a node into a stream of its changes. */
 import type { Store, StoreListener } from "@lattice/kernel";
-import type { Node } from "@lattice/node";
 import { STATUS_IDLE_MS } from "../limits.ts";
+import { openedStore } from "./find-store.ts";
+import type { Host } from "./host.ts";
+import { betweenSwitches } from "./between-switches.ts";
 
 type Cause = "writes" | "disk" | "holders";
 
 export interface WatchOptions<T> {
   readonly signal: AbortSignal;
-  readonly read: () => T | Promise<T>;
+  readonly read: (store: Store) => T | Promise<T>;
   /** The stores that the value depends on. Default: the watched one. */
-  readonly stores?: () => readonly Store[];
+  readonly stores?: (store: Store) => readonly Store[];
   /** What changes the value, beside the members and the events of the node. */
   readonly causes: readonly Cause[];
   /** Whether a new holder of a file yields the value again, although it is the same. */
@@ -18,9 +20,12 @@ export interface WatchOptions<T> {
   readonly againMs?: (value: T) => number | undefined;
 }
 
-/** Yields the value now, and whenever it has changed. Ends when the signal aborts or the store closes. */
-export async function* watch<T>(node: Node, store: Store, options: WatchOptions<T>): AsyncIterable<T> {
-  const { signal, read, stores = () => [store], causes, tellsFiles = false, againMs } = options;
+/** Yields the value now, and whenever it has changed. Ends when the signal aborts or the store stays closed. */
+export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>): AsyncIterable<T> {
+  const { node } = host;
+  await node.whenSwitched(id);
+  let store: Store | undefined = openedStore(host, id);
+  const { signal, read, stores = (own) => [own], causes, tellsFiles = false, againMs } = options;
   const ended = new AbortController();
   let change = Promise.withResolvers<void>();
   let last = "";
@@ -37,14 +42,25 @@ export async function* watch<T>(node: Node, store: Store, options: WatchOptions<
     ...(causes.includes("disk") && { diskFull: wake, diskRecovered: wake }),
   };
   const listening = new Map<Store, (() => void)[]>();
+  const look = async (): Promise<T | undefined> => {
+    if (store?.isOpen === false) store = await node.reopened(store);
+    if (store === undefined) return undefined;
+    for (const [each, stops] of listening) {
+      if (each.isOpen) continue;
+      for (const stop of stops) stop();
+      listening.delete(each);
+    }
+    for (const each of [...stores(store), node.rootOf(store)])
+      if (!listening.has(each))
+        listening.set(each, [each.listen(listener), node.custody.listen(each, onHolders)]);
+    return await read(store);
+  };
   void onEach(node.events.subscribe(ended.signal), wake);
   signal.addEventListener("abort", wake);
   try {
-    for (; !signal.aborted && store.isOpen; change = Promise.withResolvers()) {
-      for (const each of [...stores(), node.rootOf(store)])
-        if (!listening.has(each))
-          listening.set(each, [each.listen(listener), node.custody.listen(each, onHolders)]);
-      const value = await read();
+    for (; !signal.aborted; change = Promise.withResolvers()) {
+      const value = await betweenSwitches(node, look);
+      if (value === undefined) return;
       const text = JSON.stringify(value);
       if (text !== last) {
         last = text;

@@ -1,0 +1,17 @@
+/** A switch to a checkpoint closes a store, and opens it again as a new `Store`. Handles must not notice that. */
+import type { Node } from "@lattice/node";
+
+/** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */
+export async function betweenSwitches<T>(node: Node, work: () => T | Promise<T>): Promise<T> {
+  for (;;) {
+    await node.whenSwitched();
+    const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));
+    const isSteady = (): boolean => node.whenSwitched() === undefined && open.every(({ isOpen }) => isOpen);
+    try {
+      const result = await work();
+      if (isSteady()) return result;
+    } catch (error) {
+      if (isSteady()) throw error;
+    }
+  }
+}
