@@ -1,6 +1,6 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
 import { defaultDevice, takeInvite } from "#device";
-import type { Device, JoinProgress, StoreHandle } from "@lattice/handle";
+import { windowMsOf, type Device, type JoinProgress, type StoreHandle } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { PlaceOptions } from "./devices/place-options.ts";
@@ -42,7 +42,8 @@ export interface App<Schema extends AppSchema = AppSchema> {
 /** Throws `invalid-argument` if the schema is wrong. */
 export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
   checkOptions("defineApp", schema, { tables: "object" });
-  const { tables, presence } = schema;
+  const { tables, presence, window } = schema;
+  if (window !== undefined) windowMsOf(window);
   if (presence !== undefined && !isSchema(presence))
     throw invalid("presence must be a Standard Schema, such as z.object({ … })");
   const schemas = Object.entries(tables).map(
@@ -54,7 +55,8 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
   ) => {
     checkOptions("an app", options, { folder: "string?", database: "string?", device: "object?" });
     const device = options.device ?? (await defaultDevice(options));
-    return (await openTeam(await storeOf(device), { device, schemas, presence })) as unknown as Team<Schema>;
+    const given = { device, schemas, presence, window, signal: options.signal };
+    return (await openTeam(await storeOf(device), given)) as unknown as Team<Schema>;
   };
   const app: App<Schema> = {
     schema,

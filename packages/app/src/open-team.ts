@@ -11,25 +11,32 @@ import { derived } from "./people/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { tableOf } from "./tables/table.ts";
 import { tablesByName } from "./tables/tables-by-name.ts";
+import { tablesStoreOf } from "./tables-store.ts";
 import { TeamParts } from "./team-parts.ts";
-import type { Team } from "./team.ts";
+import type { AppSchema, Team } from "./team.ts";
 import { keepUnsavedTyping } from "./writing/unsaved-typing.ts";
 
 export interface TeamOptions {
   readonly device: Device;
   readonly schemas: readonly TableSchema[];
   readonly presence: StandardSchemaV1 | undefined;
+  readonly window: AppSchema["window"];
+  readonly signal: AbortSignal | undefined;
 }
 
 /** Closes the store if it fails. */
 export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOptions): Promise<Team> {
-  const parts = new TeamParts(store, options.schemas);
+  const tablesStore = await tablesStoreOf(store, options).catch(async (error: unknown) => {
+    await store.close();
+    throw error;
+  });
+  const parts = new TeamParts({ store, tablesStore }, options.schemas);
   try {
     // So that the first rows have the names of their authors, and do not pass for unsaved.
     await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
     await keepUnsavedTyping({
-      owner: `${store.id}:${parts.people.me().key}`,
-      client: store.client,
+      owner: `${tablesStore.id}:${parts.people.me().key}`,
+      client: tablesStore.client,
       unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),
       flush: () => parts.flush(),
       closed: parts.closed,
@@ -42,8 +49,8 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
 }
 
 function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOptions): Team {
-  const { store, people, members, status, writer, texts, closed, errorListeners } = parts;
-  const { client } = store;
+  const { store, tablesStore, people, members, status, writer, texts, closed, errorListeners } = parts;
+  const { client } = tablesStore;
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
   const presence = new Presence({ client, schema, people, names: members, closed });
   const tables = schemas.map((each) =>
@@ -62,7 +69,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
     history: live([members, own], () => writer.history.state),
     async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", signal } = {}) {
       return storedFileOf(
-        { ...(await store.uploadFile(content, { signal })), name, type: content.type },
+        { ...(await tablesStore.uploadFile(content, { signal })), name, type: content.type },
         parts.download,
       );
     },
@@ -86,6 +93,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
       await store.confirmed(options);
     },
     store,
+    tablesStore,
     async signOut(options) {
       if (options?.force !== true) await texts.save();
       await parts.flush();

@@ -26,6 +26,7 @@ const UNKNOWN_STATUS: StoreStatus = {
 
 export class TeamParts {
   readonly store: StoreHandle<RowsClient>;
+  readonly tablesStore: StoreHandle<RowsClient>;
   readonly #closing = new AbortController();
   readonly closed = this.#closing.signal;
   /** Of everything that rows show. */
@@ -43,11 +44,16 @@ export class TeamParts {
   #unsavedTextCount = 0;
   #ended: Promise<void> | undefined;
 
-  constructor(store: StoreHandle<RowsClient>, schemas: readonly TableSchema[]) {
-    const [{ client }, { closed, people, listeners }] = [(this.store = store), this];
+  constructor(
+    { store, tablesStore }: Pick<TeamParts, "store" | "tablesStore">,
+    schemas: readonly TableSchema[],
+  ) {
+    this.store = store;
+    this.tablesStore = tablesStore;
+    const [{ client }, { closed, people, listeners }] = [tablesStore, this];
     const onChange = (): void => listeners.notify();
     const onError = (error: LatticeError): boolean => this.#report(error);
-    const holders = new Holders({ fileHolders: (files) => store.fileHolders(files), onChange });
+    const holders = new Holders({ fileHolders: (files) => tablesStore.fileHolders(files), onChange });
     const feed = <Value>(
       stream: (signal: AbortSignal) => AsyncIterable<Value[]>,
       take: (value: Value[]) => void,
@@ -64,7 +70,7 @@ export class TeamParts {
       (infos) => people.update(infos),
     );
     this.holdings = feed(
-      (signal) => store.watchHoldings({ signal }),
+      (signal) => tablesStore.watchHoldings({ signal }),
       (holdings) => holders.update(holdings),
     );
     this.status = new Watched({
@@ -72,7 +78,7 @@ export class TeamParts {
       stream: (signal) => store.watchStatus({ signal }),
       closed,
     });
-    this.download = (file, options) => store.downloadFile(file, options);
+    this.download = (file, options) => tablesStore.downloadFile(file, options);
     const follower = (this.follower = new Follower({
       client,
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
@@ -135,7 +141,7 @@ export class TeamParts {
     await Promise.all([this.writer.flush(), this.texts.close()]);
     this.#closing.abort(closedError());
     this.follower.close(closedError());
-    await this.store.close();
+    await Promise.all([this.tablesStore.close(), this.store.close()]);
   }
 
   #afterWrite(whenShown: () => void): void {

@@ -15,6 +15,11 @@ export interface AppSchema {
   readonly tables: Readonly<Record<string, TableDefinition>>;
   /** The state that members show each other while they are online. Default: any JSON. */
   readonly presence?: StandardSchemaV1 | undefined;
+  /**
+   * How long a new team keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. A team that has
+   * tables keeps its choice. Default: the whole history stays.
+   */
+  readonly window?: string | number | undefined;
 }
 
 type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
@@ -35,7 +40,7 @@ export interface TeamStatus extends StoreStatus {
 
 /** The functions need no `this`. */
 export interface Team<Schema extends AppSchema = AppSchema> {
-  /** Of the store. */
+  /** Of the root store. */
   readonly id: string;
   readonly name: string;
   readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
@@ -74,8 +79,10 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly flush: () => Promise<void>;
   /** Resolves when another member has all of that on its disk. Waits while this device is offline. */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
-  /** For everything else, such as child stores and leaving. */
+  /** The root store, for everything else, such as child stores and leaving. */
   readonly store: StoreHandle<RowsClient>;
+  /** The store with the tables, for `prune` and `erase`. It is `store`, unless the team has a window. */
+  readonly tablesStore: StoreHandle<RowsClient>;
   /** Closes the team, and deletes all copies and the identity of this device. Without `force`, a member must confirm that it has everything. */
   readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
   /** Flushes first. Can be called twice. */

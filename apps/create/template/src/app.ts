@@ -8,4 +8,6 @@ export const app = defineApp({
       isDone: z.boolean().default(false),
     }),
   },
+  // A snapshot replaces older writes, so that the copies stay small. A team keeps the window that it began with.
+  window: "30d",
 });
