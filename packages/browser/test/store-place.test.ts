@@ -71,7 +71,9 @@ async function storedWords({ disk, lease }: Awaited<ReturnType<typeof start>>): 
         request.onsuccess = () => resolve(request.result);
       }),
   );
-  const parts = records.flatMap(({ data, sections = [] }) => data ?? sections.map(({ values }) => values));
+  const parts = records.flatMap(({ data, sections = [] }) =>
+    data === undefined ? sections.map(({ values }) => values) : [new Uint8Array(data)],
+  );
   const text = [...parts, ...fake.files.values()].map((part) => new TextDecoder().decode(part)).join();
   return ["old", "new", "end"].filter((word) => text.includes(word.repeat(4)));
 }
