@@ -30,6 +30,7 @@ export class FakeNode {
   /** Warnings in every reply of a store. */
   storeWarnings: string[] = [];
   isRunning = true;
+  version = "0.3.0";
   closeCount = 0;
   upgradeCount = 0;
   name = "";
@@ -111,7 +112,7 @@ export class FakeNode {
         publicKey: NODE_KEY,
         name: this.name,
         dataDirectory: "/data",
-        version: "0.3.0",
+        version: this.version,
         storeCount: this.stores.length,
         addresses: ["/ip4/127.0.0.1/udp/4001/quic-v1"],
         pid: 4242,
@@ -167,6 +168,9 @@ export class FakeNode {
           ...(parent === "" ? {} : { parentId: this.#find(parent).info.id }),
         }),
       listTasks: async () => ({}),
+      prune: unimplemented,
+      erase: unimplemented,
+      keepArchives: unimplemented,
       pipeline: unimplemented,
       callAt: unimplemented,
       restore: unimplemented,
