@@ -32,7 +32,9 @@ export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
 }
 
 /** A unary call would fail while a rebuild switches the files of its store. */
-function untilSwitched(node: Node, { isStream, request: { store } }: Call): Promise<void> | undefined {
+function untilSwitched(node: Node, { name, isStream, request }: Call): Promise<void> | undefined {
+  const { store, oneWrite } = request;
+  if (NEEDS_FAMILY.has(name) && oneWrite !== true) return node.whenAllSwitched();
   return isStream || store === undefined ? undefined : node.whenSwitched(store);
 }
 

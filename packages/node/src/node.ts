@@ -259,7 +259,7 @@ export class Node implements AsyncDisposable {
     return this.#parts.adoption.adoptChildren(parent);
   }
 
-  /** Copies the present state of a store and of all stores below it into a new root store. See `copyStore`. */
+  /** Copies the present state of a store and of all stores below it into a new store. See `copyStore`. */
   copyStore(from: Store, request: CopyRequest): Promise<Copy> {
     return copyStore(from, request, this.#parts);
   }
@@ -382,20 +382,23 @@ export class Node implements AsyncDisposable {
   }
 
   /** See `Repairs.whenSwitched`. */
-  whenSwitched(text?: string): Promise<void> | undefined {
+  whenSwitched(text: string): Promise<void> | undefined {
     return this.#parts.repairs.whenSwitched(text);
   }
 
-  /** Resolves with a store as it is open after its running repair or switch, however long that takes. Undefined if it is not open then. */
-  async reopened({ id }: Store): Promise<Store | undefined> {
-    const { catalog, repairs } = this.#parts;
-    const open = (): Store | undefined => {
-      const store = catalog.get(id)?.store;
-      return store?.isOpen === true ? store : undefined;
-    };
-    // The caller of the repair gets its error.
-    if (open() === undefined) await Promise.allSettled([repairs.of(id)]);
-    return open();
+  /** See `Repairs.whenAllSwitched`. */
+  whenAllSwitched(): Promise<void> | undefined {
+    return this.#parts.repairs.whenAllSwitched();
+  }
+
+  /** See `Repairs.acrossSwitches`. */
+  acrossSwitches<T>(store: Store, work: (store: Store) => Promise<T>): Promise<T> {
+    return this.#parts.repairs.acrossSwitches(store, work);
+  }
+
+  /** See `Repairs.reopened`. */
+  reopened(store: Store): Promise<Store | undefined> {
+    return this.#parts.repairs.reopened(store);
   }
 
   /** The disk space that a store uses. */

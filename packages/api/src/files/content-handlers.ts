@@ -12,16 +12,18 @@ export async function putChunk(
   node: Node,
   { store, data }: daemon.PutChunkRequest,
 ): Promise<daemon.PutChunkReply> {
-  const files = await node.filesToWrite(node.open(store));
-  return { hash: await files.addBlob(data) };
+  return await node.acrossSwitches(node.open(store), async (opened) => ({
+    hash: await (await node.filesToWrite(opened)).addBlob(data),
+  }));
 }
 
 export async function putFile(
   node: Node,
   { store, size, chunkHashes }: daemon.PutFileRequest,
 ): Promise<FileRef> {
-  const files = await node.filesToWrite(node.open(store));
-  return await files.addFile(size, chunkHashes);
+  return await node.acrossSwitches(node.open(store), async (opened) =>
+    (await node.filesToWrite(opened)).addFile(size, chunkHashes),
+  );
 }
 
 export async function* readFile(
@@ -35,9 +37,21 @@ export async function* readFile(
   if (offset > file.size)
     throw new LatticeError("invalid-argument", `the offset is beyond the file's ${file.size} bytes`);
   const end = length === 0n || offset + length > file.size ? file.size : offset + length;
-  const { fetcher } = await filesOf(node, store);
-  for await (const data of fetcher.read(file, { start: Number(offset), end: Number(end), signal }))
-    yield { data };
+  for (let [opened, start] = [store, Number(offset)]; ;) {
+    try {
+      const { fetcher } = await filesOf(node, opened);
+      for await (const data of fetcher.read(file, { start, end: Number(end), signal })) {
+        start += data.length;
+        yield { data };
+      }
+      return;
+    } catch (error) {
+      // After a switch, the download goes on where it was.
+      const next = await node.reopened(opened);
+      if (next === undefined) throw error;
+      opened = next;
+    }
+  }
 }
 
 export async function freeFiles(node: Node, { store }: daemon.StoreRequest): Promise<daemon.FreeFilesReply> {

@@ -48,7 +48,7 @@ export async function waitForMembers(
   const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
   const failed = parts.find(({ short }) => short !== undefined);
   if (failed !== undefined)
-    throw failureOf(node, failed, { quorum, isTop: failed.store === store, oneWrite: request.oneWrite });
+    throw failureOf(node, failed, { quorum, isTop: failed === parts[0], oneWrite: request.oneWrite });
   const hasAll = (key: PubKey): boolean =>
     parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
   return {

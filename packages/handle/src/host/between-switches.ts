@@ -4,9 +4,9 @@ import type { Node } from "@lattice/node";
 /** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */
 export async function betweenSwitches<T>(node: Node, work: () => T | Promise<T>): Promise<T> {
   for (;;) {
-    await node.whenSwitched();
+    await node.whenAllSwitched();
     const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));
-    const isSteady = (): boolean => node.whenSwitched() === undefined && open.every(({ isOpen }) => isOpen);
+    const isSteady = (): boolean => node.whenAllSwitched() === undefined && open.every(({ isOpen }) => isOpen);
     try {
       const result = await work();
       if (isSteady()) return result;

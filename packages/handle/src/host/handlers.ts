@@ -40,7 +40,7 @@ export function handlersOf(host: Host): Handlers {
   const once =
     <Request, Reply>(handler: (request: Request, signal: AbortSignal) => Promise<Reply>) =>
     async (request: Request, signal?: AbortSignal): Promise<Reply> => {
-      await node.whenSwitched();
+      await node.whenAllSwitched();
       return await handler(request, signal!);
     };
   const createChild: Handlers["createChild"] = once(async ({ parent, name, type, windowMs }) =>

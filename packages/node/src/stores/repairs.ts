@@ -3,6 +3,7 @@
  * moment while its files are switched, and calls wait for the end of that instead of failing.
  */
 import { bytesKey, type Clock, type StoreId } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
 import { SWITCH_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -53,11 +54,10 @@ export class Repairs {
 
   /**
    * If a rebuild is switching the files of this store or of its root, resolves when that is done or has taken too
-   * long. Otherwise returns undefined. Without `text`, any store counts.
+   * long. Otherwise returns undefined.
    */
-  whenSwitched(text?: string): Promise<void> | undefined {
+  whenSwitched(text: string): Promise<void> | undefined {
     if (this.#switching.size === 0) return undefined;
-    if (text === undefined) return Promise.all(this.#switching.values()).then(() => undefined);
     const { catalog } = this.#options;
     let rows: StoreRow[];
     try {
@@ -69,5 +69,38 @@ export class Repairs {
     }
     const switches = rows.flatMap(({ id }) => this.#switching.get(bytesKey(id)) ?? []);
     return switches.length === 0 ? undefined : Promise.all(switches).then(() => undefined);
+  }
+
+  /** Resolves at a moment when no store is closed for a switch. Returns undefined if that is now. */
+  whenAllSwitched(): Promise<void> | undefined {
+    if (this.#switching.size === 0) return undefined;
+    return Promise.all(this.#switching.values()).then(() => this.whenAllSwitched());
+  }
+
+  /** Whether a switch of its files has closed this `Store`, or is closing it. */
+  isReplaced(store: Store): boolean {
+    const now = this.#options.catalog.get(store.id)?.store;
+    return now === undefined ? this.of(store.id) !== undefined : now !== store;
+  }
+
+  /** Returns the store as it is open after a switch of its files; undefined if none has closed it, or if it stays closed. */
+  async reopened(store: Store): Promise<Store | undefined> {
+    if (!this.isReplaced(store)) return undefined;
+    const open = (): Store | undefined => this.#options.catalog.get(store.id)?.store;
+    // The caller of the repair gets its error.
+    if (open() === undefined) await Promise.allSettled([this.of(store.id)]);
+    await this.#switching.get(bytesKey(store.id));
+    return open();
+  }
+
+  /** If the work fails because a switch has closed the store, repeats it with the store that is open afterwards. */
+  async acrossSwitches<T>(store: Store, work: (store: Store) => Promise<T>): Promise<T> {
+    try {
+      return await work(store);
+    } catch (error) {
+      const next = await this.reopened(store);
+      if (next === undefined) throw error;
+      return await this.acrossSwitches(next, work);
+    }
   }
 }

@@ -14,6 +14,7 @@ import {
   bytesKey,
   LatticeError,
   reasonOf,
+  steadyNow,
   type Clock,
   type FileRef,
   type PubKey,
@@ -22,6 +23,7 @@ import {
 import type { Member } from "@lattice/systemstore";
 import type { Copy, Holdings, StoreHoldings } from "../receipts/holdings.ts";
 import { childrenOf } from "../../stores/child-stores.ts";
+import type { Repairs } from "../../stores/repairs.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import { CopyWait, type Waited, type WaitOptions } from "./copy-wait.ts";
 import { familyOf, type Family, type OpenPart } from "./family.ts";
@@ -30,6 +32,7 @@ import type { HolderChanges, HolderListener } from "./holder-changes.ts";
 export interface CustodyOptions {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
+  readonly repairs: Repairs;
   readonly holdings: Holdings;
   readonly holderChanges: HolderChanges;
   readonly files?: Files | undefined;
@@ -161,9 +164,29 @@ export class Custody {
     const { open } = familyOf(this.#options.catalog, top);
     const waiting = (options.scope === "family" ? open : open.slice(0, 1)).map(async (part) => {
       const wish = part.store === top ? { ...options, isTop: true } : { ...options, files: [], isTop: false };
-      return { ...part, ...(await new CopyWait(part.store, wish, this.#options).run()) };
+      return { ...part, ...(await this.#waitAcrossSwitches(part.store, wish)) };
     });
     return await Promise.all(waiting);
+  }
+
+  /** A switch ends the wait in the store that it closes. The rest of the time then goes to the new one. */
+  async #waitAcrossSwitches(
+    first: Store,
+    wish: WaitOptions & { readonly isTop: boolean },
+  ): Promise<Waited & { store: Store }> {
+    const { clock, repairs } = this.#options;
+    const endMs = steadyNow(clock) + wish.timeoutMs;
+    return await repairs.acrossSwitches(first, async (store) => {
+      const waited = await new CopyWait(
+        store,
+        { ...wish, timeoutMs: endMs - steadyNow(clock) },
+        this.#options,
+      ).run();
+      // A closed store refers to no files, so even a success proves nothing.
+      if (repairs.isReplaced(store))
+        throw new LatticeError("closed", "the store was closed during the wait: wait again");
+      return { ...waited, store };
+    });
   }
 
   /** By `bytesKey`, this node included. Asks first, because members fetch and drop content without telling everybody. */
