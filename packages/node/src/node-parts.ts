@@ -17,6 +17,7 @@ import { Admissions } from "./features/joining/admissions.ts";
 import { ClockRepair } from "./features/clocks/clock-repair.ts";
 import { Connector } from "./sessions/connector.ts";
 import { Drafts } from "./stores/drafts.ts";
+import { Listings } from "./stores/listings.ts";
 import { Exporter } from "./features/backup/exporter.ts";
 import { Importer } from "./features/backup/importer.ts";
 import { Custody } from "./features/custody/custody.ts";
@@ -136,6 +137,7 @@ export class NodeParts extends NodePorts {
   readonly membership: Membership = new Membership(this);
   readonly startup: Startup = new Startup(this);
   readonly drafts: Drafts = new Drafts(this);
+  readonly listings: Listings = new Listings(this);
   readonly factory: StoreFactory = new StoreFactory(this);
   readonly upkeep: Upkeep = new Upkeep();
 
@@ -219,6 +221,7 @@ export class NodeParts extends NodePorts {
       this.pruning,
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
+      this.listings,
       options.lastFeature?.(this) ?? {},
     );
   }

@@ -6,7 +6,7 @@ import { oneLine } from "../print/text.ts";
 import { ancestry, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import type { Context } from "../line/context.ts";
-import { explainOldNode } from "../compat/old-node.ts";
+import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS, writeAndWait } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { WINDOW_FLAG, windowField } from "./pruning.ts";
@@ -133,17 +133,33 @@ export const storeCommands: readonly Command[] = [
     path: ["store", "copy"],
     json: "Store",
     group: "store",
-    summary: "Copy the current data of the store and its child stores into a new root store",
+    summary: "Copy the current data of the store and its child stores into a new store",
     positionals: [{ name: "name" }],
     flags: [
+      {
+        name: "into",
+        value: "STORE",
+        help: "make the copy a child of this store, not a root store",
+        completes: "store",
+      },
+      WINDOW_FLAG,
       { name: "accept-incomplete", help: "copy even if this node cannot get some child stores or files" },
     ],
     async run(context, args) {
       const { output, signal } = context;
+      const parent = args.value("into");
+      if (parent === undefined && args.value("window") !== undefined)
+        throw new UsageError(
+          "a root store keeps its whole history: add --into STORE to give the copy a window",
+        );
+      if (parent === "") throw new UsageError("--into needs the name of a store");
+      if (parent !== undefined) await assertNewNode(context, "--into");
       const request = {
         store: storeKey(await context.store()),
         name: args.text("name"),
         acceptIncomplete: args.has("accept-incomplete"),
+        ...(parent !== undefined && { parent }),
+        ...(await windowField(context, args)),
       };
       const store = await (await context.client()).store.copy(request, { signal });
       for (const text of store.warnings) output.warn(text);

@@ -57,8 +57,14 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       });
       return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
     },
-    copy: async ({ store, name, acceptIncomplete }, { signal }) => {
-      const copy = await node.copyStore(node.open(store), { name, acceptIncomplete, signal });
+    copy: async ({ store, name, acceptIncomplete, parent, windowMs }, { signal }) => {
+      const copy = await node.copyStore(node.open(store), {
+        name,
+        parent: parent === undefined || parent === "" ? undefined : node.open(parent),
+        windowMs: windowMs === undefined ? undefined : Number(windowMs),
+        acceptIncomplete,
+        signal,
+      });
       return { ...toStore(node, copy), warnings: [...copy.warnings] };
     },
     pipeline: (request, { signal }) => pipeline(node, request, signal),

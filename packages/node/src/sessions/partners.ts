@@ -38,7 +38,7 @@ export function partnersOf({
   };
   return {
     peersOf,
-    stores: () => (startup.isServing ? catalog.open() : []),
+    stores: () => (startup.isServing ? catalog.open().filter(({ id }) => !catalog.isDraft(id)) : []),
     roots: () => catalog.open().filter(({ parent }) => parent === undefined),
     rootOf: (store) => store.parent && catalog.rootOf(store)?.store,
     below: (root) => catalog.below(root),

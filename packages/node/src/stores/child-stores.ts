@@ -31,6 +31,7 @@ export function childrenOf(parent: Entry, catalog: StoreCatalog): ChildStore[] {
   return [
     ...catalog
       .directlyBelow(parent)
+      .filter(({ row }) => catalog.isDraft(row.id) === catalog.isDraft(parent.row.id))
       .map((entry) => childOf(entry.row.genesisHash, catalog.nameOf(entry), entry)),
     ...absent.map(({ genesisHash, alias }) => childOf(genesisHash, alias)),
   ];

@@ -1,5 +1,5 @@
 /**
- * Makes a new root store, with all its content and children, appear at once or not at all. Service.
+ * Makes a new store, with all its content and children, appear at once or not at all. Service.
  *
  * Invariants
  *  1. The inventory marks a store as a draft before the store has files, and until they are removed or the store is complete.

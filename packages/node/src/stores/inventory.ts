@@ -148,6 +148,7 @@ export class Inventory {
         settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
         settings.delete(utf8(backupKey(id)));
+        settings.delete(utf8(unlistedKey(id)));
         table("stores").delete(id);
       }
     });
@@ -166,6 +167,17 @@ export class Inventory {
   /** Returns before the write is durable, because the store itself knows its name. */
   putStoreName(id: StoreId, name: string): void {
     if (name !== this.storeName(id)) this.putSetting(nameKey(id), name).catch(this.#onUnsaved);
+  }
+
+  /** The name of a child that its parent does not list yet; see `Listings`. */
+  unlistedName(id: StoreId): string | undefined {
+    return this.setting(unlistedKey(id));
+  }
+
+  async putUnlistedName(id: StoreId, name: string | undefined): Promise<void> {
+    if (name !== undefined) return await this.putSetting(unlistedKey(id), name);
+    this.#storage.transaction((table) => table("settings").delete(utf8(unlistedKey(id))));
+    await this.#storage.flush();
   }
 
   /** The time of a store's last backup; 0 if there is none. */
@@ -298,6 +310,10 @@ function deletedKey(store: StoreId): string {
 
 function nameKey(store: StoreId): string {
   return `store-name/${toHex(store)}`;
+}
+
+function unlistedKey(id: StoreId): string {
+  return `unlisted/${toHex(id)}`;
 }
 
 function backupKey(store: StoreId): string {

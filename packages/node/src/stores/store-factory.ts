@@ -14,6 +14,7 @@ import {
   type Intention,
   type Random,
   type Signer,
+  type StoreId,
 } from "@lattice/model";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
@@ -22,6 +23,7 @@ import type { ClockRepair } from "../features/clocks/clock-repair.ts";
 import type { Adoption } from "./adoption.ts";
 import { derivedGenesis } from "./derived-genesis.ts";
 import type { Drafts, MarkDraft } from "./drafts.ts";
+import type { Listings } from "./listings.ts";
 import type { NodeName } from "../node-name.ts";
 import type { RootClocks } from "../features/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -39,6 +41,7 @@ export interface StoreFactoryOptions {
   readonly stores: Stores;
   readonly adoption: Adoption;
   readonly drafts: Drafts;
+  readonly listings: Listings;
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly clockRepair: ClockRepair;
@@ -65,11 +68,7 @@ export class StoreFactory {
 
   async create(wanted: NewStore): Promise<Entry> {
     checkStoreName(wanted.name);
-    if (wanted.parent === undefined && wanted.windowMs !== undefined)
-      throw new LatticeError(
-        "invalid-argument",
-        "a root store keeps its whole history: give the window to a child store",
-      );
+    checkWindow(wanted);
     if (wanted.parent !== undefined) return await this.#create(wanted);
     return await this.draft((create) => create(wanted));
   }
@@ -110,20 +109,34 @@ export class StoreFactory {
   }
 
   /** The stores that `build` creates appear when it resolves, or never. */
-  draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
-    return this.#options.drafts.build((mark) => build((wanted) => this.#create(wanted, mark)));
+  async draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
+    const { drafts, listings } = this.#options;
+    const ids: StoreId[] = [];
+    const create = async (wanted: NewStore, mark: MarkDraft): Promise<Entry> => {
+      const entry = await this.#create(wanted, mark);
+      ids.push(entry.row.id);
+      return entry;
+    };
+    const built = await drafts.build((mark) => build((wanted) => create(wanted, mark)));
+    for (const id of ids) await listings.complete(id);
+    return built;
   }
 
   async #create({ name, type: typeName, parent, windowMs }: NewStore, mark?: MarkDraft): Promise<Entry> {
-    const { signer, random, stores, upgrades, clockRepair } = this.#options;
+    const { signer, random, stores, upgrades, clockRepair, catalog, listings } = this.#options;
     const type = stores.type(typeName);
     parent?.gate.assert("use");
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
     const hlc = this.#clockOfGenesis(parent);
     const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash, windowMs });
-    if (mark !== undefined) await mark(storeIdOf((decodeIntention(genesis.body) as Intention).hash));
-    if (parent !== undefined) {
+    const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
+    // Other members must not see a draft, so a parent that they have lists it only when it is complete.
+    const isListedLater = mark !== undefined && parent !== undefined && !catalog.isDraft(parent.id);
+    if (isListedLater) parent.gate.assert("system-write");
+    if (mark !== undefined) await mark(id);
+    if (isListedLater) await listings.defer(id, name);
+    else if (parent !== undefined) {
       const { body, signature } = genesis;
       const childAdd = { genesisBody: body, genesisSignature: signature!, alias: name };
       // The parent comes first: other nodes would never find a child that it does not list.
@@ -132,7 +145,7 @@ export class StoreFactory {
     }
     const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
       // The parent lists the child already, so a retry would create a second one.
-      throw parent === undefined
+      throw parent === undefined || isListedLater
         ? error
         : withOutcome(
             error,
@@ -162,6 +175,14 @@ export class StoreFactory {
     // A new root store does not share the clock of another one, which may be far ahead.
     return above ? clocks.of(above.row).hlc : new HybridClock(clock);
   }
+}
+
+export function checkWindow({ parent, windowMs }: Partial<Pick<NewStore, "parent" | "windowMs">>): void {
+  if (parent !== undefined || windowMs === undefined) return;
+  throw new LatticeError(
+    "invalid-argument",
+    "a root store keeps its whole history: give the window to a child store",
+  );
 }
 
 function isDestroyed(root: Store | undefined, child: Hash): boolean {

@@ -1,5 +1,5 @@
 /**
- * Copies the present state of a store and of those below it into a new root store, as new writes of this node. Service.
+ * Copies the present state of a store and of those below it into a new store, as new writes of this node. Service.
  *
  * This replaces a store whose history or timestamps are unwanted. Neither can be corrected in place, because other members
  * already have them.
@@ -8,11 +8,13 @@ import { advice, counted, LatticeError, reason, type Reason } from "@lattice/mod
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { blockError } from "@lattice/kernel/internal";
-import { childrenOf } from "../../stores/child-stores.ts";
+import { childrenOf, type ChildStore } from "../../stores/child-stores.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import type { NameClashes } from "../../stores/name-clashes.ts";
-import type { CreateStore, StoreFactory } from "../../stores/store-factory.ts";
+import type { Features } from "../../feature.ts";
+import type { Repairs } from "../../stores/repairs.ts";
+import { checkWindow, type CreateStore, type StoreFactory } from "../../stores/store-factory.ts";
 import { checkStoreName } from "../../stores/store-name.ts";
 import { copyHistory, copyState, StateChanged } from "./copy-content.ts";
 import { copyFiles, fetchFiles } from "./copy-files.ts";
@@ -20,6 +22,10 @@ import { CopyReport } from "./copy-report.ts";
 
 export interface CopyRequest {
   readonly name: string;
+  /** The store that gets the copy as a child. Default: the copy is a new root store. */
+  readonly parent?: Store | undefined;
+  /** The window of a copy with a parent. Default: that of the original. The copies of its children keep theirs. */
+  readonly windowMs?: number | undefined;
   /** Whether to copy even if stores, writes or files are missing. The warnings then name them. Default: false. */
   readonly acceptIncomplete?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -36,19 +42,29 @@ export interface CopyPorts {
   readonly files: Files | undefined;
   readonly factory: StoreFactory;
   readonly nameClashes: NameClashes;
+  readonly repairs: Repairs;
+  readonly features: Features;
 }
 
 interface Original {
   readonly store: Store;
   readonly name: string;
   readonly path: string;
+  readonly windowMs: number | undefined;
   readonly children: readonly Original[];
 }
 
 export async function copyStore(from: Store, request: CopyRequest, ports: CopyPorts): Promise<Copy> {
   checkStoreName(request.name);
-  const copy = (readsAtOnce: boolean): Promise<Copy> =>
-    new Copier({ ...ports, ...request, readsAtOnce }).copy(from);
+  checkWindow(request);
+  const { catalog, repairs } = ports;
+  const copy = async (readsAtOnce: boolean): Promise<Copy> => {
+    await repairs.whenAllSwitched();
+    const [now, parent] = [from, request.parent].map(
+      (store) => store && (catalog.entryOf(store)?.store ?? store),
+    );
+    return await new Copier({ ...ports, ...request, parent, readsAtOnce }).copy(now!);
+  };
   try {
     return await copy(false);
   } catch (error) {
@@ -73,17 +89,17 @@ class Copier {
   }
 
   async copy(from: Store): Promise<Copy> {
-    const { catalog, factory, nameClashes, name, acceptIncomplete = false } = this.#options;
+    const { catalog, factory, nameClashes, name, parent, acceptIncomplete = false } = this.#options;
     const entry = catalog.entryOf(from);
     if (entry === undefined) throw new LatticeError("not-found", "the store was deleted");
-    const top = { ...this.#survey(entry, from), name };
+    const top = { ...this.#survey(entry, from), name, windowMs: this.#windowOfTop(from) };
     this.#report.lackChildren(this.#absentPaths.sort());
     if (!acceptIncomplete) {
       await this.#fetchFiles(top);
       this.#report.assertComplete();
     }
     const copy = await factory.draft(async (create) => {
-      const created = await this.#copyTree(top, undefined, create);
+      const created = await this.#copyTree(top, parent, create);
       // Damage shows only when the content is read.
       if (!acceptIncomplete) this.#report.assertComplete();
       this.#signal.throwIfAborted();
@@ -93,14 +109,32 @@ class Copier {
     return { ...copy, warnings: [...this.#report.warnings, ...clashes] };
   }
 
+  #windowOfTop({ history }: Store): number | undefined {
+    const { parent, windowMs = history.windowMs } = this.#options;
+    if (parent !== undefined) return windowMs;
+    if (windowMs !== undefined) this.#report.note("the copy is a root store, so it has no window");
+    return undefined;
+  }
+
+  /** The children of a store that gets its own copy stay where they are. Otherwise the store would have each of them twice. */
+  #childrenToCopy(entry: Entry): ChildStore[] {
+    const { catalog, parent } = this.#options;
+    const children = childrenOf(entry, catalog).filter(({ status }) => status !== "destroyed");
+    const holdsCopy = parent !== undefined && catalog.subtree(entry).some(({ store }) => store === parent);
+    if (!holdsCopy || children.length === 0) return children;
+    this.#report.note(
+      `the child stores of "${catalog.pathOf(entry)}" are not copied, because the copy is below it too`,
+    );
+    return [];
+  }
+
   #survey(entry: Entry, store: Store): Original {
     const { catalog } = this.#options;
     const path = catalog.pathOf(entry);
     assertCopyable(store);
     this.#surveyWrites(entry, store);
     const children: Original[] = [];
-    for (const { entry: child, path: below, status } of childrenOf(entry, catalog)) {
-      if (status === "destroyed") continue;
+    for (const { entry: child, path: below, status } of this.#childrenToCopy(entry)) {
       if (child === undefined) this.#absentPaths.push(below);
       else if (child.store === undefined)
         this.#report.lack({
@@ -114,7 +148,7 @@ class Copier {
         children.push(this.#survey(child, child.store));
       }
     }
-    return { store, name: catalog.nameOf(entry), path, children };
+    return { store, name: catalog.nameOf(entry), path, windowMs: store.history.windowMs, children };
   }
 
   #isCut(child: Entry): boolean {
@@ -147,11 +181,12 @@ class Copier {
   }
 
   async #copyTree(original: Original, parent: Store | undefined, create: CreateStore): Promise<Entry> {
-    const { store: from, name, path, children } = original;
-    const { files } = this.#options;
+    const { store: from, name, path, windowMs, children } = original;
+    const { files, features } = this.#options;
     this.#signal.throwIfAborted();
-    const entry = await create({ name, type: from.type.type, parent });
+    const entry = await create({ name, type: from.type.type, parent, windowMs });
     const to = entry.store!;
+    if (this.#options.parent !== undefined) await features.emit("onCreated", to);
     await this.#copyContent(original, to);
     if (files !== undefined && from.type.files !== undefined) {
       const [source, target] = [await files.of(from), await files.of(to)];
@@ -176,10 +211,15 @@ class Copier {
   }
 }
 
-function assertCopyable({ type, isOpen, gate }: Store): void {
+function assertCopyable({ type, isOpen, gate, history }: Store): void {
   if (type.tracksSeen === true && type.recreate === undefined)
     throw new LatticeError("unimplemented", `a ${type.type} cannot be copied: its type must define recreate`);
   if (!isOpen) throw new LatticeError("unavailable", "the store was closed during the copy: copy it again");
+  if (type.recreate === undefined && history.snapshot !== undefined)
+    throw new LatticeError(
+      "unimplemented",
+      `a pruned ${type.type} cannot be copied, because its old writes are gone: its type must define recreate`,
+    );
   const block = gate.find("rebuilding") ?? gate.find("needs-update");
   if (block !== undefined) throw blockError(block);
 }

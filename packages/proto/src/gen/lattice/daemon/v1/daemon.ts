@@ -1043,6 +1043,47 @@ export interface ExportedStore {
      * @generated from protobuf field: bytes files = 7
      */
     files: Uint8Array;
+    /**
+     * Only for a store with a window. The file then has format version 2.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ExportedWindow window = 8
+     */
+    window?: ExportedWindow;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportedWindow
+ */
+export interface ExportedWindow {
+    /**
+     * The name of the checkpoint that the history begins at; empty if it begins at the genesis.
+     *
+     * @generated from protobuf field: bytes checkpoint = 1
+     */
+    checkpoint: Uint8Array;
+    /**
+     * SHA-256 of the snapshot's manifest.
+     *
+     * @generated from protobuf field: bytes snapshot = 2
+     */
+    snapshot: Uint8Array;
+    /**
+     * The parts of the snapshot in this file; 0 if an earlier export has them.
+     *
+     * @generated from protobuf field: uint32 part_count = 3
+     */
+    partCount: number;
+    /**
+     * The last covered intention of each branch.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ExportedTip covered = 4
+     */
+    covered: ExportedTip[];
+    /**
+     * The store's `base` with authors and numbers, because an id alone does not show whether a snapshot covers it.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.ExportedTip base = 5
+     */
+    base: ExportedTip[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExportedTip
@@ -1102,6 +1143,27 @@ export interface ExportBatch {
      * @generated from protobuf field: repeated bytes chunks = 4
      */
     chunks: Uint8Array[];
+    /**
+     * The parts of a snapshot come in order, before the intentions of their store.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ExportedSnapshotPart snapshot_part = 5
+     */
+    snapshotPart?: ExportedSnapshotPart;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ExportedSnapshotPart
+ */
+export interface ExportedSnapshotPart {
+    /**
+     * 0 is the manifest.
+     *
+     * @generated from protobuf field: uint32 index = 1
+     */
+    index: number;
+    /**
+     * @generated from protobuf field: bytes data = 2
+     */
+    data: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CheckImportReply
@@ -1460,6 +1522,18 @@ export interface CopyStoreRequest {
      * @generated from protobuf field: bool accept_incomplete = 3
      */
     acceptIncomplete: boolean;
+    /**
+     * Name or id of the store that gets the copy as a child. Default: the copy is a new root store.
+     *
+     * @generated from protobuf field: optional string parent = 4
+     */
+    parent?: string;
+    /**
+     * The window of the copy; it needs `parent`. Default: that of the original.
+     *
+     * @generated from protobuf field: optional uint64 window_ms = 5
+     */
+    windowMs?: bigint;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Store
@@ -4435,7 +4509,8 @@ class ExportedStore$Type extends MessageType<ExportedStore> {
             { no: 4, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedTip },
             { no: 5, name: "base", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "intention_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 7, name: "files", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 7, name: "files", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 8, name: "window", kind: "message", T: () => ExportedWindow }
         ]);
     }
 }
@@ -4443,6 +4518,22 @@ class ExportedStore$Type extends MessageType<ExportedStore> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportedStore
  */
 export const ExportedStore = /* @__PURE__ */ new ExportedStore$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportedWindow$Type extends MessageType<ExportedWindow> {
+    constructor() {
+        super("lattice.daemon.v1.ExportedWindow", [
+            { no: 1, name: "checkpoint", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "snapshot", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "part_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "covered", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedTip },
+            { no: 5, name: "base", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ExportedTip }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportedWindow
+ */
+export const ExportedWindow = /* @__PURE__ */ new ExportedWindow$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ExportedTip$Type extends MessageType<ExportedTip> {
     constructor() {
@@ -4477,7 +4568,8 @@ class ExportBatch$Type extends MessageType<ExportBatch> {
             { no: 1, name: "store_index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "bodies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "signatures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "chunks", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "chunks", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "snapshot_part", kind: "message", T: () => ExportedSnapshotPart }
         ]);
     }
 }
@@ -4485,6 +4577,19 @@ class ExportBatch$Type extends MessageType<ExportBatch> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ExportBatch
  */
 export const ExportBatch = /* @__PURE__ */ new ExportBatch$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ExportedSnapshotPart$Type extends MessageType<ExportedSnapshotPart> {
+    constructor() {
+        super("lattice.daemon.v1.ExportedSnapshotPart", [
+            { no: 1, name: "index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "data", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ExportedSnapshotPart
+ */
+export const ExportedSnapshotPart = /* @__PURE__ */ new ExportedSnapshotPart$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class CheckImportReply$Type extends MessageType<CheckImportReply> {
     constructor() {
@@ -4745,7 +4850,9 @@ class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
         super("lattice.daemon.v1.CopyStoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "parent", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
 }

@@ -1,0 +1,120 @@
+/**
+ * Adds a child that was a draft to the list of its parent. Service.
+ *
+ * The inventory and the parent's log cannot change in one step. So the inventory notes what is left to do before the draft is
+ * complete, and the node repeats it after a crash or an error. Members never see a child that lacks its content.
+ */
+import { assertEffect, type Store } from "@lattice/kernel";
+import { assertAdmin } from "@lattice/kernel/internal";
+import { bytesKey, LatticeError, reason, reasonOf, withOutcome, type StoreId } from "@lattice/model";
+import type { Features, Finding, NodeFeature } from "../feature.ts";
+import type { Inventory } from "./inventory.ts";
+import type { Repairs } from "./repairs.ts";
+import type { StoreCatalog } from "./store-catalog.ts";
+
+interface ListingsOptions {
+  readonly catalog: StoreCatalog;
+  readonly inventory: Inventory;
+  readonly repairs: Repairs;
+  readonly features: Features;
+}
+
+interface Waiting {
+  readonly id: StoreId;
+  attempt?: Promise<void> | undefined;
+  /** The error of the last attempt. */
+  problem?: LatticeError;
+}
+
+export class Listings implements NodeFeature {
+  readonly #options: ListingsOptions;
+  /** The open stores that wait, by their ids. */
+  readonly #waiting = new Map<string, Waiting>();
+
+  constructor(options: ListingsOptions) {
+    this.#options = options;
+  }
+
+  /** Must be awaited before the draft begins. */
+  defer(id: StoreId, name: string): Promise<void> {
+    return this.#options.inventory.putUnlistedName(id, name);
+  }
+
+  /** Does nothing unless the child waits. */
+  async complete(id: StoreId): Promise<void> {
+    const { catalog } = this.#options;
+    const [waiting, child] = [this.#waiting.get(bytesKey(id)), catalog.get(id)?.store];
+    if (waiting === undefined || child === undefined || catalog.isDraft(id)) return;
+    // A second attempt would see the parent's write before it is durable.
+    await (waiting.attempt ??= this.#attempt(child, waiting).finally(() => (waiting.attempt = undefined)));
+  }
+
+  /** Whether other nodes cannot know of the child yet. */
+  isUnlisted(child: Store): boolean {
+    return (
+      this.#waiting.has(bytesKey(child.id)) &&
+      this.#parentOf(child)?.system.child(child.genesisHash) === undefined
+    );
+  }
+
+  #parentOf({ parent }: Store): Store | undefined {
+    return parent && this.#options.catalog.byGenesis(parent)?.store;
+  }
+
+  async #attempt(child: Store, waiting: Waiting): Promise<void> {
+    const { inventory, repairs, features } = this.#options;
+    const { id } = child;
+    try {
+      await repairs.whenAllSwitched();
+      const parent = this.#parentOf(child);
+      if (parent === undefined) throw new LatticeError("failed-precondition", "its parent is not open");
+      await repairs.acrossSwitches(parent, (now) => list(now, child, inventory.unlistedName(id) ?? ""));
+      await inventory.putUnlistedName(id, undefined);
+    } catch (error) {
+      waiting.problem = LatticeError.from(error);
+      throw withOutcome(error, "written", unlisted(error));
+    }
+    this.#waiting.delete(bytesKey(id));
+    await features.emit("onStoresChanged");
+  }
+
+  attach({ id, parent }: Store): void {
+    if (parent !== undefined && this.#options.inventory.unlistedName(id) !== undefined)
+      this.#waiting.set(bytesKey(id), { id });
+  }
+
+  detach({ id }: Store): void {
+    this.#waiting.delete(bytesKey(id));
+  }
+
+  onStarted(): Promise<void> {
+    return this.onTick();
+  }
+
+  async onTick(): Promise<void> {
+    const { catalog } = this.#options;
+    for (const { id } of this.#waiting.values()) {
+      const entry = catalog.get(id);
+      if (entry && catalog.parentOf(entry.row)?.store?.gate.check("automatic-write")) continue;
+      // `findings` reports the error.
+      await this.complete(id).catch(() => undefined);
+    }
+  }
+
+  findings({ id }: Store): Finding[] {
+    const problem = this.#waiting.get(bytesKey(id))?.problem;
+    return problem === undefined ? [] : [{ reason: unlisted(problem) }];
+  }
+}
+
+async function list(parent: Store, child: Store, alias: string): Promise<void> {
+  if (parent.system.child(child.genesisHash) !== undefined) return;
+  assertAdmin(parent, "create a child store");
+  const { intention, signature } = child.history.genesis;
+  const childAdd = { genesisBody: intention.body, genesisSignature: signature, alias };
+  assertEffect(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
+}
+
+function unlisted(error: unknown): Finding["reason"] {
+  return reason`the copy is complete, but other members get it only when this node can add it to its parent: ${reasonOf(error)}`;
+}
