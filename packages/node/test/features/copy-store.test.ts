@@ -82,6 +82,46 @@ it("a copy keeps an addition that a later removal had not seen, and is refused t
   expect(back.entries()).toHaveLength(count);
 });
 
+it("a pruned store whose type lacks recreate is not copied", async () => {
+  await using mesh = new Mesh();
+  const ann = await mesh.node("ann", {
+    types: [kvstore, { ...kvstore, type: "test:kv", recreate: undefined }],
+  });
+  const notes = await createRoot(ann);
+  const child = await ann.createStore({ name: "child", type: "test:kv", parent: notes, windowMs: YEAR_MS });
+  await put(child.store!, "k", "1");
+  await ann.pruning.prune(child.store!, { isErasure: true });
+  await expect(ann.copyStore(notes, { name: "copy" })).rejects.toThrow(
+    /^a pruned test:kv .* must define recreate$/,
+  );
+  expect(ann.entries()).toHaveLength(2);
+});
+
+it("a copy is not pruned before it is complete", async () => {
+  await using mesh = new Mesh();
+  const clock = new FakeClock();
+  const [reached, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const beforeRecreate = (): Promise<void> => {
+    reached.resolve();
+    return goOn.promise;
+  };
+  const ann = await mesh.node("ann", {
+    clock,
+    types: [kvstore, { ...kvstore, type: "test:slow", beforeRecreate }],
+  });
+  const notes = await createRoot(ann);
+  const child = (await ann.createStore({ name: "child", type: "", parent: notes, windowMs: 1_000 })).store!;
+  await put(child, "k", "x".repeat(100_000));
+  await ann.createStore({ name: "slow", type: "test:slow", parent: child });
+  const copying = ann.copyStore(notes, { name: "copy" });
+  await reached.promise;
+  clock.advance(2_000);
+  await eventually(() => ann.resolve("notes/child").store?.history.snapshot !== undefined);
+  goOn.resolve();
+  await copying;
+  expect((await ann.pruning.settled(ann.open("copy/child"))).history.snapshot).toBeUndefined();
+});
+
 function logOf({ log }: Store): Buffer {
   return Buffer.concat(Array.from(log.ids(), (id) => log.get(id)!.intention.body));
 }

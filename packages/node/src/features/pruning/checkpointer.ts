@@ -111,6 +111,7 @@ export class Checkpointer {
     const { clock, known, switches, catalog, limits } = this.#options;
     const [own, root, author] = [known.own(store), catalog.rootOf(store)?.store, this.of(store)];
     if (root === undefined || author === undefined || !equalBytes(author, store.author)) return false;
+    if (catalog.isDraft(store.id)) return false;
     if (!store.roster.can(author, "admin") || own?.counts === false) return false;
     if ([root, store].some(({ gate }) => gate.check("automatic-write") ?? gate.check("read"))) return false;
     const isOvertaken = (other: Checkpoint): boolean =>
