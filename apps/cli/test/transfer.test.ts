@@ -57,7 +57,7 @@ describe("signed exports", () => {
     ["cut off", bytes.subarray(0, -101)],
     ["damaged after byte", bytes.map((byte, at) => (at === bytes.length - 200 ? byte ^ 1 : byte))],
     ["other data follows", Buffer.concat([bytes, bytes])],
-    ["format version 2", bytes.map((byte, at) => (at === 15 ? 2 : byte))],
+    ["format version 3", bytes.map((byte, at) => (at === 15 ? 3 : byte))],
     ["not a Lattice export", Buffer.from("Dear diary")],
     ["continues an earlier export", readFileSync(later)],
   ])("are refused without a change: %s", async (text, content) => {

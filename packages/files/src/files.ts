@@ -115,10 +115,15 @@ export class NodeFiles {
     this.#stores.get(store)?.then((files) => files.forgetHolder(member), ignore);
   }
 
-  /** Takes chunks and chunk lists from a backup. Resolves when they are durable. */
-  async restore(store: Store, blobs: readonly Uint8Array[]): Promise<void> {
+  /** Takes chunks and chunk lists from a backup. Resolves when they are durable. With `onlyUsed`, it skips those that the state does not refer to. */
+  async restore(
+    store: Store,
+    blobs: readonly Uint8Array[],
+    { onlyUsed = false }: { onlyUsed?: boolean } = {},
+  ): Promise<void> {
     const files = await this.of(store);
-    for (const blob of blobs) await files.addBlob(blob);
+    if (onlyUsed) await store.state?.rebuilt();
+    for (const blob of blobs) if (!onlyUsed || (await files.usedBlobs.has(blob))) await files.addBlob(blob);
     await files.flush();
   }
 

@@ -44,6 +44,7 @@ import { Responder } from "./wire/responder.ts";
 import { Replicator } from "./replicator.ts";
 import type { FetchMode, Reference, StoreHost } from "./store-host.ts";
 import { Timer } from "./timers.ts";
+import { UsedBlobs } from "./used-blobs.ts";
 
 export interface FileStatus extends Reference {
   readonly heldBytes: number;
@@ -69,6 +70,7 @@ export class StoreFiles {
   readonly replicator: Replicator;
   readonly audit: Audit;
   readonly responder: Responder;
+  readonly usedBlobs: UsedBlobs;
   readonly #dropper: Dropper;
   readonly #host: StoreHost;
   readonly #blobs: Blobs;
@@ -95,6 +97,7 @@ export class StoreFiles {
       isReleasing: (key: string) => host.isWithdrawn() || this.#dropper.isDropping(key),
     };
     this.#collector = new Collector(parts);
+    this.usedBlobs = new UsedBlobs(parts);
     const copies = (this.copies = new Copies(parts));
     const fetcher = (this.fetcher = new Fetcher({
       ...parts,
@@ -247,6 +250,11 @@ export class StoreFiles {
     const freedBytes = await this.#collector.sweep(0);
     this.#prefetcher.retry();
     return freedBytes;
+  }
+
+  /** Frees what has been unused for this long. Does nothing while the state is incomplete. */
+  async freeUnusedFor(durationMs: number): Promise<void> {
+    await this.#collector.sweep(durationMs);
   }
 
   /** To be called when the state may have changed. A store without files sets no timer. */

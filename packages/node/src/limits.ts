@@ -86,6 +86,8 @@ export const SEEN_SAVE_MS = 3_600_000;
 /** A step of an import ends at the first signature after this many intentions or bytes. */
 export const IMPORT_STEP_COUNT = 100;
 export const IMPORT_STEP_BYTES = 16 << 10;
+/** How long the switch to an imported snapshot waits for its next part. */
+export const IMPORT_PART_WAIT_MS = 60_000;
 /** How long `store leave` waits for a member to confirm it. */
 export const LEAVE_WAIT_MS = 10_000;
 /** How long a node keeps its copy of a store that it has left. */
@@ -111,3 +113,5 @@ export const SWITCH_RETRY_MS = 10_000;
 export const REFUSED_SWITCH_MS = 10 * 60_000;
 /** The time to undo an erasure, unless the window is shorter. */
 export const ERASURE_DELAY_MS = 7 * 86_400_000;
+/** Files that a node finds unused within this time after its switch to an erasure count as erased. */
+export const ERASED_FILES_LAG_MS = 60_000;

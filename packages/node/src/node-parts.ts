@@ -219,6 +219,7 @@ export class NodeParts extends NodePorts {
       sessionEvents(this),
       rebuildHolds(this),
       this.pruning,
+      this.importer,
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       this.listings,

@@ -1,4 +1,4 @@
-/** Checks the writes of a signed export by the rules of weaver.md §3, as far as that is possible without the store. */
+/** Checks the writes of a signed export by the rules of weaver.md §3 and pruning.md §2, as far as that is possible without the store. */
 import {
   bytesKey,
   decodeIntention,
@@ -18,11 +18,19 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { weaver, type daemon } from "@lattice/proto";
+import { citationsOf } from "./exported-citations.ts";
+import { ExportedSnapshot } from "./exported-snapshot.ts";
 
 /** The place of a write in its author's chain. The genesis has no author here, because all chains begin with it. */
 interface Link {
   readonly author: string | undefined;
   readonly seq: number;
+}
+
+/** A write that the file needs. In a store with a window it has a `tip`, which shows whether a snapshot covers it. */
+export interface Needed {
+  readonly id: Uint8Array;
+  readonly tip?: daemon.ExportedTip | undefined;
 }
 
 /** The writes of one store in one file. Throws `invalid-argument` if one of them is invalid. */
@@ -35,18 +43,21 @@ export class ExportedWrites {
   readonly #storeId: StoreId;
   readonly #links = new Map<string, Link>();
   /** Cited writes that the file has not brought by then, with the write that continues each as its author's next one. */
-  readonly #cited: { readonly id: IntentionId; readonly next: Link | undefined }[] = [];
+  readonly #cited: (Needed & { readonly next: Link | undefined })[] = [];
+  readonly #snapshot: ExportedSnapshot | undefined;
 
   constructor(target: daemon.ExportedStore) {
     const genesis = decode(target.genesis);
     if (!isGenesis(genesis) || !isSigned(genesis, target.genesisSignature)) throw invalid("genesis");
     this.target = target;
     this.parent = parentOf(genesis);
+    this.#snapshot = target.window && new ExportedSnapshot(target.window);
     this.#storeId = storeIdOf(genesis.hash);
     this.#links.set(bytesKey(genesis.id), { author: undefined, seq: 0 });
   }
 
-  add({ bodies, signatures }: daemon.ExportBatch): void {
+  add({ bodies, signatures, snapshotPart }: daemon.ExportBatch): void {
+    if (snapshotPart !== undefined) this.#snapshot?.add(snapshotPart);
     const intentions = bodies.map(decode);
     const vouched = new Set<string>();
     const keyOf = ({ author }: Intention, id: IntentionId): string => bytesKey(author) + bytesKey(id);
@@ -58,18 +69,46 @@ export class ExportedWrites {
     for (const each of intentions) this.#append(each);
   }
 
-  /** Returns the ids of the writes that this file needs, and that neither it nor the earlier files contain. */
-  lackedAfter(earlier: readonly ExportedWrites[]): Uint8Array[] {
+  /** Must be called after the last batch. */
+  end(): void {
+    this.#snapshot?.assertComplete();
+  }
+
+  /** Returns the writes that this file needs, and that neither it nor the earlier files contain or cover. */
+  lackedAfter(earlier: readonly ExportedWrites[]): Needed[] {
     const find = (id: Uint8Array): Link | undefined =>
       earlier.map((each) => each.#links.get(bytesKey(id))).find((link) => link !== undefined);
-    for (const { id, next } of this.#cited) {
-      const prev = find(id);
-      if (prev !== undefined && next !== undefined) assertFollows(prev, next);
+    for (const cited of this.#cited) {
+      const known = find(cited.id);
+      if (known !== undefined) assertFits(known, cited);
     }
-    const { base, tips } = this.target;
-    const outside = tips.filter(({ id }) => !this.#links.has(bytesKey(id)));
-    const needed = [...base, ...[...outside, ...this.#cited].map(({ id }) => id)];
-    return [...new Map(needed.map((id) => [bytesKey(id), id])).values()].filter((id) => !find(id));
+    const { base, tips, window } = this.target;
+    const numbered = [...(window?.base ?? []), ...tips.filter(({ id }) => !this.#links.has(bytesKey(id)))];
+    const needed: Needed[] = [
+      ...base.map((id) => ({ id })),
+      ...numbered.map((tip) => ({ id: tip.id, tip: window && tip })),
+      ...this.#cited,
+    ];
+    return [...new Map(needed.map((each) => [bytesKey(each.id), each])).values()].filter(
+      ({ id, tip }) => !find(id) && ![this, ...earlier].some((file) => file.#covers(tip)),
+    );
+  }
+
+  #covers(tip: daemon.ExportedTip | undefined): boolean {
+    return tip !== undefined && this.#snapshot?.covers(tip) === true;
+  }
+
+  /** In a store with a window, these are the author's previous write and all that the write cites. */
+  #neededBy(intention: Intention): Needed[] {
+    const { author, seq, storePrev, condition, timestamp } = intention;
+    if (this.#snapshot === undefined) return parentsOf(intention).map((id) => ({ id }));
+    const cited = citationsOf(intention);
+    const isSound =
+      condition.every((parent) => cited.some(({ id }) => equalBytes(id, parent))) &&
+      cited.every(({ id }) => idTimestamp(id as IntentionId) < timestamp);
+    if (!isSound) throw invalid("wrong-citation");
+    const prev = { author, seq: BigInt(seq - 1), id: storePrev };
+    return [prev, ...cited].filter((tip) => !this.#covers(tip)).map((tip) => ({ id: tip.id, tip }));
   }
 
   #append(intention: Intention): void {
@@ -79,16 +118,24 @@ export class ExportedWrites {
     if (isGenesis(intention)) throw invalid("second-genesis");
     if (!equalBytes(intention.storeId, this.#storeId)) throw invalid("wrong-store");
     if (latest === undefined && !isIdentityKey(intention.author)) throw invalid("bad-author-key");
-    for (const parent of parentsOf(intention)) {
-      if (idTimestamp(parent) >= timestamp) throw invalid("timestamp-not-after-parent");
-      const known = this.#links.get(bytesKey(parent));
-      const next = equalBytes(parent, storePrev) ? link : undefined;
-      if (known === undefined) this.#cited.push({ id: parent, next });
-      else if (next !== undefined) assertFollows(known, next);
+    if (parentsOf(intention).some((parent) => idTimestamp(parent) >= timestamp))
+      throw invalid("timestamp-not-after-parent");
+    for (const needed of this.#neededBy(intention)) {
+      const known = this.#links.get(bytesKey(needed.id));
+      const cited = { ...needed, next: equalBytes(needed.id, storePrev) ? link : undefined };
+      if (known === undefined) this.#cited.push(cited);
+      else assertFits(known, cited);
     }
     this.#links.set(bytesKey(id), link);
     if (latest === undefined || timestamp > latest) this.latest.set(link.author, timestamp);
   }
+}
+
+function assertFits(known: Link, { tip, next }: Needed & { readonly next: Link | undefined }): void {
+  if (next !== undefined) return assertFollows(known, next);
+  if (tip === undefined) return;
+  const isOfAuthor = known.author === undefined || known.author === bytesKey(tip.author);
+  if (!isOfAuthor || known.seq !== Number(tip.seq)) throw invalid("wrong-citation");
 }
 
 function assertFollows(prev: Link, next: Link): void {

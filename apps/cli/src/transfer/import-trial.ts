@@ -49,6 +49,7 @@ export class ImportTrial {
     const storesOf = (header: daemon.ExportHeader): ExportedWrites[] =>
       (stores ??= header.stores.map((target) => new ExportedWrites(target)));
     const header = await verifyExport(file, (batch, of) => storesOf(of)[batch.storeIndex]!.add(batch));
+    for (const writes of storesOf(header)) writes.end();
     this.#writes.set(header, storesOf(header));
     return header;
   }
@@ -74,7 +75,9 @@ export class ImportTrial {
     if (target.base.length === 0 && writes.lackedAfter([]).length > 0)
       throw new LatticeError("invalid-argument", "some writes are missing: export the store again");
     const earlier = this.#accepted.filter((each) => equalBytes(each.target.genesis, target.genesis));
-    return { ...target, base: writes.lackedAfter(earlier) };
+    const lacked = writes.lackedAfter(earlier);
+    const window = target.window && { ...target.window, base: lacked.flatMap(({ tip }) => tip ?? []) };
+    return { ...target, base: lacked.map(({ id }) => id), ...(window && { window }) };
   }
 
   /** The stores above this one that earlier files would add, so that the node does not miss them. */

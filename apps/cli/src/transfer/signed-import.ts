@@ -126,7 +126,9 @@ function show(
 function contentOf(header: daemon.ExportHeader): string {
   const [top, ...children] = header.stores;
   const below = children.length === 0 ? "" : ` and ${counted(children.length, "child store")}`;
-  return `${counted(countOf(header), "intention")} of ${top!.name || idOf(top!)}${below}`;
+  const snapshotCount = header.stores.filter(({ window }) => (window?.partCount ?? 0) > 0).length;
+  const snapshots = snapshotCount === 0 ? "" : ` and ${counted(snapshotCount, "snapshot")}`;
+  return `${counted(countOf(header), "intention")}${snapshots} of ${top!.name || idOf(top!)}${below}`;
 }
 
 function countOf({ stores }: daemon.ExportHeader): number {

@@ -15,6 +15,7 @@ export function backupHandlers(node: Node): BackupHandlers {
   return {
     export: (request, { signal }) => exportParts(node, request, signal),
     checkImport: async (header) => {
+      await node.whenAllSwitched();
       node.importer.check(header);
       return {};
     },
@@ -36,14 +37,32 @@ async function* exportParts(
   signal: AbortSignal,
 ): AsyncIterable<Partial<daemon.ExportPart>> {
   await node.noticeClock();
+  await node.whenSwitched(store);
   const top = node.open(store);
-  const { header, parts, batches, signer, warnings } = await node.exporter.begin(top, {
-    ...options,
-    signal,
-  });
+  const begun = await node.exporter.begin(top, { ...options, signal });
+  const { header, parts, assertNotSwitched } = begun;
+  try {
+    for await (const part of fileParts(begun, { since: options.since, signal })) {
+      assertNotSwitched();
+      yield part;
+    }
+  } catch (error) {
+    assertNotSwitched();
+    throw error;
+  }
+  // A child store cannot be restored without its parent.
+  const isRoot = top.parent === undefined;
+  if (isRoot && options.since === undefined && header.missing.length === 0 && !signal.aborted)
+    await node.exporter.noteBackup(parts, Number(header.createdMs));
+}
+
+async function* fileParts(
+  { header, parts, batches, signer, warnings }: Awaited<ReturnType<Node["exporter"]["begin"]>>,
+  { since, signal }: { since: daemon.ExportHeader | undefined; signal: AbortSignal },
+): AsyncIterable<Partial<daemon.ExportPart>> {
   const files: AsyncIterable<Uint8Array>[] = [];
   for (const [at, target] of header.stores.entries()) {
-    const earlier = options.since?.stores.find(({ genesis }) => equalBytes(genesis, target.genesis))?.files;
+    const earlier = since?.stores.find(({ genesis }) => equalBytes(genesis, target.genesis))?.files;
     const gathered = await gatherFiles(parts[at]!, { earlier: earlier ?? new Uint8Array(0), signal });
     target.files = gathered.prefixes;
     header.missing.push(...gathered.missing);
@@ -66,8 +85,4 @@ async function* exportParts(
     }
   }
   yield { data: writer.signature(signer), intentionCount, totalCount };
-  // A child store cannot be restored without its parent.
-  const isRoot = top.parent === undefined;
-  if (isRoot && options.since === undefined && missing.length === 0 && !signal.aborted)
-    await node.exporter.noteBackup(parts, Number(header.createdMs));
 }

@@ -3,6 +3,7 @@ import { advice, bytesKey, LatticeError, reason, type IntentionId } from "@latti
 import { EXPORT_STEP_BYTES } from "../base/limits.ts";
 import type { Tip } from "../base/tips.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
+import { prevOf } from "../log/citations.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { toBatches } from "../log/outgoing.ts";
 import type { Witnessed } from "../log/records.ts";
@@ -39,14 +40,20 @@ export class ExportContent {
   /** Follows all chains backwards until each has met the base. Unlike sequence numbers, this is exact for forks. */
   async leaveOutBase(signal: AbortSignal): Promise<void> {
     if (this.base.length === 0) return;
-    const old = new Set([this.#log.at(1).intention.id, ...this.base].map(bytesKey));
-    const fresh = new Set(this.tips.map(({ id }) => bytesKey(id))).difference(old);
+    const genesis = bytesKey(this.#log.at(1).intention.id);
+    const old = new Set([genesis, ...this.base.map(bytesKey)]);
+    const isCovered = (write: Tip): boolean => this.#log.coverage?.covers(write) === true;
+    const fresh = new Set(this.tips.flatMap((tip) => (isCovered(tip) ? [] : bytesKey(tip.id)))).difference(
+      old,
+    );
     const pacer = this.#store.pacer(signal);
     let bytes = 0;
     let wseq = this.#lastWseq;
     for (; fresh.size > 0; wseq--) {
-      const { id, storePrev, body } = this.#intactRecord(wseq).intention;
-      const prev = bytesKey(storePrev);
+      const { intention } = this.#intactRecord(wseq);
+      const { id, storePrev, body } = intention;
+      // A chain ends at the snapshot as it does at the genesis.
+      const prev = isCovered(prevOf(intention)) ? genesis : bytesKey(storePrev);
       if (old.delete(bytesKey(id))) {
         this.#leaveOut(wseq);
         old.add(prev);

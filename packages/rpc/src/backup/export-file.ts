@@ -1,5 +1,5 @@
 /**
- * The format of export files, version 1 (docs/backup.md).
+ * The format of export files (docs/backup.md). A file has version 2 only if it has a store with a window.
  *
  *   file    "lattice export\0" ‖ version u8 ‖ header frame ‖ batch frames ‖ signature frame
  *   frame   kind u8 ‖ length u32, big-endian ‖ payload ‖ chain hash [32]
@@ -29,18 +29,18 @@ import { ByteReader } from "./byte-reader.ts";
 /** The first bytes of every export file. */
 export const EXPORT_MAGIC: Uint8Array = utf8("lattice export\0");
 
-const VERSION = 1;
-const PREAMBLE = concatBytes(EXPORT_MAGIC, Uint8Array.of(VERSION));
 const SIGNATURE_CONTEXT = utf8("lattice/export/1");
 const KIND = { header: 1, batch: 2, signature: 3 } as const;
 const FRAME_HEAD_BYTES = 5;
 
 /** Each method returns the next bytes of the file. */
 export class ExportWriter {
-  #chain: Hash = sha256(PREAMBLE);
+  #chain: Hash = sha256(preambleOf(1));
 
   header(header: daemon.ExportHeader): Uint8Array {
-    return concatBytes(PREAMBLE, this.#frame(KIND.header, daemon.ExportHeader.toBinary(header)));
+    const preamble = preambleOf(versionOf(header));
+    this.#chain = sha256(preamble);
+    return concatBytes(preamble, this.#frame(KIND.header, daemon.ExportHeader.toBinary(header)));
   }
 
   batch(batch: daemon.ExportBatch): Uint8Array {
@@ -95,7 +95,7 @@ export async function readExport<T>(
 
 export class ExportReader {
   readonly #bytes: ByteReader;
-  #chain: Hash = sha256(PREAMBLE);
+  #chain: Hash = sha256(preambleOf(1));
   #frameOffset = 0;
 
   constructor(bytes: ByteReader) {
@@ -110,15 +110,16 @@ export class ExportReader {
         reason`not a Lattice export: choose ${advice("choose-export", "a file that an export has written")}`,
       );
     const [version] = await this.#read(1);
-    if (version !== VERSION)
+    if (version !== 1 && version !== 2)
       throw new LatticeError(
         "unsupported-schema",
         `the export has format version ${version}: update Lattice to read it`,
       );
+    this.#chain = sha256(preambleOf(version));
     const { kind, payload } = await this.#frame();
     if (kind !== KIND.header) throw this.#damaged();
     const header = this.#decode(daemon.ExportHeader, payload);
-    if (header.stores.length === 0) throw this.#damaged();
+    if (header.stores.length === 0 || versionOf(header) !== version) throw this.#damaged();
     return header;
   }
 
@@ -166,6 +167,15 @@ export class ExportReader {
   #damaged(): LatticeError {
     return unusable(`the export is damaged after byte ${this.#frameOffset}`);
   }
+}
+
+/** Older releases would skip a snapshot, so they must not be able to read its file. */
+function versionOf({ stores }: daemon.ExportHeader): number {
+  return stores.some(({ window }) => window !== undefined) ? 2 : 1;
+}
+
+function preambleOf(version: number): Uint8Array {
+  return concatBytes(EXPORT_MAGIC, Uint8Array.of(version));
 }
 
 function unusable(what: string): LatticeError {

@@ -6,6 +6,8 @@
  *
  * It restores all children of the file, wanted here or not, except those that are destroyed. A store that damage
  * keeps closed counts as one that this node lacks.
+ *
+ * If a store cannot get what the file's snapshot covers, the import leaves that store out, restores the others, and then fails.
  */
 import {
   advice,
@@ -13,7 +15,6 @@ import {
   decodeIntention,
   equalBytes,
   formatStoreId,
-  ID_BYTES,
   LatticeError,
   reason,
   sha256,
@@ -21,7 +22,6 @@ import {
   storeIdOf,
   type Hash,
   type Intention,
-  type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -34,23 +34,25 @@ import { mayBeWitnessed } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "../../limits.ts";
 import { riskText } from "../custody/risk.ts";
+import { holdsAll, holdsBase } from "./exported-tips.ts";
+import { SnapshotImports, type SnapshotImportsOptions } from "./snapshot-imports.ts";
+import type { NodeFeature } from "../../feature.ts";
+import type { Repairs } from "../../stores/repairs.ts";
 import { filePrefix, filePrefixes } from "./file-prefixes.ts";
 import { cutCreation } from "../members/cut-creation.ts";
-import type { Restores } from "../recovery/restores.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { Returns } from "../recovery/returns.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Reach } from "../../reach/reach.ts";
-import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Entry } from "../../stores/store-catalog.ts";
 import type { Adoption } from "../../stores/adoption.ts";
 import type { Stores } from "../../stores/stores.ts";
 
-interface ImporterOptions {
-  readonly catalog: StoreCatalog;
+interface ImporterOptions extends SnapshotImportsOptions {
+  readonly repairs: Repairs;
   readonly stores: Stores;
   readonly adoption: Adoption;
   readonly membership: Membership;
-  readonly restores: Restores;
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
   readonly reach: Reach;
@@ -58,13 +60,25 @@ interface ImporterOptions {
   readonly files?: Files | undefined;
 }
 
-export class Importer {
+export class Importer implements NodeFeature {
   readonly #options: ImporterOptions;
   /** The children that were left out. Their own children can be recognized only by this. */
   readonly #destroyed = new Set<string>();
+  /** The stores whose last import was refused, by genesis hash. They may not list their children for that reason. */
+  readonly #refused = new Map<string, LatticeError>();
+  /** For each store with an unfinished import, by id: how far the file has this node's own chain. */
+  readonly #ownSeqs = new Map<string, number>();
+  readonly #snapshots: SnapshotImports;
 
   constructor(options: ImporterOptions) {
     this.#options = options;
+    this.#snapshots = new SnapshotImports(options);
+  }
+
+  /** A switch in the middle of an import must not end its claim. */
+  attach(store: Store): void {
+    const seq = this.#ownSeqs.get(bytesKey(store.id));
+    if (seq !== undefined) store.ownChain.claim("import", seq);
   }
 
   /** Throws if this node lacks something that the file builds on. Changes nothing. */
@@ -80,7 +94,7 @@ export class Importer {
       if (this.#isDestroyed(target)) continue;
       this.#options.stores.type(splitTypeName(genesisOf(target).storeType).type);
       const store = isLost && target !== top ? undefined : this.#find(sha256(target.genesis));
-      if (target.base.every((id) => store !== undefined && holds(store, id))) continue;
+      if (holdsBase(store, target)) continue;
       throw new LatticeError(
         "failed-precondition",
         `it continues an earlier export of ${labelOf(top)} that this node lacks: import that one first, or give all files in one command`,
@@ -94,6 +108,12 @@ export class Importer {
     if (root === undefined || [root, parent].some(({ gate }) => gate.find("rebuilding"))) return;
     const hash = sha256(top.genesis);
     if (this.#find(hash) === undefined && !lists(parent, hash)) throw unlisted(top);
+    const { checkpoint } = top.window ?? {};
+    if (checkpoint?.length && !this.#options.pruning.hasCheckpoint(root, hash, checkpoint))
+      throw new LatticeError(
+        "failed-precondition",
+        `this node does not know the checkpoint of ${labelOf(top)}: sync the root store, or import an export of it`,
+      );
     if (top.tips.every(({ author }) => mayBeWitnessed(root.system, author as PubKey))) return;
     throw new LatticeError(
       "failed-precondition",
@@ -103,30 +123,68 @@ export class Importer {
 
   /** Returns how many intentions were new. They are on disk. */
   async add(target: daemon.ExportedStore, batch: daemon.ExportBatch, signal: AbortSignal): Promise<number> {
-    const store = await this.#open(target);
-    if (store === undefined) return 0;
-    const hasOwnWrites = ownTipsIn(target, store).some(({ id }) => !holds(store, id));
+    const { repairs, returns } = this.#options;
+    const opened = await this.#open(target);
+    if (opened === undefined) return 0;
+    let newCount = 0;
+    await repairs.acrossSwitches(opened, async (store) => {
+      await this.#prepare(store, target);
+      if (batch.snapshotPart !== undefined) {
+        if (target.window === undefined) throw invalid("a snapshot has no checkpoint");
+        return await this.#snapshots.add(store, target.window, batch.snapshotPart);
+      }
+      if (this.#refusalOf(store, target) !== undefined) return;
+      for (const step of stepsOf(batch)) {
+        await store.turn();
+        signal.throwIfAborted();
+        newCount += await ingestAll(store, step);
+      }
+      if (batch.chunks.length > 0) await this.#addChunks(store, target, batch.chunks);
+      if (holdsAll(store, target.tips)) await returns.noteRestored(store);
+    });
+    return newCount;
+  }
+
+  async #prepare(store: Store, target: daemon.ExportedStore): Promise<void> {
+    const hasOwnWrites = !holdsAll(store, ownTipsIn(target, store));
     await this.#options.restores.noteBatch(store, { hasOwnWrites });
     await store.history.unsent.noteExported();
     // A write before the rest of this node's own chain has arrived would fork it.
-    store.ownChain.claim("import", ownSeqIn(target, store));
-    let newCount = 0;
-    for (const step of stepsOf(batch)) {
-      await store.turn();
-      signal.throwIfAborted();
-      newCount += await ingestAll(store, step);
-    }
-    if (batch.chunks.length > 0) await this.#options.files?.restore(store, batch.chunks);
-    if (target.tips.every(({ id }) => holds(store, id))) await this.#options.returns.noteRestored(store);
-    return newCount;
+    this.#ownSeqs.set(bytesKey(store.id), ownSeqIn(target, store));
+    this.attach(store);
+  }
+
+  /** A file from before an erasure must not put erased content back on the disk. */
+  async #addChunks(
+    store: Store,
+    { window }: daemon.ExportedStore,
+    chunks: readonly Uint8Array[],
+  ): Promise<void> {
+    const { files, pruning } = this.#options;
+    const erasureOf = (name: Uint8Array | undefined): number => pruning.checkpoint(store, name)?.erasure ?? 0;
+    const onlyUsed = erasureOf(store.history.snapshot?.ref.name) > erasureOf(window?.checkpoint);
+    await files?.restore(store, chunks, { onlyUsed });
+  }
+
+  #refusalOf(store: Store, target: daemon.ExportedStore): LatticeError | undefined {
+    const why = this.#snapshots.refusal(store, target.window);
+    const key = bytesKey(store.genesisHash);
+    if (why === undefined) this.#refused.delete(key);
+    else
+      this.#refused.set(
+        key,
+        new LatticeError("failed-precondition", `${labelOf(target)} was not imported, because ${why}`),
+      );
+    return this.#refused.get(key);
   }
 
   /** Throws unless this node has everything that the exporter had. */
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: Reason[] }> {
-    const { catalog, reach, connector, restores } = this.#options;
+    const { catalog, reach, restores, repairs } = this.#options;
     const top = await this.#open(topOf(header));
     if (top === undefined) throw destroyed(topOf(header));
-    const notes = header.missing.map((text) => `the export lacks ${text}`);
+    const refusals: LatticeError[] = [];
+    const notes: Reason[] = header.missing.map((text) => `the export lacks ${text}`);
     const isMember = top.roster.can(top.author, "read");
     // With this node as their reporter, addresses from the file never replace known ones.
     if (isMember)
@@ -137,15 +195,29 @@ export class Importer {
         notes.push(`${labelOf(target)} is destroyed, so it is left out`);
         continue;
       }
-      store.ownChain.dropClaim("import");
-      if (!target.tips.every(({ id }) => holds(store, id)))
-        throw invalid(`some writes of ${labelOf(target)} are missing`);
-      await this.#options.returns.noteRestored(store);
-      connector.retryNow(store);
-      notes.push(...(await this.#filesLeftOut(store, target)));
+      await repairs.acrossSwitches(store, async (now) => {
+        this.#ownSeqs.delete(bytesKey(now.id));
+        now.ownChain.dropClaim("import");
+        const refusal = this.#refusalOf(now, target);
+        if (refusal === undefined) notes.push(...(await this.#finishStore(now, target)));
+        else refusals.push(refusal);
+      });
     }
     await restores.noteImported(top);
-    return { entry: catalog.entryOf(top)!, warnings: [...notes, ...this.#warningsAfter(header, top)] };
+    if (refusals.length > 0) throw refusals[0]!;
+    const warnings = await repairs.acrossSwitches(top, async (now) => this.#warningsAfter(header, now));
+    return { entry: catalog.entryOf(top)!, warnings: [...notes, ...warnings] };
+  }
+
+  async #finishStore(store: Store, target: daemon.ExportedStore): Promise<Reason[]> {
+    const { connector, returns, pruning } = this.#options;
+    if (!holdsAll(store, target.tips)) throw invalid(`some writes of ${labelOf(target)} are missing`);
+    await returns.noteRestored(store);
+    connector.retryNow(store);
+    return [
+      ...(await this.#filesLeftOut(store, target)),
+      ...pruning.findings(store).map((finding) => reason`${labelOf(target)}: ${finding.reason}`),
+    ];
   }
 
   /** An earlier export may have brought only files, so that no missing write shows a gap in the chain. */
@@ -178,7 +250,8 @@ export class Importer {
 
   /** Adds the store if this node lacks it. Returns undefined if it is a destroyed child. */
   async #open(target: daemon.ExportedStore): Promise<Store | undefined> {
-    const { stores, adoption } = this.#options;
+    const { stores, adoption, repairs } = this.#options;
+    await repairs.whenAllSwitched();
     const hash = sha256(target.genesis);
     if (this.#find(hash) !== undefined) return this.#find(hash);
     if (this.#isDestroyed(target)) return undefined;
@@ -191,7 +264,7 @@ export class Importer {
     else if (lists(parent, hash)) await adoption.adopt(parent, offeredGenesis(target));
     const store = this.#find(hash);
     if (store !== undefined) return store;
-    throw unlisted(target);
+    throw (parent && this.#refused.get(bytesKey(parent.genesisHash))) ?? unlisted(target);
   }
 
   /** Whether the target is a child that this node lacks, and that is destroyed or lies below such a one. */
@@ -245,7 +318,7 @@ function* stepsOf({ bodies, signatures }: daemon.ExportBatch): Iterable<Offered[
 async function ingestAll(store: Store, offered: readonly Offered[]): Promise<number> {
   const { history } = store;
   const intentions = offered.map(decodeOffered);
-  const isMissing = ({ id }: Intention): boolean => !history.has(id);
+  const isMissing = (intention: Intention): boolean => !history.holds(intention);
   await history.noteHeldElsewhere(intentions);
   const fresh = intentions.filter(isMissing);
   if (fresh.length === 0) return 0;
@@ -294,10 +367,6 @@ function ownSeqIn(target: daemon.ExportedStore, store: Store): number {
 
 function ownTipsIn({ tips }: daemon.ExportedStore, store: Store): daemon.ExportedStore["tips"] {
   return tips.filter(({ author }) => equalBytes(author, store.author));
-}
-
-function holds({ history }: Store, id: Uint8Array): boolean {
-  return id.length === ID_BYTES && history.has(id as IntentionId);
 }
 
 function labelOf({ name, genesis }: daemon.ExportedStore): string {

@@ -1,5 +1,5 @@
 /** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
-import { bytesKey, toHex } from "@lattice/model";
+import { bytesKey, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Checkpoints, readCheckpoints, type Checkpoint } from "@lattice/kernel/pruning";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -17,14 +17,18 @@ export class KnownCheckpoints {
 
   /** Undefined while the root is closed, or does not know all its system ops. */
   of(store: Store): Checkpoints | undefined {
-    const root = this.#catalog.rootOf(store)?.store;
+    return this.below(this.#catalog.rootOf(store)?.store, store.genesisHash);
+  }
+
+  /** Like `of`, by the genesis hash of a child. */
+  below(root: Store | undefined, child: Hash): Checkpoints | undefined {
     if (root?.isOpen !== true || root.replica.projection.isSystemBehind) return undefined;
     const sums = root.replica.projection.tableSums();
     const version = bytesKey(sums.find(({ table }) => table === "system-ops")!.sum.encode());
     let read = this.#read.get(root);
     if (read?.version !== version)
       this.#read.set(root, (read = { version, byStore: readCheckpoints(root.replica) }));
-    return read.byStore.get(bytesKey(store.genesisHash)) ?? new Checkpoints();
+    return read.byStore.get(bytesKey(child)) ?? new Checkpoints();
   }
 
   /** The one that the store's log begins at. Undefined if there is none, or if the root lacks it. */

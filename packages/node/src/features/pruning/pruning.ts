@@ -6,11 +6,13 @@ import {
   LatticeError,
   reason,
   withTimeout,
+  type Hash,
   type PubKey,
   type Reason,
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { copiedSnapshot, type Checkpoint } from "@lattice/kernel/pruning";
 import type { Storage } from "@lattice/storage";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "../../error-log.ts";
@@ -32,6 +34,13 @@ export type PruningOptions = Omit<SwitchesOptions & ArchiveKeeperOptions & Check
 export interface PruneRequest extends CheckpointRequest {
   /** Whether to go on if no other member can be reached. */
   readonly force?: boolean | undefined;
+}
+
+/** A snapshot that does not come from a peer. */
+export interface OfferedSnapshot {
+  /** Runs in the store's turn. Returns the checkpoint to switch to, if any. */
+  choose(store: Store): Checkpoint | undefined;
+  get(index: number, signal: AbortSignal): Promise<Uint8Array>;
 }
 
 export interface WindowStatus {
@@ -94,6 +103,42 @@ export class Pruning implements NodeFeature {
   /** See `ArchiveKeeper.read`. The store does not switch meanwhile. */
   readArchive<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
     return this.#turns.take(store.id, () => this.#parts.archives.read(store, atMs, use));
+  }
+
+  /** Checks the parts like those of a peer. Throws as `switchStore` does. */
+  switchTo(id: StoreId, offered: OfferedSnapshot): Promise<void> {
+    return this.#turns.take(id, async () => {
+      const store = this.#open(id);
+      const checkpoint = offered.choose(store);
+      if (checkpoint === undefined) return;
+      await this.#parts.switches.run(store, (signal) =>
+        copiedSnapshot(checkpoint, (index) => offered.get(index, signal)),
+      );
+      await this.#parts.archives.review(this.#open(id));
+    });
+  }
+
+  /** Undefined if the root does not have a checkpoint of the store with this name. */
+  checkpoint(store: Store, name: Uint8Array | undefined): Checkpoint | undefined {
+    return store.history.windowMs === undefined ? undefined : this.#parts.known.of(store)?.get(name);
+  }
+
+  /** Like `checkpoint`, for a child that need not be on this node. */
+  hasCheckpoint(root: Store, child: Hash, name: Uint8Array): boolean {
+    return this.#parts.known.below(root, child)?.get(name) !== undefined;
+  }
+
+  /** See `Switches.isWanted`. */
+  isWanted(store: Store, checkpoint: Checkpoint): boolean {
+    return this.#parts.switches.isWanted(store, checkpoint);
+  }
+
+  /** What the logs of the store and its root lack, so that they alone cannot restore it. */
+  gapOf(store: Store): "checkpoint" | "archived-writes" | undefined {
+    const { known, archives } = this.#parts;
+    if (store.history.snapshot === undefined) return undefined;
+    if (known.own(store) === undefined) return "checkpoint";
+    return archives.list(store).some(({ lacked }) => lacked.length > 0) ? "archived-writes" : undefined;
   }
 
   /** `keepMs` may be infinite. Undefined stands for the store's window. */

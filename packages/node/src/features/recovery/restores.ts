@@ -74,6 +74,11 @@ export class Restores implements NodeFeature {
     await stores.putRow(root, { ...row, restore: { serial: (row.restore?.serial ?? 0) + 1 } });
   }
 
+  /** Whether imports have brought the store's family back, and neither a member nor a write has gone on from that. */
+  isUnconfirmedRestore(store: Store): boolean {
+    return this.#isUnconfirmed(store);
+  }
+
   /** Call this when all of a file is here. */
   async noteImported(store: Store): Promise<void> {
     const { catalog, stores, clock, features } = this.#options;
