@@ -18,6 +18,8 @@ import { CONFIRM_MS, HAND_OVER_MS } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
 import type { Receipts } from "../receipts/receipts.ts";
+import type { Pruning } from "../pruning/pruning.ts";
+import type { Repairs } from "../../stores/repairs.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
 import type { Risk } from "./risk.ts";
@@ -29,6 +31,8 @@ export interface HandoverOptions {
   readonly membership: Membership;
   readonly connector: Connector;
   readonly receipts: Receipts;
+  readonly repairs: Repairs;
+  readonly pruning: Pick<Pruning, "gapOf">;
   readonly files?: Files | undefined;
 }
 
@@ -48,10 +52,29 @@ export class Handover {
   }
 
   /** Returns what keeps this node from giving up a store and those below it; empty if it has done so. */
-  async release(top: Entry, { letGo, force = false, signal }: ReleaseOptions): Promise<Risk[]> {
-    const { catalog, receipts } = this.#options;
-    const stores = catalog.subtree(top).flatMap(({ store }) => store ?? []);
-    return await receipts.withdraw(stores, async () => {
+  async release(top: Entry, options: ReleaseOptions): Promise<Risk[]> {
+    const { catalog, repairs } = this.#options;
+    for (;;) {
+      await repairs.whenAllSwitched();
+      const now = catalog.get(top.row.id) ?? top;
+      const stores = catalog.subtree(now).flatMap(({ store }) => store ?? []);
+      // A switch opens a new `Store`, which has withdrawn nothing. So the steps start again.
+      const hasSwitched = (): boolean => stores.some((store) => repairs.isReplaced(store));
+      try {
+        const risks = await this.#release(now, stores, options);
+        if (risks.length === 0 || !hasSwitched()) return risks;
+      } catch (error) {
+        if (options.signal?.aborted === true || !hasSwitched()) throw error;
+      }
+    }
+  }
+
+  async #release(
+    top: Entry,
+    stores: readonly Store[],
+    { letGo, force = false, signal }: ReleaseOptions,
+  ): Promise<Risk[]> {
+    return await this.#options.receipts.withdraw(stores, async () => {
       if (force) await Promise.all(stores.map((store) => this.#pingMembers(store, signal)));
       const risks = force ? [] : await this.#ask(top, signal);
       if (risks.length === 0) await letGo();
@@ -102,7 +125,8 @@ export class Handover {
     const { open, closed } = familyOf(catalog, top.store);
     const risks = open.flatMap(({ store, path }): Risk[] => {
       const { areHeld = false, ofFiles = [] } = answers.get(store) ?? {};
-      return areHeld && ownTips.get(store) === ownTipOf(store)
+      const isAllInLog = this.#options.pruning.gapOf(store) !== "archived-writes";
+      return areHeld && isAllInLog && ownTips.get(store) === ownTipOf(store)
         ? ofFiles
         : [{ path, kind: "writes" }, ...ofFiles];
     });
