@@ -3,6 +3,7 @@
  * Service. Every method that returns a promise needs the store's turn.
  */
 import { equalBytes, formatStoreId, hlcToMs, LatticeError, type Clock, type StoreId } from "@lattice/model";
+import type { Files } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
 import {
   archivesOf,
@@ -15,7 +16,7 @@ import {
   type Checkpoint,
 } from "@lattice/kernel/pruning";
 import type { Storage } from "@lattice/storage";
-import { ERASURE_DELAY_MS } from "../../limits.ts";
+import { ERASED_FILES_LAG_MS, ERASURE_DELAY_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Inventory } from "../../stores/inventory.ts";
 import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
@@ -26,6 +27,7 @@ export interface ArchiveKeeperOptions extends HolderSources {
   readonly inventory: Inventory;
   readonly connector: Connector;
   readonly known: KnownCheckpoints;
+  readonly files?: Files | undefined;
 }
 
 export interface Archive extends ArchiveReview {
@@ -116,10 +118,18 @@ export class ArchiveKeeper {
   async deleteExpired(store: Store): Promise<void> {
     const all = await this.review(store);
     const archives = archivesOf(store.place!);
+    const erasedMs = all.findLast(({ isErased }) => isErased)?.switchedMs ?? -Infinity;
+    const sinceErasureMs = this.#options.clock.now() - erasedMs - ERASED_FILES_LAG_MS;
+    // This only notes what is unused now, because the process may end before the next sweep.
+    if (sinceErasureMs < 0) await this.#freeFiles(store, Infinity);
     // Oldest first, because a repair needs every archive after the one that it starts from.
     for (const archive of all) {
       if (!this.#isExpired(store, archive, all)) break;
-      if (archive.isErased) archives.removeSetAside?.();
+      if (archive.isErased) {
+        // Content that has been unused since the erasure does not get the rest of its grace period.
+        await this.#freeFiles(store, Math.max(0, sinceErasureMs));
+        archives.removeSetAside?.();
+      }
       archives.remove(archive.switchedMs);
       this.#reviews.get(store)!.delete(archive.switchedMs);
     }
@@ -134,6 +144,14 @@ export class ArchiveKeeper {
   /** Whether the archive may be the only place with a write of this node. */
   hasOwnWrites({ author }: Store, { lacked, hasUnproven }: Archive): boolean {
     return hasUnproven || lacked.some((tip) => equalBytes(tip.author, author));
+  }
+
+  async #freeFiles(store: Store, unusedMs: number): Promise<void> {
+    try {
+      await (await this.#options.files?.ifUsed(store))?.freeUnusedFor(unusedMs);
+    } catch {
+      // The archives must go anyway. A later sweep frees the content.
+    }
   }
 
   #isExpired(store: Store, archive: Archive, all: readonly Archive[]): boolean {
