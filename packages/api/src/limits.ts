@@ -24,3 +24,7 @@ export const ACTIVITY = {
   readCountMax: 5_000,
   readBytesMax: 16 << 20,
 };
+/** A history is worth a note from this size, if it is this many times the size of the state, and has grown within this time. */
+export const LONG_HISTORY_BYTES_MIN = 64 << 20;
+export const LONG_HISTORY_RATIO_MIN = 10;
+export const LONG_HISTORY_IDLE_MS = 30 * 24 * 3_600_000;

@@ -126,3 +126,23 @@ it("counts conflicts up to a bound, until they are resolved", async () => {
   await write(annAgain, "both", keys.slice(2));
   expect(await needs(annAgain)).toEqual(["2 conflicts"]);
 });
+
+it("a history that far outweighs its data is a note, unless it is small or archived", async () => {
+  const ann = await open();
+  await ann.client.store.create({ name: "team" });
+  const { id } = await ann.client.store.create({ name: "busy", parent: "team" });
+  const value = new Uint8Array(250_000);
+  const write = async (store: string, count: number, keyOf = (_at: number) => "k") => {
+    for (let at = 0; at < count; at++) await keysOf(ann, store).put({ key: utf8(keyOf(at)), value });
+  };
+  const notes = async () =>
+    (await ann.client.node.attention({})).concerns.filter(({ kind }) => kind === "long-history");
+  await write("busy", 40);
+  expect(await notes()).toEqual([]);
+  await Promise.all([write("busy", 280), write("team", 320, String)]);
+  expect(await notes()).toMatchObject([
+    { storeId: id, verdict: "note", remedy: expect.stringContaining("window") },
+  ]);
+  await ann.client.store.archive({ store: "busy" });
+  expect(await notes()).toEqual([]);
+});

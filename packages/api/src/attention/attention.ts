@@ -22,6 +22,7 @@ const HARMLESS = new Set([
   "one-owner",
   "member-offline",
   "files-elsewhere",
+  "long-history",
 ]);
 const URGENCY: readonly Concern["verdict"][] = ["problem", "warning", "syncing", "note"];
 

@@ -6,6 +6,7 @@ import type { Node } from "@lattice/node";
 import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
 import { roleName, type Member } from "@lattice/systemstore";
 import { conflictsOf } from "./conflict-count.ts";
+import { longHistory } from "./long-history.ts";
 
 interface LogFacts {
   readonly version: string;
@@ -66,7 +67,7 @@ export class StoreChecks {
     const rebuilding = store.gate.find("rebuilding");
     if (rebuilding)
       checked.push({ kind: "rebuilding", verdict: "syncing", text: say(blockReason(rebuilding)) });
-    return { concerns: [...conflicts, ...checked], peers };
+    return { concerns: [...conflicts, ...checked, ...longHistory(store, -aheadMs)], peers };
   }
 
   async #logFacts(store: Store, signal: AbortSignal): Promise<LogFacts> {

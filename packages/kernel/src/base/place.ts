@@ -28,6 +28,8 @@ export interface StorePlace {
   readonly archives?: Archives;
   /** The disk space that the store uses. */
   bytes(): number;
+  /** The sizes of the log and of the state, without opening them. Recent writes may be missing. */
+  fileSizes?(): { readonly logBytes: number; readonly stateBytes: number };
   /** Creates an empty state beside the real one. Without this method, a verification builds its state in memory. */
   openDraftState?(tables: readonly string[]): DraftState;
   /** Moves the log and the state out of the way and keeps them, so that the place is empty. The store must be closed. */

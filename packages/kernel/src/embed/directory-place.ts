@@ -106,6 +106,7 @@ export function directoryPlace(
       },
     },
     bytes: () => directoryBytes(directory),
+    fileSizes: () => ({ logBytes: sizeOf(paths.log), stateBytes: sizeOf(paths.state) }),
     openDraftState: (tables) => openDraftState(paths.state, tables),
     setAside: () => {
       // Without a log, the state may be the only copy of the data. The folder of the log also has its journal.
@@ -231,11 +232,14 @@ function unusedName(path: string): string {
   return `${path}-${copy}`;
 }
 
+function sizeOf(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+}
+
 function directoryBytes(directory: string): number {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) =>
     entry.isFile(),
   );
   // Chunks of files come and go meanwhile.
-  const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   return files.reduce((sum, file) => sum + sizeOf(join(file.parentPath, file.name)), 0);
 }
