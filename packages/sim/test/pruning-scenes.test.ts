@@ -120,32 +120,36 @@ scene("a member that dials during a switch waits, and is not refused", ["writer"
   await expectAll([ann, ben], { a: "1" });
 });
 
-scene("the past is read from the log and the archives, as far as they are whole", ["writer"], async (team, ann, ben) => {
-  await ann.client!.store.keepArchives({ ...NOTES, forever: true });
-  const times: number[] = [];
-  for (let at = 0; at < 12; at++) {
-    if (at === 1) await ben.stop();
-    await put(ann, "a", `${at}`);
-    await team.pause(6_000);
-    times.push(Math.floor(ann.machine.node!.nowMs));
-    await team.pause(6_000);
-    if (at % 4 === 3) await ann.client!.store.prune({ ...NOTES, force: true });
-  }
-  await ben.start();
-  await ben.client!.store.sync(NOTES);
-  const valueAt = async (person: Person, at: number): Promise<string> => {
-    const then = methodsOfStore(person.client!, { store: notes(person).id, service: KvStoreClient, at });
-    return new TextDecoder().decode((await then.get({ key: utf8("a") })).value);
-  };
-  for (const [at, time] of times.entries()) expect(await valueAt(ann, time)).toBe(`${at}`);
-  expect(await valueAt(ben, times[10]!)).toBe("10");
-  await expect(valueAt(ben, times[5]!)).rejects.toThrow("does not have the store's past from before");
+scene(
+  "the past is read from the log and the archives, as far as they are whole",
+  ["writer"],
+  async (team, ann, ben) => {
+    await ann.client!.store.keepArchives({ ...NOTES, forever: true });
+    const times: number[] = [];
+    for (let at = 0; at < 12; at++) {
+      if (at === 1) await ben.stop();
+      await put(ann, "a", `${at}`);
+      await team.pause(6_000);
+      times.push(Math.floor(ann.machine.node!.nowMs));
+      await team.pause(6_000);
+      if (at % 4 === 3) await ann.client!.store.prune({ ...NOTES, force: true });
+    }
+    await ben.start();
+    await ben.client!.store.sync(NOTES);
+    const valueAt = async (person: Person, at: number): Promise<string> => {
+      const then = methodsOfStore(person.client!, { store: notes(person).id, service: KvStoreClient, at });
+      return new TextDecoder().decode((await then.get({ key: utf8("a") })).value);
+    };
+    for (const [at, time] of times.entries()) expect(await valueAt(ann, time)).toBe(`${at}`);
+    expect(await valueAt(ben, times[10]!)).toBe("10");
+    await expect(valueAt(ben, times[5]!)).rejects.toThrow("does not have the store's past from before");
 
-  await ann.client!.store.restore({ ...NOTES, atMs: BigInt(times[2]!) });
-  expect(await contentOf(ann)).toEqual({ a: "2" });
-  await ann.client!.store.erase(NOTES);
-  await expect(valueAt(ann, times[11]!)).rejects.toThrow("does not have the store's past from before");
-});
+    await ann.client!.store.restore({ ...NOTES, atMs: BigInt(times[2]!) });
+    expect(await contentOf(ann)).toEqual({ a: "2" });
+    await ann.client!.store.erase(NOTES);
+    await expect(valueAt(ann, times[11]!)).rejects.toThrow("does not have the store's past from before");
+  },
+);
 
 scene("a checkpoint waits for another member, unless it is forced", ["writer"], async (_team, ann, ben) => {
   await ben.stop();

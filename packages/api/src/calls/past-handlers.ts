@@ -43,7 +43,13 @@ export async function restoreStore(
 ): Promise<WithReasons<daemon.RestoreStoreReply>> {
   const opened = node.open(store);
   await node.noticeClock();
-  const report = await pastOf(node).restore(opened, { atMs: timeOf(atMs), prefix, dryRun, signal, ...archivesOf(node, opened) });
+  const report = await pastOf(node).restore(opened, {
+    atMs: timeOf(atMs),
+    prefix,
+    dryRun,
+    signal,
+    ...archivesOf(node, opened),
+  });
   await node.settleTimes(opened);
   const { counts } = report;
   return {

@@ -6,7 +6,8 @@ export async function betweenSwitches<T>(node: Node, work: () => T | Promise<T>)
   for (;;) {
     await node.whenAllSwitched();
     const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));
-    const isSteady = (): boolean => node.whenAllSwitched() === undefined && open.every(({ isOpen }) => isOpen);
+    const isSteady = (): boolean =>
+      node.whenAllSwitched() === undefined && open.every(({ isOpen }) => isOpen);
     try {
       const result = await work();
       if (isSteady()) return result;

@@ -80,8 +80,12 @@ export function handlersOf(host: Host): Handlers {
     ensureChildWithWindow: ensure,
     call: (call, signal) => callMethod(host, call, signal),
     subscribe: (call, signal) => streamMethod(host, call, signal),
-    callAt: repeatable(async (call, signal) => await (await import("./past-calls.ts")).callMethodAt(host, call, signal)),
-    restore: once(async (request, signal) => await (await import("./past-calls.ts")).restore(host, request, signal)),
+    callAt: repeatable(
+      async (call, signal) => await (await import("./past-calls.ts")).callMethodAt(host, call, signal),
+    ),
+    restore: once(
+      async (request, signal) => await (await import("./past-calls.ts")).restore(host, request, signal),
+    ),
     putChunk: repeatable(async (request) => (await putChunk(node, writable(request))).hash),
     putFile: repeatable(({ store, size, hashes }) =>
       putFile(node, writable({ store, size, chunkHashes: hashes })),

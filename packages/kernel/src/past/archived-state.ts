@@ -28,7 +28,11 @@ export async function withArchivedState<T>(
   use: (state: ArchivedState) => Promise<T>,
 ): Promise<T> {
   const { type, outerRoles: roles, place } = store;
-  const [log, tables, until] = [new WitnessLog(archive), stateTables(type), (hlcFromMs(atMs + 1) - 1n) as Hlc];
+  const [log, tables, until] = [
+    new WitnessLog(archive),
+    stateTables(type),
+    (hlcFromMs(atMs + 1) - 1n) as Hlc,
+  ];
   const draft = place?.openDraftState?.(tables);
   try {
     const storage = draft?.storage ?? new MemoryStorage({ tables });
@@ -42,7 +46,12 @@ export async function withArchivedState<T>(
       const op = intention && projection.poisonReason(id) === reason ? decodeOps(intention)?.op : undefined;
       return op?.oneofKind === "app" ? decodeOp(type, intention!, op.app) : undefined;
     };
-    return await use({ read: projection.app, until, op: opWith, cutOp: (id) => opWith(id, PoisonReason.cut) });
+    return await use({
+      read: projection.app,
+      until,
+      op: opWith,
+      cutOp: (id) => opWith(id, PoisonReason.cut),
+    });
   } finally {
     await draft?.discard();
   }

@@ -86,8 +86,13 @@ async function untilOf(store: Store, { atMs, signal }: AtOptions): Promise<Hlc> 
   return lastTimestampAt(store.log, { atMs, nowMs: clock.now() });
 }
 
-function inArchive<T>(store: Store, { atMs, signal, findArchive }: AtOptions, use: (state: ArchivedState) => Promise<T>): Promise<T> {
-  if (findArchive === undefined) throw new LatticeError("failed-precondition", "a checkpoint has replaced that time");
+function inArchive<T>(
+  store: Store,
+  { atMs, signal, findArchive }: AtOptions,
+  use: (state: ArchivedState) => Promise<T>,
+): Promise<T> {
+  if (findArchive === undefined)
+    throw new LatticeError("failed-precondition", "a checkpoint has replaced that time");
   return findArchive(atMs, (archive) => withArchivedState(store, { archive, atMs, signal }, use));
 }
 

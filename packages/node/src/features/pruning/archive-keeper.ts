@@ -82,9 +82,13 @@ export class ArchiveKeeper {
     const archives = archivesOf(store.place!);
     const reviews: [number, ArchiveReview][] = [];
     for (const name of archives.list().toReversed()) {
-      const next = (): readonly Tip[] => reviews[0]?.[1].coveredTips ?? store.history.snapshot?.coverage.tips() ?? [];
+      const next = (): readonly Tip[] =>
+        reviews[0]?.[1].coveredTips ?? store.history.snapshot?.coverage.tips() ?? [];
       const known = this.#reviews.get(store)?.get(name);
-      reviews.unshift([name, known ?? (await withArchive(archives, name, (archive) => reviewArchive(archive, next())))]);
+      reviews.unshift([
+        name,
+        known ?? (await withArchive(archives, name, (archive) => reviewArchive(archive, next()))),
+      ]);
     }
     this.#reviews.set(store, new Map(reviews));
     return store.isOpen ? this.list(store) : [];

@@ -2,6 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { LatticeError, type Reason } from "@lattice/model";
 import { retryableImport } from "@lattice/net";
+import type { Storage } from "@lattice/storage";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Finding } from "../../feature.ts";
 import type { PruneRequest, Pruning as Loaded, PruningOptions, WindowStatus } from "./pruning.ts";
@@ -32,6 +33,32 @@ export class Pruning implements Pick<Loaded, keyof Loaded> {
 
   async keepArchives(store: Store, keepMs: number | undefined): Promise<void> {
     await (await this.#load()).keepArchives(store, keepMs);
+  }
+
+  async readArchive<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
+    return await (await this.#load()).readArchive(store, atMs, use);
+  }
+
+  async switchTo(...given: Parameters<Loaded["switchTo"]>): Promise<void> {
+    await (await this.#load()).switchTo(...given);
+  }
+
+  checkpoint(...given: Parameters<Loaded["checkpoint"]>): ReturnType<Loaded["checkpoint"]> {
+    return this.#loaded?.checkpoint(...given);
+  }
+
+  hasCheckpoint(...given: Parameters<Loaded["hasCheckpoint"]>): boolean {
+    return this.#loaded?.hasCheckpoint(...given) === true;
+  }
+
+  isWanted(...given: Parameters<Loaded["isWanted"]>): boolean {
+    return this.#loaded?.isWanted(...given) === true;
+  }
+
+  /** Until the code is there, it assumes that the archives have writes of their own. */
+  gapOf(store: Store): ReturnType<Loaded["gapOf"]> {
+    if (this.#loaded !== undefined) return this.#loaded.gapOf(store);
+    return store.history.snapshot && "archived-writes";
   }
 
   /** Also undefined until the code is there. */

@@ -92,7 +92,7 @@ export function otherProblems(
   }
   if (author !== undefined && own?.counts !== false && !store.roster.can(author, "admin"))
     problems.push(
-      reason`the history grows, because ${membership.labelOf(store, author)} is no admin any more: to take over, an admin must ${advice("prune", "prune the store")}`,
+      reason`the history grows, because ${membership.labelOf(store, author)} is no longer an admin: to take over, an admin must ${advice("prune", "prune the store")}`,
     );
   return problems;
 }
