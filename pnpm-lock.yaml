@@ -1084,9 +1084,6 @@ importers:
         specifier: 2.11.1
         version: 2.11.1
     devDependencies:
-      '@lattice/kernel':
-        specifier: workspace:*
-        version: link:../kernel
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit

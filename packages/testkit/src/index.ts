@@ -35,7 +35,7 @@ export { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "
 export { checkCheckpoints, checkObsoleteRows } from "./store/pruning-checks.ts";
 export { checkRoles, checkUndo } from "./store/role-checks.ts";
 export type { StoreSuiteOptions, StoreUnderTest, Writing } from "./store/store-under-test.ts";
-export { checkStreams } from "./store/stream-checks.ts";
+export { checkStreams } from "./store/streams/stream-checks.ts";
 export { describeTransport, transportChecks } from "./transport/describe-transport.ts";
 export type { TransportUnderTest } from "./transport/transport-nodes.ts";
 export { MemoryNetwork } from "@lattice/net/internal";

@@ -24,7 +24,7 @@ import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "
 import { checkCheckpoints, checkObsoleteRows } from "./pruning-checks.ts";
 import { checkRoles, checkUndo } from "./role-checks.ts";
 import type { StoreSuiteOptions, StoreUnderTest } from "./store-under-test.ts";
-import { checkStreams } from "./stream-checks.ts";
+import { checkStreams } from "./streams/stream-checks.ts";
 
 export function describeStore<Client>(type: StoreType<Client>, options: StoreSuiteOptions<Client>): void {
   const under = { ...options, type };

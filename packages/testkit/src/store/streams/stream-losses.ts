@@ -9,8 +9,8 @@
  *
  * The caller must choose operations that the stream reports.
  */
-import { POINTS_MAX } from "../limits.ts";
-import { ContractViolation } from "./contract-violation.ts";
+import { POINTS_MAX } from "../../limits.ts";
+import { ContractViolation } from "../contract-violation.ts";
 import type { Consumer } from "./stream-consumer.ts";
 
 export interface LossCase {

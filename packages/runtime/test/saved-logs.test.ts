@@ -1,4 +1,4 @@
-/** Stores that earlier code has saved. That of schema 1 is from code without rules. */
+/** Stores of `core:logstore` that earlier code has saved. That of schema 1 is from code without rules. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,6 @@ import { openStore, verifyStore } from "@lattice/kernel";
 import { logstore } from "@lattice/logstore";
 import { toHex } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
-import { text } from "./replica.ts";
 
 it.each([
   {
@@ -25,13 +24,15 @@ it.each([
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [folder, name] of Object.entries({ intentions: "log.db", state: "state.db" })) {
     mkdirSync(join(directory, folder));
-    const saved = readFileSync(join(import.meta.dirname, `schema-${schema}/${name}.gz`));
+    const saved = readFileSync(join(import.meta.dirname, `saved-logs/schema-${schema}/${name}.gz`));
     writeFileSync(join(directory, folder, name), gunzipSync(saved));
   }
   writeFileSync(join(directory, "identity.key"), new Uint8Array(32).fill(1), { mode: 0o600 });
   await using store = await openStore({ directory, type: logstore });
   expect((await verifyStore(store)).problems).toEqual([]);
-  expect((await store.methods.read({})).entries.map(text)).toEqual(["one", "", "three"]);
+  expect(
+    (await store.methods.read({})).entries.map(({ content }) => new TextDecoder().decode(content)),
+  ).toEqual(["one", "", "three"]);
   expect(await store.methods.retention({})).toMatchObject({ keeps });
   expect(toHex(store.state!.digest())).toBe(digest);
   await store.methods.append({});

@@ -1,6 +1,6 @@
 /** Checks that streams begin with the current state, report changes, and release everything when they end. */
 import fc from "fast-check";
-import { ContractViolation } from "./contract-violation.ts";
+import { ContractViolation } from "../contract-violation.ts";
 import {
   assertAnswered,
   beginCall,
@@ -8,9 +8,9 @@ import {
   methodsOf,
   type CallCase,
   type MethodOf,
-} from "./method-call.ts";
-import { written } from "./op-dag.ts";
-import type { StoreUnderTest, Writing } from "./store-under-test.ts";
+} from "../method-call.ts";
+import { written } from "../op-dag.ts";
+import type { StoreUnderTest, Writing } from "../store-under-test.ts";
 import { Consumer } from "./stream-consumer.ts";
 import { assertNothingLost, type LossCase } from "./stream-losses.ts";
 

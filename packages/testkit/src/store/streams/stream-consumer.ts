@@ -1,10 +1,10 @@
 /** Reads a stream event by event in the checks. */
 import { toHex } from "@lattice/model";
-import { MICROTASKS_MAX, STREAM_EVENTS_MAX, TURNS_MAX } from "../limits.ts";
-import { inWords } from "../message/in-words.ts";
-import { ContractViolation } from "./contract-violation.ts";
-import type { MemoryReplica } from "./memory-replica.ts";
-import { encodeReply, promisedError, type MethodOf } from "./method-call.ts";
+import { MICROTASKS_MAX, STREAM_EVENTS_MAX, TURNS_MAX } from "../../limits.ts";
+import { inWords } from "../../message/in-words.ts";
+import { ContractViolation } from "../contract-violation.ts";
+import type { MemoryReplica } from "../memory-replica.ts";
+import { encodeReply, promisedError, type MethodOf } from "../method-call.ts";
 
 export type Next =
   | { readonly kind: "event"; readonly hex: string }
