@@ -162,8 +162,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "log-entry-not-undone",
     file: "packages/logstore/src/logstore.ts",
-    find: "undo: undoAppend,",
-    replace: "undo: () => undefined,",
+    find: "? undoAppend(tx, op)",
+    replace: "? undefined",
     about: "a cut entry stays in the log",
   },
   {
