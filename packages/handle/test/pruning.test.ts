@@ -68,7 +68,7 @@ describe("a child with a window", () => {
     await settled();
     await Promise.all([ben.close(), bens.close()]);
     for (const each of [anns, await devices[1]!.open("docs", type)])
-      expect(await Array.fromAsync(mapOf(each.client).entries())).toEqual([
+      expect(await allOf(mapOf(each.client).entries())).toEqual([
         ["kept", "v"],
         ["late", "v"],
       ]);
@@ -106,7 +106,7 @@ describe("during switches", () => {
     await settled();
     for (const { client } of [anns, bens]) {
       const entries = await Promise.all(
-        ["0/", "1/"].map((prefix) => Array.fromAsync(mapOf(client).entries({ prefix }))),
+        ["0/", "1/"].map((prefix) => allOf(mapOf(client).entries({ prefix }))),
       );
       expect(new Map(entries.flat())).toEqual(written);
     }
@@ -152,3 +152,9 @@ describe("during switches", () => {
     expect(await first(watch, ({ key }) => key === gone)).toMatchObject({ value: undefined });
   });
 });
+
+async function allOf<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}

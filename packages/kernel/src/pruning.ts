@@ -5,9 +5,11 @@ export {
   checkpointName,
   checkpointOp,
   Checkpoints,
+  checkpointsIn,
   isBetter,
   lineOf,
   readCheckpoints,
+  systemVersion,
   type Checkpoint,
 } from "./prune/checkpoints.ts";
 export { timeText } from "./past/moment.ts";

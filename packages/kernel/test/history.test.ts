@@ -197,7 +197,7 @@ describe("the writes that a peer lacks", () => {
         return new Uint8Array(ID_BYTES).with(0, at >> 8).with(1, at) as IntentionId;
       },
     }));
-    expect(missingAt(branches.toReversed(), { tips: () => branches, has: () => true })).toEqual([]);
+    expect(missingAt(branches.toReversed(), { tips: () => branches, holds: () => true })).toEqual([]);
     expect(reads).toBeLessThan(5 * branches.length);
   });
 });

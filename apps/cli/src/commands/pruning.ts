@@ -100,6 +100,10 @@ async function erase(context: Context, args: CommandArguments): Promise<void> {
   context.output.note(
     "each other member erases when it next syncs; exports and former members keep what they have",
   );
+  if (text === undefined)
+    context.output.note(
+      "only the past is erased: tables still hold their deleted rows, and texts their deleted words until they are compacted",
+    );
 }
 
 async function show({ output }: Context, window: daemon.Window): Promise<void> {

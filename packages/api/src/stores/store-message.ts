@@ -62,7 +62,7 @@ export function toIntentionInfo(
     timestamp: intention.timestamp,
     storePrev: intention.storePrev,
     condition: [...intention.condition],
-    kind: isMerge(intention, store.log) ? "merge" : (ops?.oneofKind ?? "undecodable"),
+    kind: isMerge(intention, store.history) ? "merge" : (ops?.oneofKind ?? "undecodable"),
     summary: summaryOf(store, ops),
     text: writeText(node, store, intention),
     witnessSeq: BigInt(witnessed?.ordinal ?? 0),

@@ -16,7 +16,7 @@ export type FileRecord = Block | RunList | ChunkRecord | FileNames;
 export interface FileNames {
   readonly file: string;
   readonly seq: "names";
-  readonly log: string;
+  readonly logFile: string;
   readonly state: string;
   /** Oldest first. A file without records is an archive that was deleted. */
   readonly archives: readonly (readonly [switchedMs: number, file: string])[];

@@ -35,7 +35,7 @@ export function storePlace({
   const first: FileNames = {
     file: store,
     seq: "names",
-    log: `${store}/log`,
+    logFile: `${store}/log`,
     state: `${store}/state`,
     archives: [],
   };
@@ -45,13 +45,13 @@ export function storePlace({
   const removeFile = (name: string): void => removeFiles((each) => each === name);
   const archiveOf = (time: number): string => names.archives.find(([each]) => each === time)![1];
   const archives = (): FileNames["archives"] => names.archives.filter(([, name]) => file(name).bytes > 0);
-  const counting = (): string[] => [names.log, names.state, ...archives().map(([, name]) => name)];
+  const counting = (): string[] => [names.logFile, names.state, ...archives().map(([, name]) => name)];
   const save = (next: FileNames): Promise<void> =>
     lease.write("strict", ({ blocks }) => void blocks.put(next));
   return {
     name: `the browser's copy of store ${store}`,
-    exists: () => file(names.log).bytes > 0,
-    openLog: () => file(names.log).openDurable(LOG_TABLES),
+    exists: () => file(names.logFile).bytes > 0,
+    openLog: () => file(names.logFile).openDurable(LOG_TABLES),
     openState: (tables, options) => file(names.state).openLazy(tables, options?.onDamage),
     removeState: () => removeFile(names.state),
     // No crash can tear the state, so the log need not note who has opened it.
@@ -76,9 +76,9 @@ export function storePlace({
         const state = newName("state");
         const next: FileNames = {
           ...first,
-          log: newLog,
+          logFile: newLog,
           state,
-          archives: [...archives(), [time, names.log]],
+          archives: [...archives(), [time, names.logFile]],
         };
         await lease.upgrade();
         await save(next);
@@ -91,8 +91,10 @@ export function storePlace({
       return {
         storage,
         sync: () => file(state).save(),
-        // If this is not saved, the next start finds no state, and projects one from the log.
-        replaceState: () => void save((names = { ...names, state })).catch(() => undefined),
+        replaceState() {
+          // If this is not saved, the next start finds no state, and projects one from the log.
+          save((names = { ...names, state })).catch(() => undefined);
+        },
         async discard() {
           // The file is removed, so writes that fail do not matter.
           await storage.close().catch(() => undefined);

@@ -7,6 +7,7 @@
 import { bytesKey, sha256Parts, type Hash, type IntentionId, type PubKey } from "@lattice/model";
 import { checkpoint, weaver } from "@lattice/proto";
 import { mayAdminister, roleOfSystemOp } from "@lattice/systemstore";
+import { SYSTEM_OPS_TABLE } from "../base/tables.ts";
 import type { Replica } from "../core/replica.ts";
 import type { CheckpointRef } from "../log/snapshot.ts";
 import { checkpointIn } from "./checkpoint-in.ts";
@@ -84,6 +85,25 @@ export function readCheckpoints({ system, projection }: Replica): Map<string, Ch
     byStore.get(bytesKey(given.store))!.add({ id, author, counts }, given);
   }
   return byStore;
+}
+
+export function checkpointsIn({ replica }: { readonly replica: Replica }): Map<string, Checkpoints> {
+  return readCheckpoints(replica);
+}
+
+/** Changes with the system ops of a root. Undefined while it does not know them all. */
+export function systemVersion({
+  replica: { projection },
+}: {
+  readonly replica: Replica;
+}): string | undefined {
+  if (projection.isSystemBehind) return undefined;
+  return bytesKey(
+    projection
+      .tableSums()
+      .find(({ table }) => table === SYSTEM_OPS_TABLE)!
+      .sum.encode(),
+  );
 }
 
 export function checkpointOp(given: checkpoint.Checkpoint): weaver.SystemOp {

@@ -17,7 +17,7 @@ export interface CoveredEnd {
 
 /**
  * Stops before the first write that has arrived after `untilMs`, or that a cut which has arrived since then has judged. With
- * `bytesMax`, it also stops when it has found that much.
+ * `bytesMax`, it also stops when it has found that much. An erasure has an infinite `untilMs`.
  */
 export async function coveredEnd(
   store: Store,
@@ -30,6 +30,7 @@ export async function coveredEnd(
   const { log, replica } = store;
   const pacer = store.pacer(signal);
   const lastWseq = store.durableWseq;
+  if (untilMs === Infinity) return { lastWseq, bytes: Infinity };
   const disputed = store.system.firstCuts().filter(({ id }) => (log.get(id)?.wallMs ?? 0) > untilMs);
   let [wseq, bytes] = [1, 0];
   for (let budget = new StepBudget(); wseq < lastWseq && bytes < bytesMax; wseq++) {

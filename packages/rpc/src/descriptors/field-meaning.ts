@@ -8,7 +8,7 @@ import { elementOf, isBytes, isLong } from "./fields.ts";
 
 const ID_WORDS =
   /(^|_)(authors?|condition|digest|fingerprint|hash(es)?|ids?|invite|inviter|peers?|prev|sum)$/;
-const ID_NAMES: ReadonlySet<string> = new Set(["public_key", "used_by", "supersedes"]);
+const ID_NAMES: ReadonlySet<string> = new Set(["public_key", "used_by", "supersedes", "checkpointer"]);
 
 /** Whether the field contains bytes that people read as hex, such as a hash or key. */
 export function isIdField(field: FieldInfo): boolean {
@@ -24,7 +24,8 @@ export type TimeForm = "ms" | "hlc";
 export function timeFormOf(field: FieldInfo): TimeForm | undefined {
   if (field.kind !== "scalar" || !(isLong(field.T) || field.T === ScalarType.DOUBLE)) return undefined;
   if (field.name === "timestamp") return "hlc";
-  return field.name.endsWith("_ms") && !/(^|_)(in|timeout|duration|for|ahead)_ms$/.test(field.name)
+  return field.name.endsWith("_ms") &&
+    !/(^|_)(in|timeout|duration|for|ahead|window|keep)_ms$/.test(field.name)
     ? "ms"
     : undefined;
 }

@@ -169,9 +169,9 @@ export class Checkpointer {
     { put, isErasure, signal }: { put: Put; isErasure: boolean; signal: AbortSignal },
   ): Promise<Hash> {
     const { clock, limits } = this.#options;
-    const untilMs = clock.now() - store.history.windowMs!;
-    const lastWseq = isErasure ? store.durableWseq : (await coveredEnd(store, { untilMs, signal })).lastWseq;
-    return await writeSnapshot(store, { lastWseq, put, signal, spansMax: limits?.spansMax });
+    const untilMs = isErasure ? Infinity : clock.now() - store.history.windowMs!;
+    const covered = await coveredEnd(store, { untilMs, signal });
+    return await writeSnapshot(store, { ...covered, put, signal, spansMax: limits?.spansMax });
   }
 
   async #assertPossible(store: Store, root: Store): Promise<void> {

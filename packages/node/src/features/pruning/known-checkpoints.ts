@@ -1,7 +1,7 @@
 /** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
 import { bytesKey, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { Checkpoints, readCheckpoints, type Checkpoint } from "@lattice/kernel/pruning";
+import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/pruning";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 
 /** Names the beginning of a history, as if it were a checkpoint. */
@@ -22,12 +22,10 @@ export class KnownCheckpoints {
 
   /** Like `of`, by the genesis hash of a child. */
   below(root: Store | undefined, child: Hash): Checkpoints | undefined {
-    if (root?.isOpen !== true || root.replica.projection.isSystemBehind) return undefined;
-    const sums = root.replica.projection.tableSums();
-    const version = bytesKey(sums.find(({ table }) => table === "system-ops")!.sum.encode());
+    const version = root?.isOpen === true ? systemVersion(root) : undefined;
+    if (root === undefined || version === undefined) return undefined;
     let read = this.#read.get(root);
-    if (read?.version !== version)
-      this.#read.set(root, (read = { version, byStore: readCheckpoints(root.replica) }));
+    if (read?.version !== version) this.#read.set(root, (read = { version, byStore: checkpointsIn(root) }));
     return read.byStore.get(bytesKey(child)) ?? new Checkpoints();
   }
 
