@@ -1,0 +1,65 @@
+/** What happens to a member's disk and clock. */
+import { latestAccepted, rebuildStore } from "@lattice/kernel";
+import { equalBytes, hlcFromMs } from "@lattice/model";
+import { Violation } from "../violation.ts";
+import type { Turn } from "./crew.ts";
+import { follow, syncRoots } from "./exchange.ts";
+import type { Member } from "./member.ts";
+import { write } from "./writing.ts";
+
+const AHEAD_MS = 3_600_000;
+
+export async function backUp({ crew, member }: Turn): Promise<void> {
+  crew.tell(member, "copies its disk");
+  member.crash({ machine: false });
+  member.backup = { image: member.disk.image(), had: new Map(member.had) };
+  await member.start();
+}
+
+/** It goes on with the backup, or with an empty disk, and does not wait for its own later writes. */
+export async function replaceDisk({ crew, member }: Turn, backup: Member["backup"]): Promise<void> {
+  crew.tell(member, backup ? "restores its backup" : "loses its disk");
+  crew.trace.count("disks replaced");
+  member.crash({ machine: true });
+  member.disk.restore(backup?.image ?? new Map());
+  member.had = new Map(backup?.had);
+  member.hasLostDisk = true;
+  await member.start();
+}
+
+export async function rebuild({ crew, member, random }: Turn): Promise<void> {
+  const { child: store, place, roles, clock } = member;
+  crew.tell(member, "rebuilds the store");
+  await store.state!.rebuilt();
+  const digest = store.state!.digest();
+  const live = { store, close: () => store.close() };
+  const { lost } = await rebuildStore(place, random, { live, type: crew.type, roles, clock });
+  await member.openChild();
+  if (lost.length > 0 || !equalBytes(digest, member.child.state!.digest()))
+    throw new Violation("rebuild", `${member.name} has another state after a rebuild; lost: ${lost.join()}`);
+}
+
+/** The member writes with a clock that is ahead, perhaps tries to switch, and then corrects the clock and those writes. */
+export async function redate(turn: Turn): Promise<void> {
+  const { crew, member, other, random } = turn;
+  await syncRoots(member, other);
+  crew.tell(member, "has a clock that is an hour ahead");
+  member.clockError.jump(AHEAD_MS);
+  const { head } = member.child.log;
+  await write(turn);
+  if (random.chance(0.5) && member.child.log.head !== head) await follow(turn);
+  member.clockError.correct();
+  const { root, child, clock, hlc } = member;
+  const [after, writes] = [latestAccepted(clock.now()), crew.chronicle.logOf(child)];
+  const newestOf = ({ log }: typeof root): bigint => log.head.maxTimestamp;
+  await child.history.unsent.redate({ after, shift: newestOf(child) - hlcFromMs(clock.now()) });
+  crew.tell(member, "corrects its clock");
+  if (newestOf(child) > after)
+    throw new Violation("redating", `${member.name} cannot redate its unsent writes`);
+  hlc.reset(newestOf(child) > newestOf(root) ? newestOf(child) : newestOf(root));
+  for (const [at, each] of writes.entries()) {
+    if (each.intention.timestamp <= after) continue;
+    crew.chronicle.redate(each, child.log.at(at + 2).intention);
+    crew.trace.count("writes redated");
+  }
+}
