@@ -152,6 +152,8 @@ export class ProjectionStep {
     if (this.#log.snapshot !== undefined) {
       loadSystemOps(this.#log.snapshot, this.#system);
       foldAgain(this.#system, genesisAt(intention, genesis), this.#context);
+      // The standings were read before the covered cuts were there.
+      this.#standings.reviewAll(this.#meta, this.wseq);
     }
     this.systemChanged = true;
     return true;
