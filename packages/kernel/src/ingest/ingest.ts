@@ -214,7 +214,9 @@ interface Judged {
 function settle(writer: LogWriter, context: IngestContext, candidates: readonly Candidate[]): Judged {
   const judged = judgeOnce(writer, context, candidates);
   const { accepted } = judged;
-  if (areVouchedFor(accepted)) return judged;
+  // A floating intention may have got its voucher before a switch, which can cover the link between them.
+  const mayBeUnlinked = (writer.coverage?.count ?? 0) > 0 && accepted.values().some(({ floats }) => floats);
+  if (!mayBeUnlinked && areVouchedFor(accepted)) return judged;
   markUnsigned(writer, accepted);
   return judgeOnce(writer, context, candidates);
 }
