@@ -4,7 +4,7 @@
  * After a switch to a rival, some writes wait for parents that only another member's archive has. A forged snapshot can leave
  * them waiting for ever. And a joined span can cover a forked write that its snapshot has never seen.
  */
-import { equalBytes, utf8, type PubKey } from "@lattice/model";
+import { equalBytes, utf8 } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { Tip } from "../base/tips.ts";
 import type { Store } from "../driver/store.ts";
@@ -56,18 +56,35 @@ export async function offerArchive(archive: Storage, store: Store, signal?: Abor
   }
 }
 
-/** Marks the old log unless every covered write of this node is known to precede the last id of its span. */
-export async function noteUnproven(old: Storage, fresh: WitnessLog, self: PubKey): Promise<void> {
-  const log = new WitnessLog(old);
-  const [before, after] = [new Lineage(log), new Lineage(fresh)];
-  const isProven = (tip: Tip): boolean => {
-    const covered = tip.seq > 0 && fresh.holds(tip) ? after.lastCovered(tip) : undefined;
-    if (covered === undefined || !log.has(covered.id)) return true;
-    const { last } = fresh.coverage!.spanOf(covered)!;
-    const found = log.get(last.id)?.intention;
-    return found?.seq === last.seq && equalBytes(found.author, self) && before.precedes(covered, last);
+/** A write that a span covers by its number and time. It is in the snapshot only if it precedes the span's last write. */
+export interface Claim {
+  readonly write: Tip;
+  readonly last: Tip;
+}
+
+/** What the new log's spans claim about the chains that end in these tips. */
+export function claimsOn(tips: readonly Tip[], fresh: WitnessLog): Claim[] {
+  const lineage = new Lineage(fresh);
+  return tips.flatMap((tip) => {
+    const write = tip.seq > 0 && fresh.holds(tip) ? lineage.lastCovered(tip) : undefined;
+    const last = write && fresh.coverage!.spanOf(write)!.last;
+    return write && last && !equalBytes(write.id, last.id) ? { write, last } : [];
+  });
+}
+
+/** Returns the claims that this log cannot prove. */
+export function unprovenBy(log: WitnessLog, claims: readonly Claim[]): Claim[] {
+  const isHere = (tip: Tip): boolean => {
+    const found = log.get(tip.id)?.intention;
+    return log.coverage!.covers(tip) || (found?.seq === tip.seq && equalBytes(found.author, tip.author));
   };
-  if (log.tipsOf(self).every(isProven)) return;
+  const lineage = new Lineage(log);
+  return claims.filter(
+    ({ write, last }) => !(isHere(write) && isHere(last) && lineage.precedes(write, last)),
+  );
+}
+
+export async function noteUnproven(old: Storage): Promise<void> {
   old.transaction((table) => table("meta").put(UNPROVEN_KEY, Uint8Array.of(1)));
   await old.flush();
 }

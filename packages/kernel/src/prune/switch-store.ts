@@ -4,9 +4,19 @@
  * It is a rebuild whose new log begins at the snapshot, and takes only the writes that this does not cover. The old log becomes
  * an archive. If the checkpoint does not cover what the present one does, the difference comes from the archives.
  */
-import { FUTURE_MS_MAX, hlcToMs, LatticeError, systemClock, type PubKey, type Random } from "@lattice/model";
+import {
+  FUTURE_MS_MAX,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+  systemClock,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { Archives, StorePlace } from "../base/place.ts";
+import type { Tip } from "../base/tips.ts";
+import type { Store } from "../driver/store.ts";
 import type { Coverage } from "../log/coverage.ts";
 import { WitnessLog } from "../log/log.ts";
 import {
@@ -16,9 +26,8 @@ import {
   type RebuildPlan,
   type RebuiltLog,
 } from "../repair/rebuild.ts";
-import type { LogRows } from "../repair/sound-records.ts";
 import { assertReadable } from "../state/snapshot-loader.ts";
-import { noteUnproven } from "./left-behind.ts";
+import { claimsOn, noteUnproven, unprovenBy } from "./left-behind.ts";
 import type { SnapshotSource } from "./snapshot-source.ts";
 
 export interface SwitchOptions extends RebuildOptions {
@@ -42,6 +51,15 @@ export function archivesOf({ archives }: StorePlace): Archives {
   );
 }
 
+/** The new log counts all writes as sent, and the archive would offer them again with their old dates. */
+function assertNotAhead({ history: { unsent, local } }: Store): void {
+  if (unsent.isEmpty || unsent.waitMs(idTimestamp(local.ownTip().id)) <= 0) return;
+  throw new LatticeError(
+    "failed-precondition",
+    "this node's writes are dated ahead, and a switch would make that final: correct the clock",
+  );
+}
+
 /** An archive can be open only once at a time. */
 export async function withArchive<T>(
   archives: Archives,
@@ -59,6 +77,8 @@ export async function withArchive<T>(
 class Switch implements RebuildPlan {
   readonly #archives: Archives;
   readonly #options: SwitchOptions;
+  /** This node's latest writes that only its archives have. */
+  #lacked: Tip[] = [];
 
   constructor(archives: Archives, options: SwitchOptions) {
     this.#archives = archives;
@@ -66,6 +86,7 @@ class Switch implements RebuildPlan {
   }
 
   async begin({ copy, old, pause, take, project }: NewLog): Promise<void> {
+    if (this.#options.live !== undefined) assertNotAhead(this.#options.live.store);
     try {
       await copy.beginAt(this.#options.source, pause);
       if (hlcToMs(copy.log.coverage!.latest) > this.#nowMs + FUTURE_MS_MAX)
@@ -81,13 +102,25 @@ class Switch implements RebuildPlan {
       if (code !== "corrupt" || details["table"] === "witness") throw cause;
       throw new LatticeError("invalid-argument", "the snapshot has invalid rows", { cause });
     }
-    for (const name of await this.#neededArchives(old, copy.log.coverage!)) {
+    const present = new WitnessLog(old as Storage);
+    for (const name of await this.#neededArchives(present, copy.log.coverage!)) {
       await withArchive(this.#archives, name, take);
+    }
+    this.#lacked = [];
+    for (const name of this.#archives.list()) {
+      const tips = await this.#read(name, (log) => log.tipsOf(this.#options.self));
+      this.#lacked.push(...tips.filter((tip) => !present.holds(tip)));
     }
   }
 
-  end(old: Storage, fresh: WitnessLog): Promise<void> {
-    return noteUnproven(old, fresh, this.#options.self);
+  /** Marks the old log unless every covered write of this node is known to precede the last id of its span. */
+  async end(old: Storage, fresh: WitnessLog): Promise<void> {
+    const { self } = this.#options;
+    const present = new WitnessLog(old);
+    let open = unprovenBy(present, claimsOn([...present.tipsOf(self), ...this.#lacked], fresh));
+    for (const name of this.#archives.list().toReversed())
+      if (open.length > 0) open = await this.#read(name, (log) => unprovenBy(log, open));
+    if (open.length > 0) await noteUnproven(old);
   }
 
   replaceLog(): Promise<void> {
@@ -98,10 +131,10 @@ class Switch implements RebuildPlan {
   }
 
   /** Oldest first. They reach back to a snapshot that covers nothing more than the new one. */
-  async #neededArchives(old: LogRows, coverage: Coverage): Promise<number[]> {
+  async #neededArchives(present: WitnessLog, coverage: Coverage): Promise<number[]> {
     const needed: number[] = [];
     const names = this.#archives.list();
-    for (let base = coverageOf(old); !coverage.includes(base);) {
+    for (let base = present.coverage!; !coverage.includes(base);) {
       const name = names.pop();
       if (name === undefined)
         throw new LatticeError(
@@ -109,17 +142,17 @@ class Switch implements RebuildPlan {
           "it lacks writes that this node has only in its own snapshot",
           { details: { rival: "true" } },
         );
-      base = await withArchive(this.#archives, name, coverageOf);
+      base = await this.#read(name, (log) => log.coverage!);
       needed.unshift(name);
     }
     return needed;
   }
 
+  #read<T>(name: number, read: (log: WitnessLog) => T): Promise<T> {
+    return withArchive(this.#archives, name, (archive) => read(new WitnessLog(archive)));
+  }
+
   get #nowMs(): number {
     return (this.#options.clock ?? systemClock).now();
   }
-}
-
-function coverageOf(rows: LogRows): Coverage {
-  return new WitnessLog(rows as Storage).coverage!;
 }
