@@ -30,6 +30,9 @@ const COMMANDS = [
     "wait",
     "status",
     "verify",
+    "prune",
+    "erase",
+    "archiveFor",
   ],
 ];
 

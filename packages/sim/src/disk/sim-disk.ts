@@ -76,6 +76,18 @@ export class SimDisk {
     return storage;
   }
 
+  /** Reads a file, also while a process has it open. Returns undefined if there is none. */
+  peek<T>(name: string, read: (storage: Storage) => T): T | undefined {
+    const file = this.#files.get(name);
+    if (file?.storage.isClosed !== true) return file && read(file.storage);
+    const readable = file.storage.crash();
+    try {
+      return read(readable);
+    } finally {
+      this.#files.set(name, { storage: closed(readable), tables: file.tables });
+    }
+  }
+
   remove(name: string): void {
     this.#files.delete(name);
   }

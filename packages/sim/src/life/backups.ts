@@ -82,7 +82,7 @@ export async function copy({ team, person, store }: Step): Promise<void> {
 }
 
 function visibleItems({ ledger }: Team, person: Person, top: KnownStore): Item[] {
-  return ledger.items(top).filter(({ store, id }) => person.hasWrite(store.id, id));
+  return ledger.items(top).filter((item) => person.hasWrite(item));
 }
 
 /** The children that the node's stores list, and that are not destroyed. */

@@ -1,5 +1,5 @@
 /** The commands that write and read values and files, and create stores. */
-import { downloadFile, uploadFile } from "@lattice/api";
+import { downloadFile, uploadFile, type LatticeClient } from "@lattice/api";
 import {
   CHUNK_BYTES,
   concatBytes,
@@ -21,6 +21,8 @@ import { isDone, type Team } from "./team.ts";
 /** One in this many writes replaces a key, and one in this many files has two chunks. */
 const REPLACE_EVERY = 5;
 const LARGE_EVERY = 60;
+/** A calm time lasts several windows. */
+const WINDOW_MS = 15_000n;
 
 export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<void> {
   const { team, person, store, pick } = step;
@@ -37,8 +39,7 @@ export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<
       const { hash } = await person
         .keys(store.id)
         .put({ key: utf8(key), ...(file ? { file } : { value: content }) });
-      const { id } = await client.store.intention({ ...about(store), prefix: toHex(hash) });
-      return { id: id as IntentionId, ...(file && { file }) };
+      return { ...(await writeWith(client, store, hash)), ...(file && { file }) };
     },
   );
   if (reply instanceof LatticeError && team.isCalm && reply.details["schema"] !== undefined)
@@ -71,11 +72,21 @@ export async function restore({ team, person, pick }: Step): Promise<void> {
   if (old === undefined) return;
   const { store, key } = old;
   team.ledger.retire((item) => item.key === key);
-  const id = await team.ask(person, `restore ${store.path} ${key}`, async (client) => {
+  const written = await team.ask(person, `restore ${store.path} ${key}`, async (client) => {
     const { hash } = await person.keys(store.id).restore({ key: utf8(key), version: toHex(idHash(old.id)) });
-    return (await client.store.intention({ ...about(store), prefix: toHex(hash) })).id as IntentionId;
+    return await writeWith(client, store, hash);
   });
-  if (isDone(id) && isCounted(team, person, store)) team.ledger.add({ ...old, id, author: person });
+  if (isDone(written) && isCounted(team, person, store))
+    team.ledger.add({ ...old, ...written, author: person });
+}
+
+async function writeWith(
+  client: LatticeClient,
+  store: KnownStore,
+  hash: Uint8Array,
+): Promise<{ id: IntentionId; seq: number }> {
+  const { id, seq } = await client.store.intention({ ...about(store), prefix: toHex(hash) });
+  return { id: id as IntentionId, seq: Number(seq) };
 }
 
 /** A node that has not heard of a removal or a destruction still takes writes. */
@@ -141,9 +152,15 @@ async function versionsInRow(
 export async function createChild({ team, person, store: parent, pick }: Step): Promise<void> {
   const name = `c${team.queue.stepCount}`;
   const creator = pick % 3 === 0 ? person : team.people[0]!;
+  const hasWindow = team.hasWindows && pick % 4 !== 0;
   const child = await team.ask(creator, `createChild ${parent.path}/${name}`, (client) =>
-    client.store.create({ name, type: team.storeType, parent: about(parent).store }),
+    client.store.create({
+      name,
+      type: team.storeType,
+      parent: about(parent).store,
+      ...(hasWindow && { windowMs: WINDOW_MS }),
+    }),
   );
   if (isDone(child) && !team.outsiders.has(creator))
-    team.ledger.stores.push({ id: child.id as StoreId, path: `${parent.path}/${name}`, parent });
+    team.ledger.stores.push({ id: child.id as StoreId, path: `${parent.path}/${name}`, parent, hasWindow });
 }

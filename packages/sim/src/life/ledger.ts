@@ -16,6 +16,7 @@ export interface KnownStore {
   /** As messages name it, such as `team/c1`. */
   readonly path: string;
   readonly parent: KnownStore | undefined;
+  readonly hasWindow?: boolean;
 }
 
 /** A write, or the content of the file that it names. */
@@ -25,6 +26,8 @@ export interface Item {
   /** In a store of rows, the id of the row. The key is then a field of it, or an element of its set. */
   readonly row?: string;
   readonly id: IntentionId;
+  /** Set in stores of keys. A snapshot covers a write by its author, this number and its time. */
+  readonly seq?: number;
   readonly author: Person;
   readonly content: Uint8Array;
   /** Set if the item is the content. */
@@ -72,8 +75,9 @@ export class Ledger {
   }
 }
 
-export function holds(person: Person, { store, id, file, content }: Item): boolean {
-  if (file === undefined) return person.hasWrite(store.id, id);
+export function holds(person: Person, item: Item): boolean {
+  const { store, file, content } = item;
+  if (file === undefined) return person.hasWrite(item) || person.hasArchived(item);
   const blobs = person.blobs.of(store.id);
   const list = blobs.get(toHex(file.hash));
   if (list === undefined || !equalBytes(sha256(list), file.hash)) return false;
@@ -82,7 +86,7 @@ export function holds(person: Person, { store, id, file, content }: Item): boole
 
 /** Whether the node has both the write and, for a file, the content. */
 export function serves(person: Person, item: Item): boolean {
-  return person.hasWrite(item.store.id, item.id) && holds(person, item);
+  return person.hasWrite(item) && holds(person, item);
 }
 
 export function chunksOf(content: Uint8Array): Uint8Array[] {

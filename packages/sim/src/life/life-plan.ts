@@ -39,7 +39,14 @@ const WEIGHTS = {
   calm: 3,
 } as const;
 
-export type CommandKind = keyof typeof WEIGHTS;
+/** Plans with windows also have these. */
+const PRUNING_WEIGHTS = { put: 8, prune: 10, erase: 4, archiveFor: 2 } as const;
+const WINDOWS_CHANCE = 1 / 3;
+/** Whether plans with windows also export, import and copy. */
+const BACKS_UP_PRUNED_STORES: boolean = false;
+const BACKUPS: readonly string[] = ["export", "import", "copy"];
+
+export type CommandKind = keyof typeof WEIGHTS | keyof typeof PRUNING_WEIGHTS;
 
 export interface Command {
   /** Only orders the commands. Each starts when the one before has ended. */
@@ -65,6 +72,8 @@ export interface LifePlan {
   readonly roles: readonly string[];
   /** Whether the stores have rows instead of keys. */
   readonly hasRows?: boolean;
+  /** Whether most child stores have a window. Only for stores of keys. */
+  readonly hasWindows?: boolean;
   readonly actions: readonly Command[];
   readonly untilMs: number;
 }
@@ -73,7 +82,16 @@ export const DEATH_MS_MAX = 60;
 
 /** They give up a copy, so two at once could each rely on the other. */
 const RACES: readonly CommandKind[] = ["deleteCopy", "dropFiles", "leave"];
-const INTERRUPTED: readonly CommandKind[] = [...RACES, "putFile", "createChild", "revoke", "import", "copy"];
+const INTERRUPTED: readonly CommandKind[] = [
+  ...RACES,
+  "putFile",
+  "createChild",
+  "revoke",
+  "import",
+  "copy",
+  "prune",
+  "erase",
+];
 const OPENING: readonly CommandKind[] = ["createChild", "putFile", "put", "putFile"];
 
 export function makeLifePlan(seed: string): LifePlan {
@@ -81,13 +99,19 @@ export function makeLifePlan(seed: string): LifePlan {
   const roles = Array.from({ length: random.between(1, 3) }, () =>
     random.pick(["writer", "writer", "writer", "admin", "reader"]),
   );
+  const hasWindows = random.fork("windows").chance(WINDOWS_CHANCE);
+  const weights = [...Object.entries(WEIGHTS), ...(hasWindows ? Object.entries(PRUNING_WEIGHTS) : [])].filter(
+    ([kind]) => !hasWindows || BACKS_UP_PRUNED_STORES || !BACKUPS.includes(kind),
+  );
   // A plan that leaves out some kinds meets the others more often.
-  const kinds = (Object.keys(WEIGHTS) as CommandKind[]).flatMap((kind) =>
-    Array.from({ length: WEIGHTS[kind] * random.pick([0, 1, 1, 3]) }, () => kind),
+  const kinds = weights.flatMap(([kind, weight]) =>
+    Array.from({ length: weight * random.pick([0, 1, 1, 3]) }, () => kind as CommandKind),
   );
   const drawn = Array.from({ length: random.between(15, 45) }, () => random.pick(kinds));
   const actions = [...OPENING, ...drawn].map((kind, at) => drawCommand(random, kind, at));
-  return { seed, roles, actions, untilMs: 0 };
+  // The owner creates the first child, and it has a window.
+  if (hasWindows) actions[0] = { ...drawCommand(random, "createChild", 0), pick: 1 };
+  return { seed, roles, hasWindows, actions, untilMs: 0 };
 }
 
 function drawCommand(random: Prng, kind: CommandKind, at: number): Command {

@@ -72,8 +72,7 @@ function noteDamage({ team, person }: Step, items: readonly Item[]): void {
 /** Forgets damage that was repaired, or that went away with its copy. */
 export function forgetRepaired({ damaged }: Team): void {
   for (const [person, items] of damaged)
-    for (const item of items)
-      if (holds(person, item) || !person.hasWrite(item.store.id, item.id)) items.delete(item);
+    for (const item of items) if (holds(person, item) || !person.hasWrite(item)) items.delete(item);
 }
 
 export async function passDays({ team, pick }: Step): Promise<void> {

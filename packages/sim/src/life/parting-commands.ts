@@ -56,7 +56,7 @@ export async function revoke(step: Step): Promise<void> {
   const [owner, ...others] = team.people as [Person, ...Person[]];
   const member = picked(others, pick)!;
   if (owner.client === undefined) return;
-  const known = new Set(team.ledger.items().filter(({ store, id }) => owner.hasWrite(store.id, id)));
+  const known = new Set(team.ledger.items().filter((item) => owner.hasWrite(item)));
   const staying = team.people.filter((person) => person !== member && isMember(team, person));
   const isElsewhere = (item: Item): boolean => staying.some((person) => holds(person, item));
   const isAtStake = (item: Item): boolean =>

@@ -5,6 +5,7 @@ import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
 import { calm, disconnect, forgetRepaired, loseDisk, loseFolder, passDays, rot } from "./mishaps.ts";
 import { deleteCopy, destroy, dropFiles, leave, readmit, revoke } from "./parting-commands.ts";
+import { archiveFor, erase, prune } from "./pruning-commands.ts";
 import { deleteRow, putField, restoreRow } from "./row-commands.ts";
 import { about, picked, type Step } from "./step.ts";
 import type { Team } from "./team.ts";
@@ -40,6 +41,9 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   destroy,
   revoke,
   readmit,
+  prune,
+  erase,
+  archiveFor,
   export: exportRoot,
   import: importBackup,
   copy,
@@ -87,7 +91,7 @@ export async function perform(team: Team, command: Command): Promise<void> {
   const { kind, who, twin, diesAfterMs } = command;
   const store = picked(team.ledger.stores, command.store)!;
   const people = [...new Set([who, twin ?? who].map((number) => picked(team.people, number)!))];
-  const victim = kind === "revoke" ? team.people[0]! : people[0]!;
+  const victim = kind === "revoke" || kind === "erase" ? team.people[0]! : people[0]!;
   const spare =
     diesAfterMs === undefined
       ? undefined

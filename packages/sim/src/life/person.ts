@@ -1,12 +1,20 @@
 /** One person's machine, with a client for its node. It also shows what is really on the disk. */
 import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
+import { WitnessLog, type Tip } from "@lattice/kernel";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
-import { bytesKey, equalBytes, type IntentionId, type StoreId } from "@lattice/model";
+import { bytesKey, equalBytes, formatStoreId, type IntentionId, type StoreId } from "@lattice/model";
 import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
 import { SimBlobs } from "../disk/sim-blobs.ts";
 import { Machine, type MachineOptions } from "../machine.ts";
+
+interface Written {
+  readonly store: { readonly id: StoreId; readonly hasWindow?: boolean };
+  readonly id: IntentionId;
+  readonly seq?: number;
+  readonly author: Person;
+}
 
 export class Person {
   readonly name: string;
@@ -74,10 +82,24 @@ export class Person {
     return methodsOfStore(this.client!, { store, service: RowsClient });
   }
 
-  hasWrite(store: StoreId, id: IntentionId): boolean {
-    if (this.client === undefined) return this.#lastWrites.get(bytesKey(store))?.has(bytesKey(id)) === true;
-    const opened = this.machine.stores().find((each) => equalBytes(each.id, store));
-    return opened !== undefined && (opened.log.wseqOf(id) ?? Infinity) <= opened.durableWseq;
+  /** Whether the write is on disk: in the log, or covered by its snapshot. */
+  hasWrite(write: Written): boolean {
+    const { store, id } = write;
+    const opened = this.client && this.machine.stores().find((each) => equalBytes(each.id, store.id));
+    if (opened?.isOpen === true) return opened.history.local.isOnDisk(tipOf(write));
+    // A switch closes the store for a moment.
+    if (store.hasWindow === true) return this.#isIn(`${formatStoreId(store.id)}/log`, write);
+    return this.client === undefined && this.#lastWrites.get(bytesKey(store.id))?.has(bytesKey(id)) === true;
+  }
+
+  /** After a switch to a rival, a write may be only there until its parents arrive. */
+  hasArchived(write: Written): boolean {
+    const prefix = `${formatStoreId(write.store.id)}/archive-`;
+    return this.machine.disk.list(prefix).some((name) => this.#isIn(prefix + name, write));
+  }
+
+  #isIn(file: string, write: Written): boolean {
+    return this.machine.disk.peek(file, (storage) => new WitnessLog(storage).holds(tipOf(write))) === true;
   }
 
   /** Such a node has handed its copy over, or is about to, and deletes it later. */
@@ -98,4 +120,8 @@ export class Person {
     this.client = undefined;
     this.death.resolve(undefined);
   }
+}
+
+function tipOf({ author, seq = 0, id }: Written): Tip {
+  return { author: author.machine.key, seq, id };
 }

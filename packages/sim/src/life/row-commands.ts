@@ -77,7 +77,7 @@ export async function restoreRow({ team, person, pick }: Step): Promise<void> {
   // A later revocation may cut the writes of others.
   const isSafe = ({ author }: Item): boolean => author === team.people[0];
   const files = new Set(items.filter(({ file }) => file !== undefined).map(({ key }) => key));
-  for (const item of items.filter((each) => isSafe(each) && person.hasWrite(store.id, each.id))) {
+  for (const item of items.filter((each) => isSafe(each) && person.hasWrite(each))) {
     if (item.file === undefined && !(await isReadable(person, item)))
       throw new Violation("restore", `the restored row lacks ${labelOf(item)}`);
     if (files.has(item.key) === (item.file !== undefined)) team.ledger.add({ ...item, id, author: person });

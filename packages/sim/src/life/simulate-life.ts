@@ -6,6 +6,7 @@
  *     after a warning that named it (ledger.ts, parting-commands.ts).
  *  2. What `wait`, `status`, `receipts` and `verify` say is true (claims.ts).
  *  3. An export restores everything that it claims, on any node (backups.ts).
+ *  4. An erased value leaves the disk of each member, or its node warns (pruning-commands.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { settled } from "../scheduler.ts";
@@ -18,6 +19,7 @@ import type { LifePlan } from "./life-plan.ts";
 import { calm } from "./mishaps.ts";
 import { perform } from "./perform.ts";
 import type { Person } from "./person.ts";
+import { assertErased } from "./pruning-commands.ts";
 import { about, allOf } from "./step.ts";
 import { Team } from "./team.ts";
 
@@ -45,6 +47,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
     await team.finish(readEverything(team));
+    await team.finish(assertErased(team));
   } catch (error) {
     fail(error);
   } finally {

@@ -1,6 +1,6 @@
 /** The people of a simulated team, their network and their time. */
 import type { LatticeClient } from "@lattice/api";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, type IntentionId } from "@lattice/model";
 import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
@@ -30,6 +30,10 @@ export class Team {
   readonly ledger: Ledger;
   /** The type of its stores. Empty for the default. */
   readonly storeType: string;
+  /** Whether most of its child stores have a window. */
+  readonly hasWindows: boolean;
+  /** What the owner has erased, with her last write in the root at that time. */
+  readonly erasures = new Map<Item, IntentionId>();
   /** The rows that somebody has tried to delete, with the items that they had. Nobody edits them again. */
   readonly deletedRows = new Map<string, readonly Item[]>();
   readonly backups: Backup[] = [];
@@ -54,6 +58,7 @@ export class Team {
     this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
     this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
     this.storeType = plan.hasRows === true ? "core:rows" : "";
+    this.hasWindows = plan.hasWindows === true && plan.hasRows !== true;
     this.ledger = new Ledger(this.people);
   }
 

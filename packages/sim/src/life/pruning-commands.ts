@@ -1,0 +1,65 @@
+/** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
+import { equalBytes, formatStoreId, utf8 } from "@lattice/model";
+import { Violation } from "../violation.ts";
+import { labelOf, type KnownStore } from "./ledger.ts";
+import { about, picked, rootOf, type Step } from "./step.ts";
+import { isDone, type Team } from "./team.ts";
+
+export async function prune(step: Step): Promise<void> {
+  const { team, pick, insists: force } = step;
+  const [person, store] = [pick % 2 === 0 ? step.person : team.people[0]!, windowed(step)];
+  await team.ask(person, `prune ${store.path}`, (client) => client.store.prune({ ...about(store), force }));
+}
+
+export async function erase(step: Step): Promise<void> {
+  const { team, pick, insists: force } = step;
+  const [owner, store] = [team.people[0]!, windowed(step)];
+  const item = picked(
+    team.ledger.items().filter((each) => each.store === store),
+    pick,
+  );
+  if (item === undefined) return;
+  const isSeen = owner.hasWrite(item);
+  team.ledger.retire(({ key }) => key === item.key);
+  const reply = await team.ask(owner, `erase ${store.path} ${item.key}`, (client) =>
+    client.store.erase({ ...about(store), key: utf8(item.key), force }),
+  );
+  // A restored version has the same value as the write that it repeats.
+  const isRestorable = team.replaced.some(({ key }) => key === item.key);
+  const root = owner.machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
+  if (isDone(reply) && isSeen && !isRestorable && root !== undefined)
+    team.erasures.set(item, root.ownChain.tip().id);
+}
+
+export async function archiveFor(step: Step): Promise<void> {
+  const { team, person, pick } = step;
+  const store = windowed(step);
+  const keep = picked([{}, { forever: true }, { keepMs: 1_000n }], pick)!;
+  await team.ask(person, `archiveFor ${store.path} ${Object.keys(keep).join() || "window"}`, (client) =>
+    client.store.keepArchives({ ...about(store), ...keep }),
+  );
+}
+
+/** Must be called after a calm time. It stops the nodes. */
+export async function assertErased(team: Team): Promise<void> {
+  for (const person of team.erasures.size > 0 ? team.people : []) {
+    const { machine, name } = person;
+    const root = machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
+    const due = [...team.erasures].filter(([, id]) => root?.log.has(id) === true).map(([item]) => item);
+    if (machine.node!.warnings().length > 0 || team.outsiders.has(person)) continue;
+    await person.stop();
+    for (const item of due)
+      for (const [file, { rows }] of machine.disk.image())
+        if (file.startsWith(formatStoreId(item.store.id)))
+          if (rows.some(([, , value]) => Buffer.from(value).includes(Buffer.from(item.content))))
+            throw new Violation(
+              "erasure",
+              `${name} still has ${labelOf(item)} in ${file}, and does not say so`,
+            );
+  }
+}
+
+function windowed({ team, store, pick }: Step): KnownStore {
+  const all = team.ledger.stores.filter(({ hasWindow }) => hasWindow);
+  return store.hasWindow === true ? store : (picked(all, pick) ?? store);
+}
