@@ -1,10 +1,12 @@
 /** Bundles the simulator and the simulated product into one file, with or without a mutant. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 import { mutate, type Mutant } from "./mutant.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
+const VITEST = join(ROOT, "node_modules/vitest/dist/index.js");
 
 /** Leaves out native modules. Simulations use no real disk or network. */
 const absent: Plugin = {
@@ -12,6 +14,17 @@ const absent: Plugin = {
   setup(bundler) {
     bundler.onResolve({ filter: /^(lmdb|koffi)$/ }, ({ path }) => ({ path, namespace: "absent" }));
     bundler.onLoad({ filter: /./, namespace: "absent" }, () => ({ contents: "module.exports = {};" }));
+  },
+};
+
+/** Gives a test file the stand-in for `vitest`, and that the real one, which must not be bundled. */
+const sceneList: Plugin = {
+  name: "scene-list",
+  setup(bundler) {
+    const path = join(import.meta.dirname, "scene-list.ts");
+    bundler.onResolve({ filter: /^vitest$/ }, ({ importer }) =>
+      importer === path ? { path: pathToFileURL(VITEST).href, external: true } : { path },
+    );
   },
 };
 
@@ -29,8 +42,16 @@ function patch(mutant: Mutant): Plugin {
   };
 }
 
-/** The entry points for stores, churn, rows, a team's life, Raft members and cluster servers. */
-export type Entry = "entry" | "churn-entry" | "rows-entry" | "life-entry" | "raft-entry" | "cluster-entry";
+/** The entry points for stores, churn, rows, a team's life, pruning, its scenes, Raft members and cluster servers. */
+export type Entry =
+  | "entry"
+  | "churn-entry"
+  | "rows-entry"
+  | "life-entry"
+  | "prune-entry"
+  | "scenes-entry"
+  | "raft-entry"
+  | "cluster-entry";
 
 /** Returns a module that runs seeds. Throws if the mutant is out of date. */
 export async function bundleSearch(entry: Entry, mutant?: Mutant): Promise<string> {
@@ -42,7 +63,7 @@ export async function bundleSearch(entry: Entry, mutant?: Mutant): Promise<strin
     format: "esm",
     conditions: ["@lattice/source"],
     external: ["@libp2p/*", "@chainsafe/*"],
-    plugins: mutant === undefined ? [absent] : [absent, patch(mutant)],
+    plugins: mutant === undefined ? [absent, sceneList] : [absent, sceneList, patch(mutant)],
     logLevel: "silent",
   });
   return outputFiles[0]!.text;

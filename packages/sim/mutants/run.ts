@@ -13,14 +13,17 @@ import {
   CHURN_SEEDS_MAX,
   CLUSTER_SEEDS_MAX,
   LIFE_SEEDS_MAX,
+  PRUNE_SEEDS_MAX,
   RAFT_SEEDS_MAX,
   SEEDS_MAX,
   type Mutant,
 } from "./mutant.ts";
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
+import { pruneMutants } from "./prune.ts";
 import { raftMutants } from "./raft.ts";
 import { rowsMutants } from "./rows.ts";
+import { sceneMutants } from "./scenes.ts";
 
 interface Kind {
   readonly entry: Entry;
@@ -38,6 +41,14 @@ const CHURN: Kind = {
 };
 const ROWS: Kind = { entry: "rows-entry", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
 const LIFE: Kind = { entry: "life-entry", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
+const PRUNE: Kind = {
+  entry: "prune-entry",
+  mutants: pruneMutants,
+  soundSeeds: 50,
+  seedsMax: PRUNE_SEEDS_MAX,
+};
+/** It always plays all scenes. */
+const SCENES: Kind = { entry: "scenes-entry", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
 const RAFT: Kind = { entry: "raft-entry", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
 const CLUSTER: Kind = {
   entry: "cluster-entry",
@@ -49,16 +60,19 @@ const KINDS: Readonly<Record<string, Kind>> = {
   churn: CHURN,
   rows: ROWS,
   life: LIFE,
+  prune: PRUNE,
+  scenes: SCENES,
   raft: RAFT,
   cluster: CLUSTER,
 };
 
-const HELP = `Usage: pnpm mutants [churn | rows | life | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
-Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life), of Raft (raft) or of cluster servers (cluster).
+Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life),
+of pruning in the kernel (prune) and in a node (scenes), of Raft (raft) or of cluster servers (cluster).
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, prune ${PRUNE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 

@@ -8,14 +8,18 @@ import { churnMutants } from "../mutants/churn.ts";
 import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
+import { pruneMutants } from "../mutants/prune.ts";
 import { raftMutants } from "../mutants/raft.ts";
 import { rowsMutants } from "../mutants/rows.ts";
+import { sceneMutants } from "../mutants/scenes.ts";
 
 const mutants = [
   ...meshMutants,
   ...churnMutants,
   ...rowsMutants,
   ...lifeMutants,
+  ...pruneMutants,
+  ...sceneMutants,
   ...raftMutants,
   ...clusterMutants,
 ];
