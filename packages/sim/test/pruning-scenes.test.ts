@@ -67,6 +67,157 @@ function isOnDisk({ machine }: Person, text: string): boolean {
 }
 
 scene(
+  "only the checkpointer prunes unasked, once in a window, and if it pays",
+  ["admin"],
+  async (team, ann, ben) => {
+    const names = new Set<string>();
+    for (let second = 0; second < 65; second++) {
+      await put(ben, "a", `${second}`.repeat(200));
+      await team.pause(1_000);
+      names.add((await windowOf(ben)).checkpoint);
+    }
+    names.delete("start");
+    expect([2, 3]).toContain(names.size);
+    await put(ben, "large", "x".repeat(50_000));
+    await team.pause(WINDOW_MS + 1_000);
+    await ben.client!.store.prune(NOTES);
+    const { checkpoint } = await windowOf(ben);
+    await put(ben, "a", "little");
+    await team.pause(3 * WINDOW_MS);
+    expect((await windowOf(ann)).checkpoint).toBe(checkpoint);
+  },
+);
+
+scene("an admin leaves the pruning to the checkpointer", ["admin", "writer"], async (team, ann, ben) => {
+  await ann.stop();
+  await rewrite(team, ben, "a", 45);
+  expect((await windowOf(ben)).checkpoint).toBe("start");
+});
+
+scene(
+  "a checkpoint waits for the cut of each revocation",
+  ["admin", "writer"],
+  async (team, ann, ben, cara) => {
+    await put(cara, "a", "cara");
+    await team.pause(1_000);
+    await Promise.all([ben.stop(), cara.stop()]);
+    await ann.client!.store.revoke({ store: "team", member: "cara", force: true });
+    const { log } = ann.machine.node!.open("team");
+    const batches = [...toBatches(log, [...log.records({ from: 2 })])];
+    await ann.stop();
+    await ben.start();
+    for (const { items } of batches) await ben.machine.node!.open("team").ingest(items);
+    await expect(ben.client!.store.prune({ ...NOTES, force: true })).rejects.toThrow(
+      "a revocation has not reached",
+    );
+  },
+);
+
+scene(
+  "an archive stays for a window, and until another member has switched",
+  ["writer"],
+  async (team, ann, ben) => {
+    await ben.stop();
+    await team.pause(WINDOW_MS);
+    await ann.client!.store.prune({ ...NOTES, force: true });
+    await team.pause(2 * WINDOW_MS);
+    expect((await windowOf(ann)).archiveCount).toBe(1);
+    await ben.start();
+    await team.pause(WINDOW_MS * 0.75);
+    expect([(await windowOf(ann)).archiveCount, (await windowOf(ben)).archiveCount]).toEqual([0, 1]);
+  },
+);
+
+scene("an erased value goes even if no other member is connected", ["writer"], async (team, ann, ben) => {
+  await put(ann, "password", "hunter2-secret");
+  await ben.stop();
+  await ann.client!.store.erase({ ...NOTES, key: utf8("password"), force: true });
+  await team.pause(1.5 * WINDOW_MS);
+  await ann.stop();
+  expect(isOnDisk(ann, "hunter2-secret")).toBe(false);
+});
+
+scene(
+  "an erasure that another has overtaken is reported until it is repeated",
+  ["admin"],
+  async (team, ann, ben) => {
+    for (const key of ["ann", "ben"]) await put(ann, key, "secret");
+    await team.pause(1_000);
+    await ben.stop();
+    await ann.client!.store.erase({ ...NOTES, key: utf8("ann"), force: true });
+    await ann.stop();
+    await ben.start();
+    await ben.client!.store.erase({ ...NOTES, key: utf8("ben"), force: true });
+    await ann.start();
+    await team.pause(5_000);
+    for (const person of [ann, ben])
+      expect(warningsOf(person).join()).toContain("has overtaken the one by ann");
+    await ann.client!.store.erase(NOTES);
+    await team.pause(3_000);
+    await expectAll([ann, ben], {});
+  },
+);
+
+/** Ann covers a write of her own, and gives her checkpoint to Cara. Ben, who lacks that write, then makes a later one. */
+async function makeRivals(team: Team, ann: Person, ben: Person, cara: Person): Promise<void> {
+  await Promise.all([ben.stop(), cara.stop()]);
+  await put(ann, "a", "ann");
+  await team.pause(WINDOW_MS + 1_000);
+  await ann.client!.store.prune({ ...NOTES, force: true });
+  await cara.start();
+  await team.pause(3_000);
+  await Promise.all([ann.stop(), cara.stop()]);
+  await ben.start();
+  await ben.client!.store.prune({ ...NOTES, force: true });
+}
+
+scene("an archive stays while only it covers a write", ["admin", "writer"], async (team, ann, ben, cara) => {
+  await makeRivals(team, ann, ben, cara);
+  await cara.start();
+  await team.pause(3 * WINDOW_MS);
+  expect(await contentOf(cara)).toEqual({});
+  expect(warningsOf(cara).join()).toContain("writes of 1 member are only in this node's archives");
+  await ann.start();
+  await team.pause(5_000);
+  await expectAll([ann, ben, cara], { a: "ann" });
+});
+
+scene("an archive stays while a member is on a rival", ["admin", "writer"], async (team, ann, ben, cara) => {
+  await makeRivals(team, ann, ben, cara);
+  await ben.stop();
+  await ann.start();
+  await ann.client!.store.keepArchives({ ...NOTES, keepMs: 0n });
+  await Promise.all([ben.start(), cara.start()]);
+  await team.pause(3 * WINDOW_MS);
+  expect((await windowOf(cara)).checkpoint).toBe((await windowOf(ben)).checkpoint);
+  expect((await windowOf(ben)).archiveCount).toBe(1);
+});
+
+scene("a node keeps and reports its own writes that a span may hide", ["writer"], async (team, ann, ben) => {
+  await put(ben, "b", "first");
+  await team.pause(1_000);
+  await ben.stop();
+  const backup = ben.machine.disk.image();
+  await ben.start();
+  await team.pause(1_000);
+  // The machines keep four spans for each author, and these three pauses are longer than the first.
+  for (const pauseMs of [5_000, 5_000, 5_000, 0]) {
+    await put(ben, "b", "later");
+    await team.pause(pauseMs);
+  }
+  await team.pause(1_000);
+  await ben.stop();
+  await team.pause(WINDOW_MS);
+  await ann.client!.store.prune({ ...NOTES, force: true });
+  ben.machine.disk.restore(backup);
+  await ben.start();
+  await team.pause(3 * WINDOW_MS);
+  expect(warningsOf(ben).join()).toContain("cannot prove that a checkpoint contains its own last writes");
+  await ben.client!.store.keepArchives({ ...NOTES, keepMs: 0n });
+  await expectAll([ann, ben], { b: "later" });
+});
+
+scene(
   "the log stays short under steady writes, and a newcomer gets the snapshot",
   ["writer"],
   async (team, ann, ben) => {
@@ -277,154 +428,3 @@ scene(
     await expectAll([ann, cara], { old: "ben" });
   },
 );
-
-scene(
-  "only the checkpointer prunes unasked, once in a window, and if it pays",
-  ["admin"],
-  async (team, ann, ben) => {
-    const names = new Set<string>();
-    for (let second = 0; second < 65; second++) {
-      await put(ben, "a", `${second}`.repeat(200));
-      await team.pause(1_000);
-      names.add((await windowOf(ben)).checkpoint);
-    }
-    names.delete("start");
-    expect([2, 3]).toContain(names.size);
-    await put(ben, "large", "x".repeat(50_000));
-    await team.pause(WINDOW_MS + 1_000);
-    await ben.client!.store.prune(NOTES);
-    const { checkpoint } = await windowOf(ben);
-    await put(ben, "a", "little");
-    await team.pause(3 * WINDOW_MS);
-    expect((await windowOf(ann)).checkpoint).toBe(checkpoint);
-  },
-);
-
-scene("an admin leaves the pruning to the checkpointer", ["admin", "writer"], async (team, ann, ben) => {
-  await ann.stop();
-  await rewrite(team, ben, "a", 45);
-  expect((await windowOf(ben)).checkpoint).toBe("start");
-});
-
-scene(
-  "a checkpoint waits for the cut of each revocation",
-  ["admin", "writer"],
-  async (team, ann, ben, cara) => {
-    await put(cara, "a", "cara");
-    await team.pause(1_000);
-    await Promise.all([ben.stop(), cara.stop()]);
-    await ann.client!.store.revoke({ store: "team", member: "cara", force: true });
-    const { log } = ann.machine.node!.open("team");
-    const batches = [...toBatches(log, [...log.records({ from: 2 })])];
-    await ann.stop();
-    await ben.start();
-    for (const { items } of batches) await ben.machine.node!.open("team").ingest(items);
-    await expect(ben.client!.store.prune({ ...NOTES, force: true })).rejects.toThrow(
-      "a revocation has not reached",
-    );
-  },
-);
-
-scene(
-  "an archive stays for a window, and until another member has switched",
-  ["writer"],
-  async (team, ann, ben) => {
-    await ben.stop();
-    await team.pause(WINDOW_MS);
-    await ann.client!.store.prune({ ...NOTES, force: true });
-    await team.pause(2 * WINDOW_MS);
-    expect((await windowOf(ann)).archiveCount).toBe(1);
-    await ben.start();
-    await team.pause(WINDOW_MS * 0.75);
-    expect([(await windowOf(ann)).archiveCount, (await windowOf(ben)).archiveCount]).toEqual([0, 1]);
-  },
-);
-
-scene("an erased value goes even if no other member is connected", ["writer"], async (team, ann, ben) => {
-  await put(ann, "password", "hunter2-secret");
-  await ben.stop();
-  await ann.client!.store.erase({ ...NOTES, key: utf8("password"), force: true });
-  await team.pause(1.5 * WINDOW_MS);
-  await ann.stop();
-  expect(isOnDisk(ann, "hunter2-secret")).toBe(false);
-});
-
-scene(
-  "an erasure that another has overtaken is reported until it is repeated",
-  ["admin"],
-  async (team, ann, ben) => {
-    for (const key of ["ann", "ben"]) await put(ann, key, "secret");
-    await team.pause(1_000);
-    await ben.stop();
-    await ann.client!.store.erase({ ...NOTES, key: utf8("ann"), force: true });
-    await ann.stop();
-    await ben.start();
-    await ben.client!.store.erase({ ...NOTES, key: utf8("ben"), force: true });
-    await ann.start();
-    await team.pause(5_000);
-    for (const person of [ann, ben])
-      expect(warningsOf(person).join()).toContain("has overtaken the one by ann");
-    await ann.client!.store.erase(NOTES);
-    await team.pause(3_000);
-    await expectAll([ann, ben], {});
-  },
-);
-
-/** Ann covers a write of her own, and gives her checkpoint to Cara. Ben, who lacks that write, then makes a later one. */
-async function makeRivals(team: Team, ann: Person, ben: Person, cara: Person): Promise<void> {
-  await Promise.all([ben.stop(), cara.stop()]);
-  await put(ann, "a", "ann");
-  await team.pause(WINDOW_MS + 1_000);
-  await ann.client!.store.prune({ ...NOTES, force: true });
-  await cara.start();
-  await team.pause(3_000);
-  await Promise.all([ann.stop(), cara.stop()]);
-  await ben.start();
-  await ben.client!.store.prune({ ...NOTES, force: true });
-}
-
-scene("an archive stays while only it covers a write", ["admin", "writer"], async (team, ann, ben, cara) => {
-  await makeRivals(team, ann, ben, cara);
-  await cara.start();
-  await team.pause(3 * WINDOW_MS);
-  expect(await contentOf(cara)).toEqual({});
-  expect(warningsOf(cara).join()).toContain("writes of 1 member are only in this node's archives");
-  await ann.start();
-  await team.pause(5_000);
-  await expectAll([ann, ben, cara], { a: "ann" });
-});
-
-scene("an archive stays while a member is on a rival", ["admin", "writer"], async (team, ann, ben, cara) => {
-  await makeRivals(team, ann, ben, cara);
-  await ben.stop();
-  await ann.start();
-  await ann.client!.store.keepArchives({ ...NOTES, keepMs: 0n });
-  await Promise.all([ben.start(), cara.start()]);
-  await team.pause(3 * WINDOW_MS);
-  expect((await windowOf(cara)).checkpoint).toBe((await windowOf(ben)).checkpoint);
-  expect((await windowOf(ben)).archiveCount).toBe(1);
-});
-
-scene("a node keeps and reports its own writes that a span may hide", ["writer"], async (team, ann, ben) => {
-  await put(ben, "b", "first");
-  await team.pause(1_000);
-  await ben.stop();
-  const backup = ben.machine.disk.image();
-  await ben.start();
-  await team.pause(1_000);
-  // The machines keep four spans for each author, and these three pauses are longer than the first.
-  for (const pauseMs of [5_000, 5_000, 5_000, 0]) {
-    await put(ben, "b", "later");
-    await team.pause(pauseMs);
-  }
-  await team.pause(1_000);
-  await ben.stop();
-  await team.pause(WINDOW_MS);
-  await ann.client!.store.prune({ ...NOTES, force: true });
-  ben.machine.disk.restore(backup);
-  await ben.start();
-  await team.pause(3 * WINDOW_MS);
-  expect(warningsOf(ben).join()).toContain("cannot prove that a checkpoint contains its own last writes");
-  await ben.client!.store.keepArchives({ ...NOTES, keepMs: 0n });
-  await expectAll([ann, ben], { b: "later" });
-});

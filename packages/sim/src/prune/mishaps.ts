@@ -3,7 +3,8 @@ import { latestAccepted, rebuildStore } from "@lattice/kernel";
 import { equalBytes, hlcFromMs } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import type { Turn } from "./crew.ts";
-import { follow, syncRoots } from "./exchange.ts";
+import { follow, syncRoots, trickle } from "./exchange.ts";
+import { checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
 import { write } from "./writing.ts";
 
@@ -25,6 +26,20 @@ export async function replaceDisk({ crew, member }: Turn, backup: Member["backup
   member.had = new Map(backup?.had);
   member.hasLostDisk = true;
   await member.start();
+}
+
+/** The member writes, perhaps tells another one, and then goes on without those writes. Its backup has them. */
+export async function fork(turn: Turn): Promise<void> {
+  const { crew, member, other, random } = turn;
+  await write(turn);
+  await backUp(turn);
+  const before = member.backup;
+  await write(turn);
+  if (random.chance(0.5)) await trickle({ ...turn, member: other, other: member });
+  await checkMember(crew, member, 0);
+  await backUp(turn);
+  await replaceDisk(turn, before);
+  await write(turn);
 }
 
 export async function rebuild({ crew, member, random }: Turn): Promise<void> {

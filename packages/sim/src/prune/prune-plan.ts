@@ -15,6 +15,7 @@ const WEIGHTS = {
   expire: 1,
   backUp: 1,
   restore: 1,
+  fork: 1,
   loseDisk: 0,
   rebuild: 1,
   redate: 1,
@@ -28,7 +29,7 @@ const WEIGHTS = {
 
 export type DeedKind = keyof typeof WEIGHTS;
 
-const FORKS = { backUp: 5, restore: 8, loseDisk: 2, write: 24 };
+const FORKS = { fork: 7, backUp: 1, restore: 5, loseDisk: 1, replay: 4, prune: 10, erase: 3 };
 const REVOCATIONS = { revoke: 7, cut: 3, usurp: 1, erase: 3 };
 const RIVALS = { prune: 12, erase: 3, goBack: 3, expire: 3 };
 const LIES = { lie: 20, write: 8, erase: 3, replay: 3 };

@@ -25,7 +25,7 @@ import { finale } from "./finale.ts";
 import { flood, lie } from "./lies.ts";
 import { checkChains, checkErased, checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
-import { backUp, rebuild, redate, replaceDisk } from "./mishaps.ts";
+import { backUp, fork, rebuild, redate, replaceDisk } from "./mishaps.ts";
 import type { Deed, DeedKind, PrunePlan } from "./prune-plan.ts";
 import { isAdmin, revoke, write, writeCuts } from "./writing.ts";
 
@@ -41,6 +41,7 @@ const DEEDS: Readonly<Record<DeedKind, (turn: Turn) => Promise<void> | undefined
   expire,
   backUp,
   restore: (turn) => turn.member.backup && replaceDisk(turn, turn.member.backup),
+  fork,
   loseDisk: (turn) => replaceDisk(turn, undefined),
   rebuild,
   redate,
