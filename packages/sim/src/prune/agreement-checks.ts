@@ -8,6 +8,8 @@ import type { Member } from "./member.ts";
 /** Rule 1, for two members that have synced the root and the child. */
 export async function checkSame({ chronicle, hasForgery }: Crew, a: Member, b: Member): Promise<void> {
   if (!equalBytes(a.root.history.fingerprint(), b.root.history.fingerprint())) return;
+  // A member that waits for earlier writes of its own sends none of its new ones.
+  if (!a.child.history.unsent.isEmpty || !b.child.history.unsent.isEmpty) return;
   if (!equalBytes(a.child.history.fingerprint(), b.child.history.fingerprint())) {
     const only = (x: Member, y: Member): Write[] =>
       chronicle.logOf(x.child).filter(({ intention }) => !y.child.log.has(intention.id));

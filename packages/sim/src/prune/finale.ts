@@ -11,10 +11,14 @@ import { checkErased, checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
 import { valuesIn } from "./writing.ts";
 
+const OWN_WRITES_WAIT_MS = 3_600_000;
+
 export async function finale(crew: Crew, random: Prng): Promise<void> {
   const [owner, ...others] = crew.members as [Member, ...Member[]];
   const isUnited = (): boolean => others.every((other) => areTogether(crew, owner, other));
   const sinceMs = owner.clock.now();
+  // Members stop waiting for earlier writes of their own.
+  await crew.pause(OWN_WRITES_WAIT_MS);
   crew.tell(undefined, "sync until nothing changes");
   await syncAll(crew, random);
   for (const member of crew.members) {
