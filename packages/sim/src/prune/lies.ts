@@ -41,7 +41,8 @@ export async function lie(turn: Turn): Promise<void> {
     // The next write may seem to vouch for this one.
     if (previous && prev === last?.intention && random.chance(0.5))
       batch[batch.length - 1] = { ...previous, signature: undefined };
-    last = makeUp(turn, { prev: random.chance(0.25) ? renumbered(turn, prev) : prev, cited, condition });
+    const claimed = random.chance(0.3) ? (disguised(turn, LIAR) ?? renumbered(turn, prev)) : prev;
+    last = makeUp(turn, { prev: claimed, cited, condition });
     batch.push(signed(last));
   }
   for (const each of random.chance(0.3) ? [member, other] : [member]) {
@@ -71,8 +72,21 @@ function chooseCitation(turn: Turn): Tip {
   const tips = member.child.log.tips();
   const real = random.pick(random.pick([tips, tips, all])) ?? tips[0]!;
   if (random.chance(0.6)) return real;
+  const disguise = random.chance(0.8) ? disguised(turn) : undefined;
+  if (disguise !== undefined) return disguise;
   const author = random.chance(0.5) ? real.author : random.pick(tips).author;
   return renumbered(turn, { author, seq: real.seq, id: real.id }, author);
+}
+
+/** A real write that the member's snapshot does not cover, with a number that it does cover. */
+function disguised({ crew, member, random }: Turn, author?: string): Tip | undefined {
+  const coverage = member.child.log.coverage!;
+  const spans = coverage.spans(author === undefined ? undefined : signerOf(author).publicKey);
+  const uncovered = crew.chronicle.writes().filter(({ intention }) => !coverage.covers(intention));
+  const claims = uncovered.flatMap(({ intention: { id } }) =>
+    spans.map(({ firstSeq, last }) => ({ author: last.author, seq: random.between(firstSeq, last.seq), id })),
+  );
+  return random.pick(claims.filter((tip) => coverage.covers(tip)));
 }
 
 /** If it can, it chooses a number that makes the write count as covered on some member. */

@@ -2,10 +2,12 @@
 import { latestAccepted, rebuildStore } from "@lattice/kernel";
 import { equalBytes, hlcFromMs } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import { prune } from "./checkpointing.ts";
 import type { Turn } from "./crew.ts";
-import { follow, syncRoots, trickle } from "./exchange.ts";
+import { follow, signed, syncRoots, trickle } from "./exchange.ts";
 import { checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
+import { WINDOW_MS } from "./prune-plan.ts";
 import { write } from "./writing.ts";
 
 const AHEAD_MS = 3_600_000;
@@ -37,9 +39,16 @@ export async function fork(turn: Turn): Promise<void> {
   await write(turn);
   if (random.chance(0.5)) await trickle({ ...turn, member: other, other: member });
   await checkMember(crew, member, 0);
+  const branch = crew.chronicle.logOf(member.child);
   await backUp(turn);
   await replaceDisk(turn, before);
   await write(turn);
+  if (random.chance(0.7)) return;
+  // The lost writes come back when the later ones are old enough for a checkpoint.
+  await checkMember(crew, member, 0);
+  await crew.pause(WINDOW_MS + 1);
+  await member.child.ingest(branch.map(signed));
+  await prune(turn, "prune");
 }
 
 export async function rebuild({ crew, member, random }: Turn): Promise<void> {
