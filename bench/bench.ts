@@ -11,6 +11,7 @@ import { benchGet } from "./mesh/get.ts";
 import { benchGrpcFront } from "./consensus/grpc-front.ts";
 import { benchHelp } from "./help.ts";
 import { benchPast } from "./history/past.ts";
+import { benchWindow } from "./history/window.ts";
 import { benchIdle } from "./mesh/idle.ts";
 import { benchMembers } from "./mesh/members.ts";
 import { benchMvcc } from "./consensus/mvcc.ts";
@@ -49,6 +50,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
 
 async function benchHistory(): Promise<void> {
   await benchPast();
+  await benchWindow();
 }
 
 async function benchRaft(): Promise<void> {

@@ -12,7 +12,9 @@ export class Regressions<P> {
   readonly name: string;
   readonly #file: URL;
 
-  constructor(name: `${"" | "churn-" | "raft-" | "cluster-" | "life-" | "prune-" | "rows-"}regressions.json`) {
+  constructor(
+    name: `${"" | "churn-" | "raft-" | "cluster-" | "life-" | "prune-" | "rows-"}regressions.json`,
+  ) {
     this.name = `packages/sim/${name}`;
     this.#file = new URL(`../../${name}`, import.meta.url);
   }

@@ -42,9 +42,6 @@ const WEIGHTS = {
 /** Plans with windows also have these. */
 const PRUNING_WEIGHTS = { put: 8, prune: 10, erase: 4, archiveFor: 2 } as const;
 const WINDOWS_CHANCE = 1 / 3;
-/** Whether plans with windows also export, import and copy. */
-const BACKS_UP_PRUNED_STORES: boolean = false;
-const BACKUPS: readonly string[] = ["export", "import", "copy"];
 
 export type CommandKind = keyof typeof WEIGHTS | keyof typeof PRUNING_WEIGHTS;
 
@@ -100,9 +97,7 @@ export function makeLifePlan(seed: string): LifePlan {
     random.pick(["writer", "writer", "writer", "admin", "reader"]),
   );
   const hasWindows = random.fork("windows").chance(WINDOWS_CHANCE);
-  const weights = [...Object.entries(WEIGHTS), ...(hasWindows ? Object.entries(PRUNING_WEIGHTS) : [])].filter(
-    ([kind]) => !hasWindows || BACKS_UP_PRUNED_STORES || !BACKUPS.includes(kind),
-  );
+  const weights = [...Object.entries(WEIGHTS), ...(hasWindows ? Object.entries(PRUNING_WEIGHTS) : [])];
   // A plan that leaves out some kinds meets the others more often.
   const kinds = weights.flatMap(([kind, weight]) =>
     Array.from({ length: weight * random.pick([0, 1, 1, 3]) }, () => kind as CommandKind),

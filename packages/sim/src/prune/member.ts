@@ -104,7 +104,9 @@ export class Member {
     const archives = archivesOf(this.place);
     const all: Archive[] = [];
     for (const name of archives.list()) {
-      const review = this.#reviews.get(name) ?? (await withArchive(archives, name, reviewArchive));
+      const review =
+        this.#reviews.get(name) ??
+        (await withArchive(archives, name, (archive) => reviewArchive(archive, [])));
       this.#reviews.set(name, review);
       all.push({ ...review, name, lacked: review.tips.filter((tip) => !this.child.history.holds(tip)) });
     }

@@ -47,6 +47,8 @@ export async function fork(turn: Turn): Promise<void> {
   // The lost writes come back when the later ones are old enough for a checkpoint.
   await checkMember(crew, member, 0);
   await crew.pause(WINDOW_MS + 1);
+  // An unsent write with the same op would pass for the lost one, redated.
+  await member.child.history.unsent.releaseAll();
   await member.child.ingest(branch.map(signed));
   await prune(turn, "prune");
 }
