@@ -21,7 +21,7 @@ const absent: Plugin = {
 const sceneList: Plugin = {
   name: "scene-list",
   setup(bundler) {
-    const path = join(import.meta.dirname, "scene-list.ts");
+    const path = join(import.meta.dirname, "entries/scene-list.ts");
     bundler.onResolve({ filter: /^vitest$/ }, ({ importer }) =>
       importer === path ? { path: pathToFileURL(VITEST).href, external: true } : { path },
     );
@@ -43,20 +43,12 @@ function patch(mutant: Mutant): Plugin {
 }
 
 /** The entry points for stores, churn, rows, a team's life, pruning, its scenes, Raft members and cluster servers. */
-export type Entry =
-  | "entry"
-  | "churn-entry"
-  | "rows-entry"
-  | "life-entry"
-  | "prune-entry"
-  | "scenes-entry"
-  | "raft-entry"
-  | "cluster-entry";
+export type Entry = "mesh" | "churn" | "rows" | "life" | "prune" | "scenes" | "raft" | "cluster";
 
 /** Returns a module that runs seeds. Throws if the mutant is out of date. */
 export async function bundleSearch(entry: Entry, mutant?: Mutant): Promise<string> {
   const { outputFiles } = await build({
-    entryPoints: [join(import.meta.dirname, `${entry}.ts`)],
+    entryPoints: [join(import.meta.dirname, `entries/${entry}.ts`)],
     bundle: true,
     write: false,
     platform: "node",

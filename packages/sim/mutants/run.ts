@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
 import { bundleSearch, type Entry } from "./bundle.ts";
-import type { SeedLine } from "./seed-lines.ts";
+import type { SeedLine } from "./entries/seed-lines.ts";
 import { churnMutants } from "./churn.ts";
 import { clusterMutants } from "./cluster.ts";
 import {
@@ -32,26 +32,26 @@ interface Kind {
   readonly seedsMax: number;
 }
 
-const MESH: Kind = { entry: "entry", mutants, soundSeeds: 5, seedsMax: SEEDS_MAX };
+const MESH: Kind = { entry: "mesh", mutants, soundSeeds: 5, seedsMax: SEEDS_MAX };
 const CHURN: Kind = {
-  entry: "churn-entry",
+  entry: "churn",
   mutants: churnMutants,
   soundSeeds: 30,
   seedsMax: CHURN_SEEDS_MAX,
 };
-const ROWS: Kind = { entry: "rows-entry", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
-const LIFE: Kind = { entry: "life-entry", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
+const ROWS: Kind = { entry: "rows", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
+const LIFE: Kind = { entry: "life", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
 const PRUNE: Kind = {
-  entry: "prune-entry",
+  entry: "prune",
   mutants: pruneMutants,
   soundSeeds: 50,
   seedsMax: PRUNE_SEEDS_MAX,
 };
 /** It always plays all scenes. */
-const SCENES: Kind = { entry: "scenes-entry", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
-const RAFT: Kind = { entry: "raft-entry", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
+const SCENES: Kind = { entry: "scenes", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
+const RAFT: Kind = { entry: "raft", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
 const CLUSTER: Kind = {
-  entry: "cluster-entry",
+  entry: "cluster",
   mutants: clusterMutants,
   soundSeeds: 20,
   seedsMax: CLUSTER_SEEDS_MAX,

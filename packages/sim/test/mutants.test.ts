@@ -45,7 +45,7 @@ describe("the mutants", () => {
 
   it("change only the bundle that runs", async () => {
     const [mutant] = mutants;
-    const [sound, mutated] = await Promise.all([bundleSearch("entry"), bundleSearch("entry", mutant)]);
+    const [sound, mutated] = await Promise.all([bundleSearch("mesh"), bundleSearch("mesh", mutant)]);
     expect(mutated).not.toBe(sound);
     expect(Math.abs(mutated.length - sound.length)).toBeLessThan(1000);
   });

@@ -1,7 +1,7 @@
 /** `store copy` into a store with a window, and of one. */
 import { utf8 } from "@lattice/model";
 import { expect } from "vitest";
-import type { Person } from "../src/life/person.ts";
+import type { Person } from "../../src/life/person.ts";
 import {
   contentOf,
   expectFile,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../src/cli/regressions.ts";
-import { makePrunePlan, type Deed, type PrunePlan } from "../src/prune/prune-plan.ts";
-import { simulatePrune } from "../src/prune/simulate-prune.ts";
-import { seedOf } from "../src/seed.ts";
+import { Regressions } from "../../src/cli/regressions.ts";
+import { makePrunePlan, type Deed, type PrunePlan } from "../../src/prune/prune-plan.ts";
+import { simulatePrune } from "../../src/prune/simulate-prune.ts";
+import { seedOf } from "../../src/seed.ts";
 
 function planOf(deeds: readonly (Pick<Deed, "kind" | "who"> & Partial<Deed>)[]): PrunePlan {
   const actions = deeds.map((deed, atMs) => ({ atMs, other: 0, pick: atMs, pauseMs: 11_000, ...deed }));

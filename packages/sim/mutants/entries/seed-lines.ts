@@ -1,7 +1,7 @@
 /** Runs the seeds that the arguments `FROM COUNT` name until one breaks a rule, and prints a line of JSON for each. */
-import { simulate, type Plan, type PlanOptions } from "../src/index.ts";
-import { seedOf, seedsFrom } from "../src/seed.ts";
-import { shippedWorkloads as workloads, workloadsOf } from "../src/workloads/shipped.ts";
+import { simulate, type Plan, type PlanOptions } from "../../src/index.ts";
+import { seedOf, seedsFrom } from "../../src/seed.ts";
+import { shippedWorkloads as workloads, workloadsOf } from "../../src/workloads/shipped.ts";
 
 export interface SeedLine {
   readonly seed: string;

@@ -1,7 +1,7 @@
 /** Runs seeds of cluster servers, like entry.ts. */
-import { simulateCluster } from "../src/cluster/simulate-cluster.ts";
-import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
-import { seedOf, seedsFrom } from "../src/seed.ts";
+import { simulateCluster } from "../../src/cluster/simulate-cluster.ts";
+import { makeRaftPlan } from "../../src/raft/make-raft-plan.ts";
+import { seedOf, seedsFrom } from "../../src/seed.ts";
 import type { SeedLine } from "./seed-lines.ts";
 
 const [from, count] = process.argv.slice(2).map(Number);

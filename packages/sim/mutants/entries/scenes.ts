@@ -2,7 +2,7 @@
 import type { SeedLine } from "./seed-lines.ts";
 import { scenes } from "./scene-list.ts";
 
-await import("../test/pruning-scenes.test.ts");
+await import("../../test/pruning/scenes.test.ts");
 
 for (const [title, play] of scenes) {
   const line: SeedLine = await play().then(

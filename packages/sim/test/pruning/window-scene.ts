@@ -3,10 +3,10 @@ import { downloadFile, uploadFile } from "@lattice/api";
 import { importExport, verifyExport, type Imported } from "@lattice/api/backup";
 import { concatBytes, say, sha256, toHex, utf8, type FileRef, type StoreId } from "@lattice/model";
 import { expect, it } from "vitest";
-import type { Person } from "../src/life/person.ts";
-import { found } from "../src/life/simulate-life.ts";
-import { allOf } from "../src/life/step.ts";
-import { Team } from "../src/life/team.ts";
+import type { Person } from "../../src/life/person.ts";
+import { found } from "../../src/life/simulate-life.ts";
+import { allOf } from "../../src/life/step.ts";
+import { Team } from "../../src/life/team.ts";
 
 export const TEAM = { store: "team" };
 export const NOTES = { store: "notes" };

@@ -1,5 +1,5 @@
 /** Runs seeds with stores of rows, like entry.ts. */
-import { makeRowsPlan } from "../src/workloads/rows/make-rows-plan.ts";
+import { makeRowsPlan } from "../../src/workloads/rows/make-rows-plan.ts";
 import { printSeedLines } from "./seed-lines.ts";
 
 await printSeedLines(makeRowsPlan);

@@ -10,9 +10,9 @@ import { set, SetsClient } from "@lattice/set";
 import type { Methods, ServiceClass, StoreType } from "@lattice/store";
 import { documents, DocumentsClient } from "@lattice/yjs";
 import { expect, it } from "vitest";
-import { allOf } from "../src/life/step.ts";
-import { Team } from "../src/life/team.ts";
-import { Machine } from "../src/machine.ts";
+import { allOf } from "../../src/life/step.ts";
+import { Team } from "../../src/life/team.ts";
+import { Machine } from "../../src/machine.ts";
 
 const WINDOW_MS = 20_000;
 const HALF_YEAR_MS = 183 * 86_400_000;

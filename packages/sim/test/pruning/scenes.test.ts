@@ -4,10 +4,10 @@ import { KvStoreClient } from "@lattice/kvstore";
 import { toBatches } from "@lattice/kernel";
 import { say, toHex, utf8 } from "@lattice/model";
 import { expect, it } from "vitest";
-import type { Person } from "../src/life/person.ts";
-import { found } from "../src/life/simulate-life.ts";
-import { allOf } from "../src/life/step.ts";
-import { Team } from "../src/life/team.ts";
+import type { Person } from "../../src/life/person.ts";
+import { found } from "../../src/life/simulate-life.ts";
+import { allOf } from "../../src/life/step.ts";
+import { Team } from "../../src/life/team.ts";
 
 const NOTES = { store: "notes" };
 const WINDOW_MS = 20_000;

@@ -2,9 +2,9 @@
 import { downloadFile } from "@lattice/api";
 import { CHUNK_BYTES, concatBytes, sha256, utf8 } from "@lattice/model";
 import { expect } from "vitest";
-import type { Person } from "../src/life/person.ts";
-import { allOf } from "../src/life/step.ts";
-import type { Team } from "../src/life/team.ts";
+import type { Person } from "../../src/life/person.ts";
+import { allOf } from "../../src/life/step.ts";
+import type { Team } from "../../src/life/team.ts";
 import {
   contentOf,
   expectFile,
