@@ -56,7 +56,7 @@ export const loro: Contestant = {
     return {
       async fetch({ address, count }) {
         const [host, port] = address.split(":");
-        const socket = connect(Number(port), host!);
+        const socket = connect(Number(port), host);
         await once(socket, "connect");
         const snapshot = await buffer(socket);
         doc.import(snapshot);

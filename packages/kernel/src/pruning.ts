@@ -1,6 +1,7 @@
 /** What a node needs to write and follow checkpoints. This entry is not published. It is separate so that a page can load it later. */
 export type { Archives } from "./base/place.ts";
 export type { CheckpointRef } from "./log/snapshot.ts";
+export { auditSnapshot } from "./prune/audit.ts";
 export {
   checkpointName,
   checkpointOp,

@@ -10,6 +10,7 @@ const ROWS = `${KERNEL}/prune/snapshot-rows.ts`;
 const CHECKPOINTS = `${KERNEL}/prune/checkpoints.ts`;
 const END = `${KERNEL}/prune/covered-end.ts`;
 const SWITCH = `${KERNEL}/prune/switch-store.ts`;
+const AUDIT = `${KERNEL}/prune/audit.ts`;
 const LEFT = `${KERNEL}/prune/left-behind.ts`;
 
 export const pruneMutants: readonly Mutant[] = [
@@ -122,7 +123,7 @@ export const pruneMutants: readonly Mutant[] = [
   {
     name: "seen-ids-dropped",
     file: ROWS,
-    find: "if (type.tracksSeen === true) yield* seenRows(content, read);",
+    find: "if (type.tracksSeen === true) yield* seenRows(content, readInSteps(read));",
     replace: "",
     about: "a snapshot forgets the authors of the ids that its rows name",
   },
@@ -258,5 +259,19 @@ export const pruneMutants: readonly Mutant[] = [
     find: "if ((log.coverage?.topSeq(tip.author) ?? 0) > 0) return new Lineage(log).precedes(earlier, tip);",
     replace: "if ((log.coverage?.topSeq(tip.author) ?? 0) > 0) return earlier.seq <= tip.seq;",
     about: "a receipt confirms the covered writes of another branch",
+  },
+  {
+    name: "audit-of-other-writes",
+    file: AUDIT,
+    find: 'if (!(await hasExactly(log, snapshot, pacer))) return "unknown";',
+    replace: "",
+    about: "an audit accuses a snapshot although the archive lacks some of its writes",
+  },
+  {
+    name: "audit-across-cuts",
+    file: AUDIT,
+    find: 'hasNewCut(store, log.snapshot) ? "unknown" : "different"',
+    replace: '"different"',
+    about: "an audit accuses a snapshot whose author had other cuts",
   },
 ];

@@ -45,8 +45,8 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "erasure-keeps-window",
     file: CHECKPOINTER,
-    find: "isErasure ? store.durableWseq :",
-    replace: "false ? store.durableWseq :",
+    find: "isErasure ? Infinity :",
+    replace: "false ? Infinity :",
     about: "an erasure leaves the writes of the window",
   },
   {
@@ -132,5 +132,12 @@ export const sceneMutants: readonly Mutant[] = [
     find: "if (archive.isErased && keepMs === undefined) return",
     replace: "if (false) return",
     about: "an erased value stays for as long as no other member is connected",
+  },
+  {
+    name: "audit-ignores-values",
+    file: "packages/kernel/src/prune/audit.ts",
+    find: "if (!equalBytes(next.value[1], row[1])) return false;",
+    replace: "",
+    about: "an audit does not notice a changed value",
   },
 ];

@@ -23,7 +23,11 @@ export async function verifyFamily(node: Node, top: Store, signal: AbortSignal):
   const { open, closed, absent } = node.familyOf(top);
   for (const part of open) {
     const { store, path } = part;
-    if (store !== top) reply.problems.push(...problemsOf(await verifyOne(node, store, signal), path));
+    if (store !== top) {
+      const child = await verifyOne(node, store, signal);
+      reply.problems.push(...problemsOf(child, path));
+      reply.warnings.push(...child.warnings.map((text) => reason`"${path}": ${text}`));
+    }
     const { fileCount, problems, warnings } = await checkFiles(node.files, part, signal);
     reply.fileCount += fileCount;
     reply.problems.push(...problems);
@@ -40,12 +44,14 @@ async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise
   const { intentionCount, stateDigest, rebuiltDigest, reasons, peers } = await node.verify(store, {
     signal,
   });
+  const audit = store.history.snapshot && (await node.pruning.audit(store, signal));
   return {
     ...daemon.VerifyReply.create(),
     intentionCount: BigInt(intentionCount),
     stateDigest,
     rebuiltDigest,
-    problems: [...reasons],
+    problems: [...reasons, ...(audit?.problems ?? [])],
+    warnings: audit?.warnings ?? [],
     peers: peers.map(({ peer, verdict }) => ({
       peer,
       name: members.memberName(peer),

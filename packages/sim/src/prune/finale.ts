@@ -9,6 +9,7 @@ import type { Crew } from "./crew.ts";
 import { areTogether, signed, sync, syncRoots } from "./exchange.ts";
 import { checkErased, checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
+import { checkAudit } from "./snapshot-checks.ts";
 import { valuesIn } from "./writing.ts";
 
 const OWN_WRITES_WAIT_MS = 3_600_000;
@@ -29,6 +30,7 @@ export async function finale(crew: Crew, random: Prng): Promise<void> {
   for (const member of crew.members) {
     await checkMember(crew, member, sinceMs);
     checkErased(crew, member);
+    await checkAudit(crew, member);
   }
   const checked = random.pick(crew.members);
   // A forged span can end in the id of a write that it does not cover, which `verify` rightly reports.

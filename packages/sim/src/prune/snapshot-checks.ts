@@ -1,5 +1,6 @@
 /** Rule 7: checks what a new checkpoint covers, and how its spans say so. */
 import { decodeOps } from "@lattice/kernel";
+import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/pruning";
 import { equalBytes, idTimestamp } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import type { Write } from "./chronicle.ts";
@@ -39,6 +40,21 @@ export function checkSpans({ chronicle, plan, members }: Crew, { child }: Member
     if (found.join() !== expected.join())
       throw new Violation("spans", `the pauses of ${name} are ${found.join()}, not ${expected.join()}`);
   }
+}
+
+/** Rule 9: an audit accuses no honest admin. */
+export async function checkAudit(crew: Crew, member: Member): Promise<void> {
+  const own = crew.chronicle.checkpointOf(member.child);
+  const archive = (await member.archives()).findLast(
+    ({ checkpoint }) => checkpoint?.name.join() === own?.basis?.name.join(),
+  );
+  if (own === undefined || archive === undefined) return;
+  const verdict = await withArchive(archivesOf(member.place), archive.name, (old) =>
+    auditSnapshot(member.child, old),
+  );
+  crew.trace.count(`audits that end as ${verdict}`);
+  if (verdict === "different" && !crew.hasForgery)
+    throw new Violation("audit", `${member.name} takes ${own.label} for a forgery`);
 }
 
 function isCutOf(cut: Write, { intention }: Write): boolean {

@@ -2,7 +2,9 @@
 import { methodsOfStore } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
 import { toBatches } from "@lattice/kernel";
-import { say, toHex, utf8 } from "@lattice/model";
+import { checkpointName, checkpointOp, writeSnapshot } from "@lattice/kernel/pruning";
+import { say, sha256, toHex, utf8 } from "@lattice/model";
+import { checkpoint } from "@lattice/proto";
 import { expect, it } from "vitest";
 import type { Person } from "../../src/life/person.ts";
 import { found } from "../../src/life/simulate-life.ts";
@@ -405,6 +407,57 @@ scene("a thief's erasure is undone from the archives", ["admin", "writer"], asyn
   await ann.client!.store.prune({ ...NOTES, from: "start" });
   await team.pause(5_000);
   await expectAll([ann, cara], { plan: "real", later: "cara" });
+});
+
+const FORGERIES = {
+  "changes a value": (rows) =>
+    rows.values.forEach((row) => row.set(utf8("fake"), Buffer.from(row).indexOf("real"))),
+  "drops a key": (rows) => void [rows.keys.pop(), rows.values.pop()],
+  "adds a key": (rows) => void [rows.keys.push(utf8("zzz")), rows.values.push(rows.values[0]!)],
+} satisfies Record<string, (rows: checkpoint.SnapshotRows) => void>;
+
+for (const [what, forge] of Object.entries(FORGERIES))
+  scene(`verify finds a snapshot that ${what}`, ["admin"], async (team, ann, ben) => {
+    for (const key of ["plan", "price"]) await put(ann, key, "real");
+    await team.pause(1_000);
+    const parts: Uint8Array[] = [];
+    const store = notes(ben);
+    await writeSnapshot(store, {
+      lastWseq: store.durableWseq,
+      put: async (at, part) => void (parts[at] = part),
+    });
+    const manifest = checkpoint.Manifest.fromBinary(parts[0]!);
+    const at = manifest.parts.findIndex((_, index) => Buffer.from(parts[index + 1]!).includes("real"));
+    const rows = checkpoint.SnapshotRows.fromBinary(parts[at + 1]!);
+    forge(rows);
+    parts[at + 1] = checkpoint.SnapshotRows.toBinary(rows);
+    Object.assign(manifest.parts[at]!, { hash: sha256(parts[at + 1]!), size: parts[at + 1]!.length });
+    parts[0] = checkpoint.Manifest.toBinary(manifest);
+    const forged = checkpoint.Checkpoint.create({ store: store.genesisHash, snapshot: sha256(parts[0]) });
+    const { node } = ben.machine;
+    await node!.open("team").submitNote(checkpointOp(forged));
+    await node!.pruning.switchTo(store.id, {
+      choose: (open) => node!.pruning.checkpoint(open, checkpointName(open.author, forged)),
+      get: async (index) => parts[index]!,
+    });
+    await team.pause(3_000);
+    const { problems } = await ann.client!.store.verify({ store: "team" });
+    expect(problems).toEqual([expect.stringContaining('notes": the snapshot by ben has other data')]);
+    await ann.client!.store.prune({ ...NOTES, from: "start" });
+    await team.pause(3_000);
+    await expectAll([ann, ben], { plan: "real", price: "real" });
+  });
+
+scene("verify says when it can no longer audit the snapshot", ["writer"], async (team, ann, ben) => {
+  await put(ann, "plan", "real");
+  await team.pause(WINDOW_MS + 1_000);
+  await ann.client!.store.prune(NOTES);
+  await team.pause(3_000);
+  expect(await ben.client!.store.verify(NOTES)).toMatchObject({ problems: [], warnings: [] });
+  await team.pause(2 * WINDOW_MS);
+  expect((await ben.client!.store.verify(NOTES)).warnings).toEqual([
+    expect.stringContaining("cannot compare"),
+  ]);
 });
 
 scene(

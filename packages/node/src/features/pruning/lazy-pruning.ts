@@ -39,6 +39,10 @@ export class Pruning implements Pick<Loaded, keyof Loaded> {
     return await (await this.#load()).readArchive(store, atMs, use);
   }
 
+  async audit(...given: Parameters<Loaded["audit"]>): ReturnType<Loaded["audit"]> {
+    return await (await this.#load()).audit(...given);
+  }
+
   async switchTo(...given: Parameters<Loaded["switchTo"]>): Promise<void> {
     await (await this.#load()).switchTo(...given);
   }

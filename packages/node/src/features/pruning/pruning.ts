@@ -22,6 +22,7 @@ import { ArchiveKeeper, type ArchiveKeeperOptions } from "./archive-keeper.ts";
 import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "./checkpointer.ts";
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
+import { audit, type Audit } from "./snapshot-audit.ts";
 import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "./turns.ts";
@@ -103,6 +104,11 @@ export class Pruning implements NodeFeature {
   /** See `ArchiveKeeper.read`. The store does not switch meanwhile. */
   readArchive<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
     return this.#turns.take(store.id, () => this.#parts.archives.read(store, atMs, use));
+  }
+
+  /** Compares the snapshot with the writes that it has replaced. The store does not switch meanwhile. */
+  audit({ id }: Store, signal?: AbortSignal): Promise<Audit> {
+    return this.#turns.take(id, () => audit(this.#open(id), { ...this.#options, ...this.#parts }, signal));
   }
 
   /** Checks the parts like those of a peer. Throws as `switchStore` does. */

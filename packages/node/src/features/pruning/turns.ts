@@ -22,6 +22,6 @@ export class Turns {
   /** Resolves when nothing runs or waits for this store, or for any. Never rejects. */
   async idle(id?: StoreId): Promise<void> {
     while (id === undefined ? this.#last.size > 0 : this.isTaken(id))
-      await Promise.all(id === undefined ? this.#last.values() : [this.#last.get(bytesKey(id))]);
+      await (id === undefined ? Promise.all(this.#last.values()) : this.#last.get(bytesKey(id)));
   }
 }
