@@ -106,9 +106,10 @@ async function create(
 /** Returns how long it takes until the guest has the child. */
 async function admit(host: WatchedDaemon, { client }: WatchedDaemon): Promise<number> {
   const { token } = await host.client.store.invite({ store: "team" });
-  const { digest } = await host.client.store.digest(DATA);
   const startMs = performance.now();
   for await (const _ of client.node.join({ token }));
+  // The digest depends on the members.
+  const { digest } = await host.client.store.digest(DATA);
   const hasAll = async (): Promise<boolean> =>
     Buffer.from(digest).equals(
       (await client.store.digest(DATA).catch(() => undefined))?.digest ?? new Uint8Array(0),
