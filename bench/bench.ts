@@ -79,6 +79,7 @@ peers compares bulk writes and the first sync with other libraries, which it ins
   --count N        entries to write (default: 50000)
   --seconds N      stop writing early after N seconds (default: 3)
   --rounds N       take N turns each and print the medians (default: 1)
+  --batches        leave out the single writes
 
 app compares a list of issues in Chromium with other libraries, which it installs with npm on first use:
   --of NAME,...    some of lattice, tinybase and dexie (default: all)

@@ -12,6 +12,7 @@ interface Options {
   readonly count: number;
   readonly limitMs: number;
   readonly rounds: number;
+  readonly styles: readonly (typeof STYLES)[number][];
 }
 
 const STYLES = [
@@ -23,7 +24,7 @@ export async function benchPeers(args: readonly string[]): Promise<void> {
   try {
     const options = readOptions(args);
     if (options.names.some((name) => !name.startsWith("lattice"))) installLibraries();
-    for (const style of STYLES) await compare(style, options);
+    for (const style of options.styles) await compare(style, options);
     printNotes(options);
   } catch (error) {
     console.error(`error: ${(error as Error).message}`);
@@ -80,12 +81,13 @@ function readOptions(args: readonly string[]): Options {
       count: { type: "string", default: "50000" },
       seconds: { type: "string", default: "3" },
       rounds: { type: "string", default: "1" },
+      batches: { type: "boolean" },
     },
   });
   const names = values.of.split(",");
   const unknown = names.find((name) => !contestants.has(name));
   if (unknown !== undefined) throw new Error(`no library named "${unknown}"; use ${all.join(", ")}`);
-  const number = (name: keyof typeof values, max: number): number => {
+  const number = (name: "count" | "seconds" | "rounds", max: number): number => {
     if (/^[1-9]\d*$/.test(values[name]) && Number(values[name]) <= max) return Number(values[name]);
     throw new Error(`invalid --${name} "${values[name]}": use a whole number from 1 to ${max}`);
   };
@@ -94,5 +96,6 @@ function readOptions(args: readonly string[]): Options {
     count: number("count", 1_000_000),
     limitMs: number("seconds", 3600) * 1000,
     rounds: number("rounds", 99),
+    styles: STYLES.slice(values.batches === true ? 1 : 0),
   };
 }

@@ -1,4 +1,5 @@
 /** Lattice: a key-value store on a complete node. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { Store } from "@lattice/kernel";
 import type { KvStoreClient } from "@lattice/kvstore";
 import type { Runtime } from "@lattice/runtime";
@@ -42,7 +43,7 @@ function contestant({ hasWindow }: { hasWindow: boolean }): Contestant {
       return {
         async fetch({ address, count }) {
           for await (const _step of runtime.node.join(address));
-          if (hasWindow) await runtime.client.store.sync({ store: NAME });
+          if (hasWindow) await syncChild(runtime);
           const shown = await storeOf(runtime).methods.count({ prefix: NONE });
           if (Number(shown.count) < count) throw new Error("the join ended before all entries were applied");
         },
@@ -62,6 +63,12 @@ function contestant({ hasWindow }: { hasWindow: boolean }): Contestant {
       await runtime.close();
     },
   };
+}
+
+/** A join ends with the root. The node then finds its children. */
+async function syncChild({ client }: Runtime): Promise<void> {
+  while (!(await client.store.list({})).stores.some(({ name }) => name === NAME)) await delay(2);
+  await client.store.sync({ store: NAME });
 }
 
 async function open(dataDirectory: string): Promise<Runtime> {
