@@ -4,22 +4,16 @@
  * A key that had a conflict then gets the value that was shown. A key that has a conflict now is written even if it shows the
  * right value, unless it had the same conflict then.
  */
-import { equalBytes } from "@lattice/model";
-import type { CommandContext, RestoredItem, RestoreTask, StateReader } from "@lattice/store";
+import { compareBytes, equalBytes } from "@lattice/model";
+import type { CommandContext, RestoredItem, RestoreTask, StateRange, StateReader } from "@lattice/store";
 import { checkKeyBound, writeBytes } from "../check-request.ts";
 import { isSameContent, REMOVAL, type Content } from "../content.ts";
 import type { KvOp } from "../gen/lattice/kvstore/v1/kvstore.ts";
 import { KEYS } from "../kv-op.ts";
 import { HEAD_COUNT_MAX, RESTORE_STEP_BYTES_MAX, RESTORE_STEP_COUNT_MAX } from "../limits.ts";
 import { prefixRange, stateRange } from "../pagination.ts";
-import {
-  isConflicted,
-  rangeRegisters,
-  readHeads,
-  readRegister,
-  type Register,
-} from "../registers/read-registers.ts";
-import { readRegisters } from "../registers/register-tables.ts";
+import { isConflicted, readHeads, readRegister, type Register } from "../registers/read-registers.ts";
+import { readRegisters, type RegisterReader } from "../registers/register-tables.ts";
 import { headsOf, replace, submit } from "../submit-writes.ts";
 
 type Context = CommandContext<KvOp>;
@@ -54,13 +48,13 @@ function planStep(context: Context, { past, prefix }: RestoreTask, after: Uint8A
   const planned: Planned[] = [];
   let [cursor, count, bytes] = [after, 0, 0];
   const range = stateRange(prefixRange(prefix, after));
-  const earlier = readRegisters(past, KEYS);
-  // A deleted key keeps its row, so today's rows include every earlier key.
-  for (const [key, now] of range ? rangeRegisters(readRegisters(context.read, KEYS), range) : []) {
-    const before = readRegister(earlier, key);
+  const [earlier, today] = [readRegisters(past, KEYS), readRegisters(context.read, KEYS)];
+  for (const key of range ? keysOfBoth(earlier, today, range) : []) {
+    const [before, now] = [readRegister(earlier, key), readRegister(today, key)];
     const content = before?.shown ?? REMOVAL;
     const isSame =
-      isSameContent(content, now.shown) && (!isConflicted(now) || hasSameHeads(key, [past, context.read]));
+      isSameContent(content, now?.shown ?? REMOVAL) &&
+      (!isConflicted(now) || hasSameHeads(key, [past, context.read]));
     bytes += writeBytes(replace(key, isSame ? [] : headsOf(context, key), content));
     if (count === RESTORE_STEP_COUNT_MAX || (count > 0 && bytes > RESTORE_STEP_BYTES_MAX))
       return { planned, cursor };
@@ -72,14 +66,23 @@ function planStep(context: Context, { past, prefix }: RestoreTask, after: Uint8A
   return { planned, cursor: undefined };
 }
 
+/** In order. Neither state has them all: a snapshot drops the rows of deleted keys. A step needs one key more than it takes. */
+function keysOfBoth(a: RegisterReader, b: RegisterReader, range: StateRange): Uint8Array[] {
+  const limit = RESTORE_STEP_COUNT_MAX + 1;
+  return [a, b]
+    .flatMap(({ rows }) => Array.from(rows.range({ ...range, limit }), ([key]) => key))
+    .sort(compareBytes)
+    .filter((key, at, keys) => at === 0 || !equalBytes(key, keys[at - 1]!));
+}
+
 function hasSameHeads(key: Uint8Array, states: readonly [StateReader, StateReader]): boolean {
   const [a, b] = states.map((read) => readHeads(readRegisters(read, KEYS), key, HEAD_COUNT_MAX));
   return a!.length === b!.length && a!.every(({ id }, at) => equalBytes(id, b![at]!.id));
 }
 
-function actionOf(content: Content, now: Register): RestoredItem["action"] {
+function actionOf(content: Content, now: Register | undefined): RestoredItem["action"] {
   if (content.value === undefined) return "deleted";
-  return now.shown.value === undefined ? "added" : "changed";
+  return now?.shown.value === undefined ? "added" : "changed";
 }
 
 function needsFile({ action, content }: Planned): boolean {
