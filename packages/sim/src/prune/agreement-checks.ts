@@ -4,9 +4,14 @@ import { Violation } from "../violation.ts";
 import { labelsOf, lineOf, type KnownCheckpoint, type Write } from "./chronicle.ts";
 import type { Crew } from "./crew.ts";
 import type { Member } from "./member.ts";
+import { tally } from "./tally.ts";
 
 /** Rule 1, for two members that have synced the root and the child. */
-export async function checkSame({ chronicle, hasForgery }: Crew, a: Member, b: Member): Promise<void> {
+export async function checkSame(
+  { chronicle, hasForgery, type, trace }: Crew,
+  a: Member,
+  b: Member,
+): Promise<void> {
   if (!equalBytes(a.root.history.fingerprint(), b.root.history.fingerprint())) return;
   // A member that waits for earlier writes of its own sends none of its new ones.
   if (!a.child.history.unsent.isEmpty || !b.child.history.unsent.isEmpty) return;
@@ -22,6 +27,9 @@ export async function checkSame({ chronicle, hasForgery }: Crew, a: Member, b: M
   if (!a.child.isOpen || equalBytes(a.child.state!.digest(), b.child.state!.digest())) return;
   const [ours, theirs] = [a, b].map(({ child }) => child.replica.projection.tableSums());
   const tables = ours!.filter(({ sum }, at) => !sum.equals(theirs![at]!.sum)).map(({ table }) => table);
+  // Forged spans can have a write applied twice, and only the tally is free of the order then.
+  if (hasForgery && type !== tally && tables.every((table) => table.startsWith("app/")))
+    return trace.count("states that differ after a forgery");
   throw new Violation(
     "digests",
     `${a.name} and ${b.name} have the same writes, but differ in ${tables.join()}`,
