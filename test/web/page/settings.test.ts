@@ -36,7 +36,7 @@ describeOnScreens("the settings of a store", (screen) => {
     await ann.node.answer("node", "set-name", "ann");
     await ben.node.answer("node", "set-name", "ben");
     ids.notes = await create("notes", "--root");
-    ids.diary = await create("diary", "--type", "core:logstore");
+    ids.diary = await create("diary", "--type", "core:logstore", "--window", "30d");
     await ben.node.answer("join", await onAnn("peer", "invite", "--role", "reader"));
   });
 
@@ -98,6 +98,11 @@ describeOnScreens("the settings of a store", (screen) => {
     await screen.check("state");
     await screen.use(link("Back to Settings"));
     await expectShown(button("Download a backup"));
+  });
+
+  it("shows the window of a store", async () => {
+    const page = await screen.open(ann.node, `/stores/${ids.diary}/state`);
+    await expectShown(page.locator(".facts").getByText("30 days"));
   });
 
   it("archives a child store for all members, and opens it again", async () => {

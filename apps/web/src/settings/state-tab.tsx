@@ -14,6 +14,7 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { IntentionLines } from "../history/intention-lines.tsx";
 import { toHex } from "../text/hex.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
+import { durationText } from "../text/times.ts";
 import { AdvancedLead } from "./advanced-lead.tsx";
 
 const POLL_MS = 3_000;
@@ -66,6 +67,7 @@ function Figures({ status }: { readonly status: daemon.StoreStatus }): ReactNode
         <Fact name="Cut writes">{countText(status.cutCount)}</Fact>
         <Fact name="Schema">{status.schema}</Fact>
         <Fact name="On disk">{sizeText(status.diskBytes)}</Fact>
+        {status.window && <WindowFacts window={status.window} />}
         <Fact name="Set">
           <Hash bytes={status.fingerprint} what="the fingerprint of the set" />
         </Fact>
@@ -86,6 +88,16 @@ function Figures({ status }: { readonly status: daemon.StoreStatus }): ReactNode
         </>
       )}
     </section>
+  );
+}
+
+function WindowFacts({ window }: { readonly window: daemon.Window }): ReactNode {
+  return (
+    <>
+      <Fact name="Window">{durationText(Number(window.windowMs))}</Fact>
+      <Fact name="Writes in the snapshot">{countText(window.coveredCount)}</Fact>
+      <Fact name="Archives">{countText(window.archiveCount)}</Fact>
+    </>
   );
 }
 
