@@ -19,6 +19,8 @@ const WORDS: Readonly<Record<string, string>> = {
   member: "alice",
   role: "reader",
   prefix: "44",
+  duration: "1y",
+  time: "2h",
 };
 
 const ofNode = COMMANDS.filter(({ group }) => group !== "cluster");
