@@ -33,6 +33,7 @@ export class FakeNode {
   version = "0.3.0";
   closeCount = 0;
   upgradeCount = 0;
+  eraseFailure: Error | undefined;
   name = "";
   /** Resolves when the method is called. */
   readonly called = new Map<string, PromiseWithResolvers<void>>();
@@ -168,12 +169,12 @@ export class FakeNode {
           ...(parent === "" ? {} : { parentId: this.#find(parent).info.id }),
         }),
       listTasks: async () => ({}),
-      prune: unimplemented,
-      erase: unimplemented,
-      keepArchives: unimplemented,
+      prune: async () => ({}),
+      erase: async () => (this.eraseFailure ? Promise.reject(this.eraseFailure) : {}),
+      keepArchives: async () => ({}),
       pipeline: unimplemented,
       callAt: unimplemented,
-      restore: unimplemented,
+      restore: async () => ({}),
       export: unimplemented,
       checkImport: unimplemented,
       putChunk: unimplemented,

@@ -80,8 +80,9 @@ test("durations are read with their unit", () => {
   expect(["90s", "30m", "12h", "7d", "2w", "1y"].map(parseDurationMs)).toEqual([
     90_000, 1_800_000, 43_200_000, 604_800_000, 1_209_600_000, 31_536_000_000,
   ]);
-  for (const text of ["", "7", "d", "0d", "-1d", "1.5h", "7 d", "1x"]) {
+  for (const text of ["", "7", "d", "-1d", "1.5h", "7 d", "1x"]) {
     expect(() => parseDurationMs(text)).toThrow("is not a duration");
   }
+  expect(() => parseDurationMs("0d")).toThrow("the shortest duration is 1s");
   expect(() => parseDurationMs("10000000s")).toThrow("use a larger unit");
 });

@@ -1,5 +1,5 @@
 /** The commands for stores with a window. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, reason, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
 import { bytesOfWord } from "../fields/value.ts";
@@ -16,6 +16,15 @@ export const WINDOW_FLAG: Flag = {
 };
 
 const FORCE: Flag = { name: "force", help: "do it even if no other member is reachable" };
+
+/** The errors that can come in the middle of the work. */
+const UNFINISHED: ReadonlySet<string> = new Set([
+  "unavailable",
+  "closed",
+  "cancelled",
+  "disk-full",
+  "timeout",
+]);
 
 export const pruningCommands: readonly Command[] = [
   {
@@ -96,7 +105,8 @@ async function erase(context: Context, args: CommandArguments): Promise<void> {
     ...(text !== undefined && { key: bytesOfWord(text, "key", await context.input([text])) }),
   };
   const { store } = await context.client();
-  await show(context, await store.erase(request, { signal: context.signal }).catch(explainOldNode));
+  const erasing = store.erase(request, { signal: context.signal }).catch(explainOldNode);
+  await show(context, await erasing.catch(explainUnfinished));
   context.output.note(
     "each other member erases when it next syncs; exports and former members keep what they have",
   );
@@ -104,6 +114,17 @@ async function erase(context: Context, args: CommandArguments): Promise<void> {
     context.output.note(
       "only the past is erased: tables still hold their deleted rows, and texts their deleted words until they are compacted",
     );
+}
+
+/** The key may be deleted already, so that the erasure looks complete. */
+function explainUnfinished(error: unknown): never {
+  const cause = LatticeError.from(error);
+  if (!UNFINISHED.has(cause.code) || "alone" in cause.details) throw error;
+  throw new LatticeError(
+    cause.code,
+    reason`${reasonOf(cause)}; the past may not be erased: run the command again`,
+    { cause, details: cause.details },
+  );
 }
 
 async function show({ output }: Context, window: daemon.Window): Promise<void> {

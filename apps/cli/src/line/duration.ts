@@ -17,6 +17,7 @@ export function parseDurationMs(text: string): number {
   if (match !== null && match[1]!.length > DIGITS_MAX)
     throw new UsageError(`"${text}" has over ${DIGITS_MAX} digits; use a larger unit: s, m, h, d or w`);
   const ms = match === null ? 0 : Number(match[1]) * UNIT_MS[match[2]!]!;
+  if (match !== null && ms === 0) throw new UsageError(`"${text}" is too short; the shortest duration is 1s`);
   if (ms === 0) throw new UsageError(`"${text}" is not a duration; write 90s, 30m, 12h, 7d or 2w`);
   return ms;
 }

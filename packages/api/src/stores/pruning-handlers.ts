@@ -57,6 +57,7 @@ export function toWindow(node: Node, store: Store): daemon.Window | undefined {
     ...(keepMs !== undefined && keepMs !== Infinity && { keepMs: BigInt(keepMs) }),
     keepsForever: keepMs === Infinity,
     erasedUntilMs: BigInt(erasedUntilMs ?? 0),
+    isErasureHeld: status.isErasureHeld,
   };
 }
 

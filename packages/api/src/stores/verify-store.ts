@@ -44,14 +44,14 @@ async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise
   const { intentionCount, stateDigest, rebuiltDigest, reasons, peers } = await node.verify(store, {
     signal,
   });
-  const audit = store.history.snapshot && (await node.pruning.audit(store, signal));
+  const pruned = store.history.windowMs === undefined ? undefined : await node.pruning.verify(store, signal);
   return {
     ...daemon.VerifyReply.create(),
     intentionCount: BigInt(intentionCount),
     stateDigest,
     rebuiltDigest,
-    problems: [...reasons, ...(audit?.problems ?? [])],
-    warnings: audit?.warnings ?? [],
+    problems: [...reasons, ...(pruned?.problems ?? [])],
+    warnings: pruned?.warnings ?? [],
     peers: peers.map(({ peer, verdict }) => ({
       peer,
       name: members.memberName(peer),

@@ -193,6 +193,7 @@ scene("an archive stays while a member is on a rival", ["admin", "writer"], asyn
   await team.pause(3 * WINDOW_MS);
   expect((await windowOf(cara)).checkpoint).toBe((await windowOf(ben)).checkpoint);
   expect((await windowOf(ben)).archiveCount).toBe(1);
+  await ann.stop();
 });
 
 scene("a node keeps and reports its own writes that a span may hide", ["writer"], async (team, ann, ben) => {
@@ -301,7 +302,7 @@ scene(
     await ann.client!.store.restore({ ...NOTES, atMs: BigInt(times[2]!) });
     expect(await contentOf(ann)).toEqual({ a: "2" });
     await ann.client!.store.erase(NOTES);
-    await expect(valueAt(ann, times[11]!)).rejects.toThrow("does not have the store's past from before");
+    await expect(valueAt(ann, times[11]!)).rejects.toThrow("has erased the store's past from before");
   },
 );
 
@@ -348,11 +349,43 @@ scene(
     await team.pause(2 * WINDOW_MS);
     expect(await contentOf(ann)).toEqual({ ann: "25" });
     expect(warningsOf(ann).join()).toMatch(/cannot switch to checkpoint \w+ by ben.*must prune the store/);
+    const top = { store: "team" };
+    expect((await ann.client!.store.verify(top)).problems.join()).toContain("cannot switch");
+    expect((await ben.client!.store.verify(top)).warnings.join()).toContain("ann is on the rival checkpoint");
+    const { steps } = await ben.machine.node!.diagnosis.examine(notes(ben), notes(ann).author);
+    expect(steps.map(({ text }) => say(text)).join()).toContain("on different checkpoints");
     await ann.client!.store.prune(NOTES);
     await team.pause(5_000);
     await expectAll([ann, ben], { ann: "25", ben: "25" });
   },
 );
+
+scene("a side that gives way keeps its data in a copy", ["admin"], async (team, ann, ben) => {
+  for (const [person, other] of [
+    [ann, ben],
+    [ben, ann],
+  ] as const) {
+    await other.stop();
+    if (person.client === undefined) await person.start();
+    await put(person, person.name, "1");
+    await person.client!.store.erase({ ...NOTES, force: true });
+    await team.pause(2 * WINDOW_MS);
+  }
+  await ann.start();
+  await team.pause(5_000);
+  expect(warningsOf(ann).join()).toContain("one side must give way");
+  const { store } = ann.client!;
+  await store.copy({ ...NOTES, name: "notes-ann", parent: "team" });
+  await store.syncChildren({ store: "team", pattern: "none" });
+  await store.delete({ ...NOTES, force: true });
+  await store.syncChildren({ store: "team", pattern: "all" });
+  await team.pause(5_000);
+  await store.erase(NOTES);
+  await team.pause(5_000);
+  await expectAll([ann, ben], { ben: "1" });
+  const { value } = await ben.keys(ben.machine.node!.resolve("notes-ann").row.id).get({ key: utf8("ann") });
+  expect(value).toEqual(utf8("1"));
+});
 
 scene(
   "an erased value leaves every disk after the delay",
@@ -383,6 +416,12 @@ scene("a node that keeps archives asks its owner before an erasure", ["writer"],
   await ann.client!.store.erase({ ...NOTES, key: utf8("password") });
   await team.pause(2 * WINDOW_MS);
   expect(warningsOf(ben).join()).toContain("an admin has erased the past");
+  expect(await windowOf(ben)).toMatchObject({ isErasureHeld: true });
+  const atMs = BigInt(Math.floor(ben.machine.node!.nowMs) - 2 * WINDOW_MS - 500);
+  for (const { client } of [ann, ben])
+    await expect(client!.store.restore({ ...NOTES, atMs })).rejects.toThrow(
+      "an admin has erased the store's past",
+    );
   expect(await ben.client!.store.keepArchives(NOTES)).toMatchObject({ archiveCount: 0 });
   await ben.stop();
   expect(isOnDisk(ben, "hunter2-secret")).toBe(false);
@@ -448,16 +487,21 @@ for (const [what, forge] of Object.entries(FORGERIES))
     await expectAll([ann, ben], { plan: "real", price: "real" });
   });
 
-scene("verify says when it can no longer audit the snapshot", ["writer"], async (team, ann, ben) => {
-  await put(ann, "plan", "real");
+scene("a restore brings back the keys whose rows a snapshot has dropped", [], async (team, ann) => {
+  const names = Array.from({ length: 600 }, (_, at) => `key-${at}`);
+  await keys(ann).batch({ writes: names.map((name) => ({ key: utf8(name), value: utf8("old") })) });
+  await team.pause(1_000);
+  const [atMs, before] = [BigInt(Math.floor(ann.machine.node!.nowMs)), await contentOf(ann)];
+  await team.pause(1_000);
+  const changes = names.map((name, at) =>
+    at % 3 > 0 ? { key: utf8(name), delete: true } : { key: utf8(`${name}+`), value: utf8("new") },
+  );
+  await keys(ann).batch({ writes: changes });
   await team.pause(WINDOW_MS + 1_000);
   await ann.client!.store.prune(NOTES);
-  await team.pause(3_000);
-  expect(await ben.client!.store.verify(NOTES)).toMatchObject({ problems: [], warnings: [] });
-  await team.pause(2 * WINDOW_MS);
-  expect((await ben.client!.store.verify(NOTES)).warnings).toEqual([
-    expect.stringContaining("cannot compare"),
-  ]);
+  const reply = await ann.client!.store.restore({ ...NOTES, atMs });
+  expect(reply).toMatchObject({ addedCount: 400, deletedCount: 200, unchangedCount: 200 });
+  expect(await contentOf(ann)).toEqual(before);
 });
 
 scene(

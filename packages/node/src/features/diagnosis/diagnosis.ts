@@ -105,7 +105,10 @@ export class Diagnosis {
       connector.attempt(store, peer, over),
     );
     if (session === undefined) return "unreachable";
-    return await withTimeout({ clock, timeoutMs: WHY_WAIT_MS, signal }, (over) => compare(session, over));
+    const compared = await withTimeout({ clock, timeoutMs: WHY_WAIT_MS, signal }, (over) =>
+      compare(session, over),
+    );
+    return compared !== undefined && session.apart !== undefined ? "apart" : compared;
   }
 
   #lacksChild(store: Store, peer: PubKey): boolean {

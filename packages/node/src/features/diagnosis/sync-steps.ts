@@ -20,7 +20,7 @@ import { ok, problem, warning, type Step } from "./step.ts";
 const EXAMPLES_MAX = 3;
 
 /** The result of a comparison with a limited time. */
-export type Compared = "same" | "different" | "busy" | "silent";
+export type Compared = "same" | "different" | "busy" | "apart" | "silent";
 
 export function frontierStep(
   compared: Compared,
@@ -40,6 +40,12 @@ export function frontierStep(
         "frontier",
         "the nodes differ after a full exchange: somebody is writing, or one of them holds writes back",
         reason`if the next steps are fine, ${advice("diagnose-store", "check the sync")} on ${name}`,
+      );
+    case "apart":
+      return problem(
+        "frontier",
+        "the nodes are on different checkpoints, and exchange no writes until one has switched",
+        reason`if that lasts, ${advice("diagnose-node", "look for problems")} here and on ${name}`,
       );
     case "silent":
       return problem(

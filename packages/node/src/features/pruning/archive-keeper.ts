@@ -112,9 +112,14 @@ export class ArchiveKeeper {
       earliestMs = Math.min(earliestMs, hlcToMs(since));
     }
     const earliest = timeText(earliestMs);
+    const isErasure =
+      all.findLast(({ isErased, isWhole }) => isErased || !isWhole)?.isErased ??
+      this.#beginsAtErasure(store, all);
     throw new LatticeError(
       "failed-precondition",
-      `this node does not have the store's past from before ${earliest}: give a later time, or ask a member that keeps its archives for longer`,
+      isErasure
+        ? `an admin has erased the store's past from before ${earliest}: give a later time`
+        : `this node does not have the store's past from before ${earliest}: give a later time, or ask a member that keeps its archives for longer`,
       { details: { earliest } },
     );
   }
@@ -145,9 +150,21 @@ export class ArchiveKeeper {
     return last && last.switchedMs + Math.min(store.history.windowMs!, ERASURE_DELAY_MS);
   }
 
+  /** Whether the archives from before the last erasure outlast their time. */
+  isErasureHeld(store: Store): boolean {
+    const erased = this.list(store).filter(({ isErased }) => isErased);
+    const isHeld = this.keepMs(store.id) !== undefined || this.#options.known.own(store)?.counts !== true;
+    return erased.some((archive) => isHeld || this.hasOwnWrites(store, archive));
+  }
+
   /** Whether the archive may be the only place with a write of this node. */
   hasOwnWrites({ author }: Store, { lacked, hasUnproven }: Archive): boolean {
     return hasUnproven || lacked.some((tip) => equalBytes(tip.author, author));
+  }
+
+  #beginsAtErasure(store: Store, [oldest]: readonly Archive[]): boolean {
+    const first = oldest === undefined ? store.history.snapshot?.ref : oldest.checkpoint;
+    return this.#options.known.of(store)?.get(first?.name)?.isErasure === true;
   }
 
   async #freeFiles(store: Store, unusedMs: number): Promise<void> {

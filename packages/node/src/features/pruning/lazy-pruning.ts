@@ -39,8 +39,8 @@ export class Pruning implements Pick<Loaded, keyof Loaded> {
     return await (await this.#load()).readArchive(store, atMs, use);
   }
 
-  async audit(...given: Parameters<Loaded["audit"]>): ReturnType<Loaded["audit"]> {
-    return await (await this.#load()).audit(...given);
+  async verify(...given: Parameters<Loaded["verify"]>): ReturnType<Loaded["verify"]> {
+    return await (await this.#load()).verify(...given);
   }
 
   async switchTo(...given: Parameters<Loaded["switchTo"]>): Promise<void> {

@@ -1,7 +1,7 @@
 /** Says what keeps a store with a window from being pruned, synced or erased, and what a person can do about it. */
 import { advice, counted, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { lineOf } from "@lattice/kernel/pruning";
+import { isBetter, lineOf } from "@lattice/kernel/pruning";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { ArchiveKeeper } from "./archive-keeper.ts";
@@ -18,6 +18,8 @@ export interface FindingSources {
   readonly checkpointer: Checkpointer;
 }
 
+const REPAIR_DOCS = '"Repair a checkpoint" in docs/history.md';
+
 /** The problems that keep the store from syncing. */
 export function syncProblems(store: Store, sources: FindingSources): Reason[] {
   const { known, switches, archives, membership, connector } = sources;
@@ -28,10 +30,10 @@ export function syncProblems(store: Store, sources: FindingSources): Reason[] {
     const trusted = archives
       .list(store)
       .findLast(({ checkpoint }) => all.get(checkpoint?.name)?.counts !== false);
-    const keep = advice("prune", "build on it anyway", shortName(own.name));
+    const keep = advice("prune", "build on it", shortName(own.name));
     const back = trusted && advice("prune", "go back to the one before", shortName(trusted.checkpoint?.name));
     return [
-      reason`a revocation has cut the checkpoint by ${label(own.author)} that this node is on: an admin must ${back ? reason`${back}, or ${keep}` : keep}`,
+      reason`a revocation has cut the checkpoint by ${label(own.author)} that this node is on: ${back ? reason`to undo it, an admin must ${back}; to keep what it has changed or erased, for good, ${keep}` : reason`it can no longer be undone from here; an admin must ${keep}`}`,
     ];
   }
   const failed = switches.failures(store).map(({ checkpoint, problem, isRival }) => {
@@ -41,7 +43,7 @@ export function syncProblems(store: Store, sources: FindingSources): Reason[] {
         ? advice("erase", "erase the past")
         : advice("prune", "prune the store");
     return isRival
-      ? reason`${what}, because ${problem}: an admin on this checkpoint must ${repair}`
+      ? reason`${what}, because ${problem}: an admin whose node says this must ${repair}; if the other side then says it too, one side must give way (${REPAIR_DOCS})`
       : reason`${what}: ${problem}`;
   });
   const onCut = connector.sessions(store).filter(({ apart }) => {
@@ -55,6 +57,18 @@ export function syncProblems(store: Store, sources: FindingSources): Reason[] {
         reason`${label(peer)} is on a checkpoint that a revocation has cut: an admin must ${advice("prune", "prune the store")}`,
     ),
   ];
+}
+
+/** Only the member's own node knows whether it is still switching, or has refused. */
+export function membersApart(store: Store, { known, connector, membership }: FindingSources): Reason[] {
+  const line = lineOf(known.own(store));
+  return connector.sessions(store).flatMap(({ apart, peer }) => {
+    const theirs = apart && known.of(store)?.get(apart.checkpoint);
+    if (theirs === undefined || !theirs.counts || line.includes(theirs) || isBetter(theirs, line[0]))
+      return [];
+    const name = membership.labelOf(store, peer);
+    return reason`${name} is on the rival checkpoint ${shortName(theirs.name)}, and does not sync this store until it has switched: if that lasts, ${advice("diagnose-node", "look for problems")} on ${name}`;
+  });
 }
 
 export function otherProblems(

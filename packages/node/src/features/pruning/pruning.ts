@@ -21,8 +21,8 @@ import { DIAL_WAIT_MS, TEND_MS_MAX, TENDS_PER_WINDOW } from "../../limits.ts";
 import { ArchiveKeeper, type ArchiveKeeperOptions } from "./archive-keeper.ts";
 import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "./checkpointer.ts";
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
-import { otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
-import { audit, type Audit } from "./snapshot-audit.ts";
+import { membersApart, otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
+import { audit } from "./snapshot-audit.ts";
 import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "./turns.ts";
@@ -57,6 +57,8 @@ export interface WindowStatus {
   readonly keepMs: number | undefined;
   /** When the archives from before an erasure are deleted; undefined if there are none. */
   readonly erasedUntilMs: number | undefined;
+  /** Whether they stay for longer, until a person does what a finding says. */
+  readonly isErasureHeld: boolean;
 }
 
 export class Pruning implements NodeFeature {
@@ -88,6 +90,7 @@ export class Pruning implements NodeFeature {
       throw new LatticeError(
         "unavailable",
         reason`no other member is reachable, and a checkpoint that misses a later one can split the team: connect to one, or ${advice("force", "force it")}`,
+        { details: { alone: "true" } },
       );
     await this.#turns.take(store.id, () => checkpointer.write(this.#open(store.id), request));
     return await this.settled(store);
@@ -106,9 +109,16 @@ export class Pruning implements NodeFeature {
     return this.#turns.take(store.id, () => this.#parts.archives.read(store, atMs, use));
   }
 
-  /** Compares the snapshot with the writes that it has replaced. The store does not switch meanwhile. */
-  audit({ id }: Store, signal?: AbortSignal): Promise<Audit> {
-    return this.#turns.take(id, () => audit(this.#open(id), { ...this.#options, ...this.#parts }, signal));
+  /** Compares the snapshot with the writes that it has replaced, and the checkpoint with those of the connected members. */
+  verify({ id }: Store, signal?: AbortSignal): Promise<{ problems: Reason[]; warnings: Reason[] }> {
+    return this.#turns.take(id, async () => {
+      const store = this.#open(id);
+      const forgery = await audit(store, { ...this.#options, ...this.#parts }, signal);
+      return {
+        problems: [...(forgery === undefined ? [] : [forgery]), ...syncProblems(store, this.#parts)],
+        warnings: membersApart(store, this.#parts),
+      };
+    });
   }
 
   /** Checks the parts like those of a peer. Throws as `switchStore` does. */
@@ -169,6 +179,7 @@ export class Pruning implements NodeFeature {
       archiveCount: archives.list(store).length,
       keepMs: archives.keepMs(store.id),
       erasedUntilMs: archives.erasedUntilMs(store),
+      isErasureHeld: archives.isErasureHeld(store),
     };
   }
 
@@ -213,9 +224,9 @@ export class Pruning implements NodeFeature {
 
   findings(store: Store): Finding[] {
     if (store.history.windowMs === undefined) return [];
-    return [...syncProblems(store, this.#parts), ...otherProblems(store, this.#parts)].map((line) => ({
-      reason: line,
-    }));
+    return [syncProblems, membersApart, otherProblems]
+      .flatMap((find) => find(store, this.#parts))
+      .map((line) => ({ reason: line }));
   }
 
   warnings(store: Store): Reason[] {

@@ -854,6 +854,12 @@ export interface Window {
      * @generated from protobuf field: uint64 erased_until_ms = 10
      */
     erasedUntilMs: bigint;
+    /**
+     * Whether it keeps them for longer. A finding of the store then says why.
+     *
+     * @generated from protobuf field: bool is_erasure_held = 11
+     */
+    isErasureHeld: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.PruneRequest
@@ -4403,7 +4409,8 @@ class Window$Type extends MessageType<Window> {
             { no: 7, name: "archive_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 8, name: "keep_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 9, name: "keeps_forever", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 10, name: "erased_until_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 10, name: "erased_until_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 11, name: "is_erasure_held", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

@@ -1,0 +1,31 @@
+/** What the command says about an erasure must be true. */
+import { LatticeError } from "@lattice/model";
+import { daemon } from "@lattice/proto";
+import { expect, it } from "vitest";
+import { windowRows } from "../../src/print/window.ts";
+import { FakeNode } from "../fake-node.ts";
+import { run } from "../harness.ts";
+
+it.each([
+  [new LatticeError("unavailable", "the connection was lost"), true],
+  [new LatticeError("disk-full", "the disk is full"), true],
+  [new LatticeError("unavailable", "nobody is reachable", { details: { alone: "true" } }), false],
+  [new LatticeError("permission-denied", "only an admin may"), false],
+])("after %s, it asks for a second run: %s", async (error, isUnfinished) => {
+  const node = new FakeNode();
+  node.create({ name: "notes" });
+  node.eraseFailure = error;
+  const { code, err } = await run(["store", "erase", "key", "--yes"], { node });
+  expect(code).not.toBe(0);
+  expect(err).toContain(error.message);
+  expect(err.includes("the past may not be erased: run the command again")).toBe(isUnfinished);
+});
+
+it("names no time for an erasure that this node holds back", () => {
+  const rowOf = (isErasureHeld: boolean) =>
+    windowRows(daemon.Window.create({ windowMs: 1000n, erasedUntilMs: 1n, isErasureHeld }), {
+      verbose: false,
+    }).at(-1)![1];
+  expect(rowOf(false)).toContain("deletes the erased writes at 1970");
+  expect(rowOf(true)).toBe('this node keeps the erased writes; "node doctor" says why');
+});
