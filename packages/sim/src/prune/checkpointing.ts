@@ -7,7 +7,7 @@ import {
   coveredEnd,
   writeSnapshot,
   type SnapshotSource,
-} from "@lattice/kernel/pruning";
+} from "@lattice/kernel/internal/pruning";
 import { bytesKey, HASH_BYTES, type Hash } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { labelsOf, type KnownCheckpoint } from "./chronicle.ts";

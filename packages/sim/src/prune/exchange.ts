@@ -1,6 +1,12 @@
 /** The deeds in which members pass on writes and snapshots, as their sessions would. */
 import { syncStores } from "@lattice/kernel";
-import { archivesOf, copiedSnapshot, isBetter, offerArchive, withArchive } from "@lattice/kernel/pruning";
+import {
+  archivesOf,
+  copiedSnapshot,
+  isBetter,
+  offerArchive,
+  withArchive,
+} from "@lattice/kernel/internal/pruning";
 import { equalBytes, LatticeError, signIntention } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { withFlippedBit } from "../with-flipped-bit.ts";

@@ -1,5 +1,5 @@
 /** A snapshot whose hashes are right, and whose rows an admin has tampered with. */
-import type { SnapshotSource } from "@lattice/kernel/pruning";
+import type { SnapshotSource } from "@lattice/kernel/internal/pruning";
 import { concatBytes, readSeqBe, sha256, u64be, type Hash } from "@lattice/model";
 import { checkpoint } from "@lattice/proto";
 import type { Prng } from "../prng.ts";

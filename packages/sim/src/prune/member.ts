@@ -14,7 +14,7 @@ import {
   reviewArchive,
   withArchive,
   type ArchiveReview,
-} from "@lattice/kernel/pruning";
+} from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
 import { bytesKey, HybridClock, sha256, storeIdOf, type Signer } from "@lattice/model";
 import type { StoreType } from "@lattice/store";

@@ -1,6 +1,6 @@
 /** Rule 7: checks what a new checkpoint covers, and how its spans say so. */
 import { decodeOps } from "@lattice/kernel";
-import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/pruning";
+import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/internal/pruning";
 import { equalBytes, idTimestamp } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import type { Write } from "./chronicle.ts";

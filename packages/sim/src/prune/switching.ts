@@ -1,5 +1,5 @@
 /** Runs the switch of a member to another checkpoint, with whatever the plan lets happen in the middle of it. */
-import { switchStore, type SnapshotSource } from "@lattice/kernel/pruning";
+import { switchStore, type SnapshotSource } from "@lattice/kernel/internal/pruning";
 import type { LatticeError } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { refusal, type Turn } from "./crew.ts";

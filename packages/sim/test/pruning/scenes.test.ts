@@ -2,7 +2,7 @@
 import { methodsOfStore } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
 import { toBatches } from "@lattice/kernel";
-import { checkpointName, checkpointOp, writeSnapshot } from "@lattice/kernel/pruning";
+import { checkpointName, checkpointOp, writeSnapshot } from "@lattice/kernel/internal/pruning";
 import { say, sha256, toHex, utf8 } from "@lattice/model";
 import { checkpoint } from "@lattice/proto";
 import { expect, it } from "vitest";

@@ -6,7 +6,7 @@
  */
 import { bytesKey, equalBytes, LatticeError, type Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Checkpoint } from "@lattice/kernel/pruning";
+import type { Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { daemon } from "@lattice/proto";
 import type { Pruning } from "../pruning/pruning.ts";
 import type { Restores } from "../recovery/restores.ts";

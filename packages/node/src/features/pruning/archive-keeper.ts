@@ -14,7 +14,7 @@ import {
   withArchive,
   type ArchiveReview,
   type Checkpoint,
-} from "@lattice/kernel/pruning";
+} from "@lattice/kernel/internal/pruning";
 import type { Storage } from "@lattice/storage";
 import { ERASED_FILES_LAG_MS, ERASURE_DELAY_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";

@@ -27,7 +27,7 @@ import {
   writeSnapshot,
   type Checkpoint,
   type SnapshotSource,
-} from "@lattice/kernel/pruning";
+} from "@lattice/kernel/internal/pruning";
 import { CHECKPOINT_BYTES_MIN, FIRST_SYNCS_MAX, SYNC_WAIT_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";

@@ -1,7 +1,7 @@
 /** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
 import { bytesKey, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/pruning";
+import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 
 /** Names the beginning of a history, as if it were a checkpoint. */

@@ -1,7 +1,7 @@
 /** Says what keeps a store with a window from being pruned, synced or erased, and what a person can do about it. */
 import { advice, counted, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { isBetter, lineOf } from "@lattice/kernel/pruning";
+import { isBetter, lineOf } from "@lattice/kernel/internal/pruning";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { ArchiveKeeper } from "./archive-keeper.ts";

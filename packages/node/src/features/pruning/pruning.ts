@@ -12,7 +12,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { copiedSnapshot, type Checkpoint } from "@lattice/kernel/pruning";
+import { copiedSnapshot, type Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { Storage } from "@lattice/storage";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "../../error-log.ts";

@@ -1,7 +1,7 @@
 /** Compares a store's snapshot with this node's archive (pruning.md §7). */
 import { advice, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/pruning";
+import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/internal/pruning";
 import type { ChildCuts } from "../members/child-cuts.ts";
 import { shortName } from "./known-checkpoints.ts";
 import type { FindingSources } from "./pruning-findings.ts";

@@ -21,7 +21,7 @@ import {
   switchStore,
   type Checkpoint,
   type SnapshotSource,
-} from "@lattice/kernel/pruning";
+} from "@lattice/kernel/internal/pruning";
 import type { SessionPort } from "@lattice/sync";
 import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
