@@ -8,6 +8,6 @@ export function damagedState(what: string, cause?: unknown): LatticeError {
   return new LatticeError(
     "corrupt",
     reason`state.db is damaged: ${what}; ${advice("rebuild", "rebuild the store")}`,
-    { cause },
+    { cause, details: { rows: "invalid" } },
   );
 }

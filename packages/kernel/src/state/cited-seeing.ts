@@ -39,9 +39,13 @@ export function citedSeeing(intention: Intention, log: WitnessLog, seen: TableRe
 export function findWrite(id: Uint8Array, log: WitnessLog, seen: TableReader): Tip | undefined {
   if (id.length !== ID_BYTES) return undefined;
   const row = seen.get(id);
-  if (row?.length !== PUBKEY_BYTES + 8) return log.get(id as IntentionId)?.intention;
-  const author = row.subarray(0, PUBKEY_BYTES) as PubKey;
-  return { author, seq: readSeqBe(row, PUBKEY_BYTES), id: id as IntentionId };
+  const write = row?.length === PUBKEY_BYTES + 8 && {
+    author: row.subarray(0, PUBKEY_BYTES) as PubKey,
+    seq: readSeqBe(row, PUBKEY_BYTES),
+    id: id as IntentionId,
+  };
+  // A forged snapshot can have rows for writes that it does not cover.
+  return write && log.coverage!.covers(write) ? write : log.get(id as IntentionId)?.intention;
 }
 
 export function encodeSeen({ author, seq }: Tip): Uint8Array {

@@ -60,7 +60,7 @@ export class WriteApplier {
       for (const event of events) this.events.push(event);
     } catch (error) {
       tx.undo();
-      if (isDamage(error)) throw error;
+      if (this.#isDamage(error)) throw error;
       return this.poison(
         op.id,
         error instanceof Refusal ? refusedBecause(error.message) : PoisonReason.refused,
@@ -69,6 +69,13 @@ export class WriteApplier {
     if (!isCut) return;
     this.poison(op.id, PoisonReason.cut);
     this.#options.sums.of(CUT_SUM).add(op.hash);
+  }
+
+  /** Invalid rows can come from a forged snapshot. No rebuild would mend those, and only an open store can go back. */
+  #isDamage(error: unknown): boolean {
+    const mayBeForged =
+      this.#options.log.snapshot !== undefined && "rows" in LatticeError.from(error).details;
+    return isDamage(error) && !mayBeForged;
   }
 
   /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
@@ -83,7 +90,7 @@ export class WriteApplier {
     try {
       if (op !== undefined) type.undo(this.#begin(), op, (id) => this.#applied(id, lastWseq));
     } catch (error) {
-      if (LatticeError.from(error).code !== "internal" && isDamage(error)) throw error;
+      if (LatticeError.from(error).code !== "internal" && this.#isDamage(error)) throw error;
       // A rebuild gives the right state without the faulty `undo`.
       return "impossible";
     }
