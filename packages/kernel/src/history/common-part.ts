@@ -136,6 +136,6 @@ class ChainWalk {
   }
 
   #spanOf(seq: number, id: IntentionId): Span | undefined {
-    return this.#log.coverage?.spanOf({ author: this.#author, seq, id });
+    return this.#log.coverage?.branchOf({ author: this.#author, seq, id });
   }
 }

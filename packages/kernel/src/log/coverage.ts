@@ -80,12 +80,15 @@ export class Coverage {
     return this.spanOf(write) !== undefined;
   }
 
-  spanOf({ author, seq, id }: Tip): Span | undefined {
-    return this.#find(author, seq, (span) => {
-      const [time, lastTime] = [idTimestamp(id), idTimestamp(span.last.id)];
-      if (seq === span.last.seq && time === lastTime) return equalBytes(id, span.last.id);
-      return span.firstTime <= time && time <= lastTime;
-    });
+  /** Any span that covers the write. */
+  spanOf(write: Tip): Span | undefined {
+    return this.#find(write.author, write.seq, (span) => contains(span, write));
+  }
+
+  /** The span that the write belongs to. Undefined if those of two branches overlap there, and it ends neither. */
+  branchOf(write: Tip): Span | undefined {
+    const isEnd = ({ last }: Span): boolean => equalBytes(last.id, write.id);
+    return this.#findOnly(write.author, write.seq, (span) => contains(span, write), isEnd);
   }
 
   /** Any span with this sequence number. */
@@ -93,11 +96,13 @@ export class Coverage {
     return this.#find(author, seq, () => true);
   }
 
-  /** The span that this one continues. */
+  /** The span that this one continues, unless that is ambiguous. */
   before({ firstSeq, prevTime, last }: Span): Span | undefined {
     const isAround = (span: Span): boolean =>
       span.firstTime <= prevTime && prevTime <= idTimestamp(span.last.id);
-    return this.#find(last.author, firstSeq - 1, isAround);
+    const isEnd = (span: Span): boolean =>
+      span.last.seq === firstSeq - 1 && idTimestamp(span.last.id) === prevTime;
+    return this.#findOnly(last.author, firstSeq - 1, isAround, isEnd);
   }
 
   /** The last covered write of each branch. */
@@ -111,10 +116,10 @@ export class Coverage {
     return spans.filter((span) => !continued.has(span)).map(({ last }) => last);
   }
 
-  /** Whether both are covered, and `earlier` is `tip` or precedes it. Both must have the same author. */
+  /** Whether both are covered, and `earlier` is known to be `tip` or to precede it. Both must have the same author. */
   precedes(earlier: Tip, tip: Tip): boolean {
-    const target = this.spanOf(earlier);
-    let span = target && this.spanOf(tip);
+    const target = this.branchOf(earlier);
+    let span = target && this.branchOf(tip);
     for (let { seq } = tip; span !== undefined && earlier.seq <= seq; span = this.before(span)) {
       if (span === target) return true;
       seq = span.firstSeq - 1;
@@ -145,6 +150,21 @@ export class Coverage {
     };
   }
 
+  #findOnly(
+    author: PubKey,
+    seq: number,
+    isMatch: (span: Span) => boolean,
+    isEnd: (span: Span) => boolean,
+  ): Span | undefined {
+    const only = (test: (span: Span) => boolean): Span | undefined => {
+      const first = this.#find(author, seq, test);
+      return this.#find(author, seq, (span) => span !== first && test(span)) === undefined
+        ? first
+        : undefined;
+    };
+    return only(isMatch) ?? only((span) => isMatch(span) && isEnd(span));
+  }
+
   #find(author: PubKey, seq: number, isMatch: (span: Span) => boolean): Span | undefined {
     const chain = this.#chains.get(authorKey(author));
     if (chain === undefined || !(seq <= chain.reach.at(-1)!)) return undefined;
@@ -159,6 +179,13 @@ export class Coverage {
       if (spans[at]!.last.seq >= seq && isMatch(spans[at]!)) return spans[at];
     return undefined;
   }
+}
+
+/** The span must have the write's sequence number. */
+function contains({ firstTime, last }: Span, { seq, id }: Tip): boolean {
+  const [time, lastTime] = [idTimestamp(id), idTimestamp(last.id)];
+  if (seq === last.seq && time === lastTime) return equalBytes(id, last.id);
+  return firstTime <= time && time <= lastTime;
 }
 
 /** Whether a covered write of the same author may have this write's number, or that of its previous one. */
