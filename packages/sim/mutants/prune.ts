@@ -17,14 +17,14 @@ export const pruneMutants: readonly Mutant[] = [
   {
     name: "covered-by-number",
     file: COVERAGE,
-    find: "return span.firstTime <= time && time <= lastTime;",
+    find: "return firstTime <= time && time <= lastTime;",
     replace: "return true;",
     about: "a sequence number alone makes a write covered, which hides a fork",
   },
   {
     name: "span-end-any-id",
     file: COVERAGE,
-    find: "return equalBytes(id, span.last.id);",
+    find: "return equalBytes(id, last.id);",
     replace: "return true;",
     about: "a write with the number and time of a span's end counts as that write",
   },
@@ -252,6 +252,13 @@ export const pruneMutants: readonly Mutant[] = [
     find: "if (open.length > 0) open =",
     replace: "if (false) open =",
     about: "a node doubts its own writes although an archive has their chain",
+  },
+  {
+    name: "old-span-proves",
+    file: LEFT,
+    find: "isInLog: old.has(write.id)",
+    replace: "isInLog: false",
+    about: "a span that hides a write of the node passes as proof that a later one has it",
   },
   {
     name: "receipt-skips-spans",

@@ -4,10 +4,12 @@
  * After a switch to a rival, some writes wait for parents that only another member's archive has. A forged snapshot can leave
  * them waiting for ever. And a joined span can cover a forked write that its snapshot has never seen.
  */
-import { equalBytes, utf8 } from "@lattice/model";
+import { equalBytes, utf8, type PubKey } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { Tip } from "../base/tips.ts";
 import type { Store } from "../driver/store.ts";
+import { prevOf } from "../log/citations.ts";
+import type { Span } from "../log/coverage.ts";
 import { Lineage } from "../log/lineage.ts";
 import { WitnessLog } from "../log/log.ts";
 import type { CheckpointRef } from "../log/snapshot.ts";
@@ -56,31 +58,53 @@ export async function offerArchive(archive: Storage, store: Store, signal?: Abor
   }
 }
 
+type Logs = Readonly<Record<"old" | "fresh", WitnessLog>>;
+
 /** A write that a span covers by its number and time. It is in the snapshot only if it precedes the span's last write. */
 export interface Claim {
   readonly write: Tip;
   readonly last: Tip;
+  /** Whether the old log has the write itself. It may have come after an older snapshot, whose spans then prove nothing. */
+  readonly isInLog: boolean;
 }
 
 /** What the new log's spans claim about the chains that end in these tips. */
-export function claimsOn(tips: readonly Tip[], fresh: WitnessLog): Claim[] {
-  const lineage = new Lineage(fresh);
-  return tips.flatMap((tip) => {
-    const write = tip.seq > 0 && fresh.holds(tip) ? lineage.lastCovered(tip) : undefined;
-    const last = write && fresh.coverage!.spanOf(write)!.last;
-    return write && last && !equalBytes(write.id, last.id) ? { write, last } : [];
-  });
+export function claimsOn(tips: readonly Tip[], logs: Logs): Claim[] {
+  const lineage = new Lineage(logs.fresh);
+  const held = tips.filter((tip) => tip.seq > 0 && logs.fresh.holds(tip));
+  return held.flatMap((tip) => claimOn(lineage.lastCovered(tip), logs));
+}
+
+/** The same for the write before each span. A snapshot's author can have had a write without it, if an earlier span hid it. */
+export function claimsBeforeSpans(author: PubKey, logs: Logs): Claim[] {
+  return logs.fresh.coverage!.spans(author).flatMap((span) => claimOn(writeBefore(span, logs.old), logs));
+}
+
+function claimOn(write: Tip | undefined, { old, fresh: { coverage } }: Logs): Claim[] {
+  const last = write && (coverage!.branchOf(write) ?? coverage!.spanOf(write))?.last;
+  return last && !equalBytes(write.id, last.id) ? [{ write, last, isInLog: old.has(write.id) }] : [];
+}
+
+/** Undefined unless the log has the first write of the span. */
+function writeBefore({ firstSeq, firstTime, last }: Span, log: WitnessLog): Tip | undefined {
+  for (const { seq, wseq } of log.chain(last.author, firstSeq)) {
+    if (seq !== firstSeq) break;
+    const { intention } = log.at(wseq);
+    if (intention.timestamp === firstTime) return prevOf(intention);
+  }
+  return undefined;
 }
 
 /** Returns the claims that this log cannot prove. */
 export function unprovenBy(log: WitnessLog, claims: readonly Claim[]): Claim[] {
-  const isHere = (tip: Tip): boolean => {
-    const found = log.get(tip.id)?.intention;
-    return log.coverage!.covers(tip) || (found?.seq === tip.seq && equalBytes(found.author, tip.author));
+  const isHere = (tip: Tip, needsId = false): boolean => {
+    const [found, span] = [log.get(tip.id)?.intention, log.coverage!.branchOf(tip)];
+    if (span !== undefined) return !needsId || equalBytes(span.last.id, tip.id);
+    return !log.coverage!.covers(tip) && found?.seq === tip.seq && equalBytes(found.author, tip.author);
   };
   const lineage = new Lineage(log);
   return claims.filter(
-    ({ write, last }) => !(isHere(write) && isHere(last) && lineage.precedes(write, last)),
+    ({ write, last, isInLog }) => !(isHere(write, isInLog) && isHere(last) && lineage.precedes(write, last)),
   );
 }
 

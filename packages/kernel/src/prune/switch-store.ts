@@ -27,7 +27,7 @@ import {
   type RebuiltLog,
 } from "../repair/rebuild.ts";
 import { assertReadable } from "../state/snapshot-loader.ts";
-import { claimsOn, noteUnproven, unprovenBy } from "./left-behind.ts";
+import { claimsBeforeSpans, claimsOn, noteUnproven, unprovenBy } from "./left-behind.ts";
 import type { SnapshotSource } from "./snapshot-source.ts";
 
 export interface SwitchOptions extends RebuildOptions {
@@ -79,6 +79,8 @@ class Switch implements RebuildPlan {
   readonly #options: SwitchOptions;
   /** This node's latest writes that only its archives have. */
   #lacked: Tip[] = [];
+  /** The archives whose writes the new log takes. */
+  #taken: number[] = [];
 
   constructor(archives: Archives, options: SwitchOptions) {
     this.#archives = archives;
@@ -103,7 +105,8 @@ class Switch implements RebuildPlan {
       throw new LatticeError("invalid-argument", "the snapshot has invalid rows", { cause });
     }
     const present = new WitnessLog(old as Storage);
-    for (const name of await this.#neededArchives(present, copy.log.coverage!)) {
+    this.#taken = await this.#neededArchives(present, copy.log.coverage!);
+    for (const name of this.#taken) {
       await withArchive(this.#archives, name, take);
     }
     this.#lacked = [];
@@ -117,7 +120,14 @@ class Switch implements RebuildPlan {
   async end(old: Storage, fresh: WitnessLog): Promise<void> {
     const { self } = this.#options;
     const present = new WitnessLog(old);
-    let open = unprovenBy(present, claimsOn([...present.tipsOf(self), ...this.#lacked], fresh));
+    const logs = { old: present, fresh };
+    const claims = [
+      ...claimsOn([...present.tipsOf(self), ...this.#lacked], logs),
+      ...claimsBeforeSpans(self, logs),
+    ];
+    for (const name of this.#taken)
+      claims.push(...(await this.#read(name, (log) => claimsBeforeSpans(self, { old: log, fresh }))));
+    let open = unprovenBy(present, claims);
     for (const name of this.#archives.list().toReversed())
       if (open.length > 0) open = await this.#read(name, (log) => unprovenBy(log, open));
     if (open.length > 0) await noteUnproven(old);

@@ -1,4 +1,4 @@
-/** Runs seeds of cluster servers, like entry.ts. */
+/** Runs seeds of cluster servers, like mesh.ts. */
 import { simulateCluster } from "../../src/cluster/simulate-cluster.ts";
 import { makeRaftPlan } from "../../src/raft/make-raft-plan.ts";
 import { seedOf, seedsFrom } from "../../src/seed.ts";

@@ -1,4 +1,4 @@
-/** Runs seeds of a team's life, like entry.ts. */
+/** Runs seeds of a team's life, like mesh.ts. */
 import { makeLifePlan } from "../../src/life/life-plan.ts";
 import { simulateLife } from "../../src/life/simulate-life.ts";
 import { seedOf, seedsFrom } from "../../src/seed.ts";

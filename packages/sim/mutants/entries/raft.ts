@@ -1,4 +1,4 @@
-/** Runs seeds of Raft members, like entry.ts. */
+/** Runs seeds of Raft members, like mesh.ts. */
 import { makeRaftPlan } from "../../src/raft/make-raft-plan.ts";
 import { simulateRaft } from "../../src/raft/simulate-raft.ts";
 import { seedOf, seedsFrom } from "../../src/seed.ts";

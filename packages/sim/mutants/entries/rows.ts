@@ -1,4 +1,4 @@
-/** Runs seeds with stores of rows, like entry.ts. */
+/** Runs seeds with stores of rows, like mesh.ts. */
 import { makeRowsPlan } from "../../src/workloads/rows/make-rows-plan.ts";
 import { printSeedLines } from "./seed-lines.ts";
 

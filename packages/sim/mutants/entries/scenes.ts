@@ -1,4 +1,4 @@
-/** Plays the scenes of pruning, like entry.ts. Each counts as one seed. */
+/** Plays the scenes of pruning, like mesh.ts. Each counts as one seed. */
 import type { SeedLine } from "./seed-lines.ts";
 import { scenes } from "./scene-list.ts";
 

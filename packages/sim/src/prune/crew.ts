@@ -43,6 +43,8 @@ export class Crew {
   hasForgery = false;
   /** Whether a joined span has covered a write that its snapshot was not made from. */
   hasHiddenFork = false;
+  /** The spans of two branches have overlapped. */
+  hasOverlap = false;
   /** Lies that every member must reject, whatever it has. */
   readonly unsound = new Set<Write>();
   #valueCount = 0;

@@ -93,7 +93,7 @@ export async function trickle({ crew, member, other, random }: Turn): Promise<vo
   const [from, to] = [other.child, member.child];
   const ids = random.shuffled([...from.log.ids()].filter((id) => !to.log.has(id) && random.chance(0.8)));
   crew.tell(member, `gets from ${other.name}: ${ids.map((id) => crew.chronicle.get(id)!.label).join(" ")}`);
-  await from.history.unsent.releaseAll();
+  await Promise.all([from.history.unsent.releaseAll(), keepOwnIds(member)]);
   for (const id of ids) for (const { items } of from.history.batchesOf([id])) await to.ingest(items);
 }
 
@@ -101,7 +101,13 @@ export async function trickle({ crew, member, other, random }: Turn): Promise<vo
 export async function replay({ crew, member, random }: Turn): Promise<void> {
   const writes = crew.chronicle.writes().filter(() => random.chance(0.3));
   crew.tell(member, `is offered ${writes.map(({ label }) => label).join(" ")}`);
+  await keepOwnIds(member);
   await member.child.ingest(writes.map(signed));
+}
+
+/** An unsent write would pass for a lost one with the same op, and be redated behind the model's back. */
+export async function keepOwnIds({ child, hasLostDisk }: Member): Promise<void> {
+  if (hasLostDisk) await child.history.unsent.releaseAll();
 }
 
 export function signed({ author, intention }: Write): { body: Uint8Array; signature: Uint8Array } {

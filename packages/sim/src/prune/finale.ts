@@ -10,6 +10,7 @@ import { areTogether, signed, sync, syncRoots } from "./exchange.ts";
 import { checkErased, checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
 import { checkAudit } from "./snapshot-checks.ts";
+import { tally } from "./tally.ts";
 import { valuesIn } from "./writing.ts";
 
 const OWN_WRITES_WAIT_MS = 3_600_000;
@@ -40,7 +41,12 @@ export async function finale(crew: Crew, random: Prng): Promise<void> {
   if (problems.length > 0) throw new Violation("verify", `${checked.name}: ${problems.join("; ")}`);
   if (crew.hasHiddenFork) crew.trace.count("plans with a hidden fork");
   if (!isUnited()) crew.trace.count("plans that end apart");
-  else if (!crew.hasLies && !crew.hasForgery && !crew.hasHiddenFork)
+  else if (
+    !crew.hasLies &&
+    !crew.hasForgery &&
+    !crew.hasHiddenFork &&
+    !(crew.hasOverlap && crew.type === tally)
+  )
     await compareWithFullHistory(crew, owner);
 }
 

@@ -1,6 +1,7 @@
 /** Checks one member against the model, whenever its child has changed. */
 import { LOG_TABLES } from "@lattice/kernel";
-import { bytesKey, equalBytes } from "@lattice/model";
+import type { Span } from "@lattice/kernel/internal/pruning";
+import { bytesKey, equalBytes, idTimestamp } from "@lattice/model";
 import { naiveHeads } from "../checks/naive-registers.ts";
 import type { Prng } from "../prng.ts";
 import { Violation } from "../violation.ts";
@@ -26,11 +27,14 @@ export async function checkMember(crew: Crew, member: Member, sinceMs: number): 
   if (hidden.length > 0 && crew.plan.spansMax >= chronicle.writes().length)
     throw new Violation("hidden", `no spans were joined, but they hide ${labelsOf(hidden)}`);
   crew.hasHiddenFork ||= hidden.length > 0;
+  const spans = child.log.coverage?.spans() ?? [];
+  crew.hasOverlap ||= spans.some((a, at) => spans.slice(0, at).some((b) => overlap(a, b)));
   await checkLosses(crew, member, { verdicts, hidden });
   if (crew.type === tally) checkCounts(crew, member, verdicts);
   if (!crew.hasHiddenFork) checkCausalOrder(crew, member);
-  // Nobody can tell what a removal has seen of a hidden fork.
-  if (crew.type !== tally || !(crew.hasLies || crew.hasHiddenFork)) checkValues(crew, member, verdicts);
+  // Nobody can tell what a removal has seen of a hidden fork, or where two branches overlap.
+  if (crew.type !== tally || !(crew.hasLies || crew.hasHiddenFork || crew.hasOverlap))
+    checkValues(crew, member, verdicts);
 }
 
 /** Rule 3: a member reports each write that it no longer has. */
@@ -144,19 +148,27 @@ export function checkChains(crew: Crew, { child, name }: Member, random: Prng): 
     textOf(part.tips, part.restCount),
     textOf(tipsOf(ends), own.length - common.length),
   ];
-  if (found !== expected)
+  // Where the spans of two branches overlap, a receipt may confirm too little, but never too much.
+  const isExact = !crew.hasOverlap;
+  const isTooMuch = part.tips.some(({ seq }) => !common.some(({ intention }) => intention.seq === seq));
+  if (isExact ? found !== expected : isTooMuch)
     throw new Violation(
       "receipts",
       `for ${holders.map(labelsOf).join(" / ")}, ${name} finds ${found}, not ${expected}`,
     );
   for (const tip of holders.flat())
-    for (const earlier of own)
-      if (
-        child.history.local.descendsFrom(tip.intention, earlier.intention) !==
-        chronicle.chainOf(tip).includes(earlier)
-      )
+    for (const earlier of own) {
+      const follows = child.history.local.descendsFrom(tip.intention, earlier.intention);
+      if (follows !== chronicle.chainOf(tip).includes(earlier) && (follows || isExact))
         throw new Violation(
           "receipts",
           `${name} is wrong about whether ${tip.label} follows ${earlier.label}`,
         );
+    }
+}
+
+function overlap(a: Span, b: Span): boolean {
+  const reaches = ({ last }: Span, { firstSeq, firstTime }: Span): boolean =>
+    last.seq >= firstSeq && idTimestamp(last.id) >= firstTime;
+  return equalBytes(a.last.author, b.last.author) && reaches(a, b) && reaches(b, a);
 }

@@ -4,7 +4,7 @@ import { equalBytes, hlcFromMs } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { prune } from "./checkpointing.ts";
 import type { Turn } from "./crew.ts";
-import { follow, signed, syncRoots, trickle } from "./exchange.ts";
+import { follow, keepOwnIds, signed, syncRoots, trickle } from "./exchange.ts";
 import { checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
 import { WINDOW_MS } from "./prune-plan.ts";
@@ -47,8 +47,7 @@ export async function fork(turn: Turn): Promise<void> {
   // The lost writes come back when the later ones are old enough for a checkpoint.
   await checkMember(crew, member, 0);
   await crew.pause(WINDOW_MS + 1);
-  // An unsent write with the same op would pass for the lost one, redated.
-  await member.child.history.unsent.releaseAll();
+  await keepOwnIds(member);
   await member.child.ingest(branch.map(signed));
   await prune(turn, "prune");
 }

@@ -14,7 +14,9 @@ export function checkCoveredEnd(
   { lastWseq, untilMs }: { lastWseq: number; untilMs: number },
 ): void {
   const verdicts = chronicle.verdictsIn(child);
-  const isYoung = (write: Write): boolean => (had.get(write) ?? Infinity) > untilMs;
+  // A covered cut has had its window on the author of the snapshot.
+  const isYoung = (write: Write): boolean =>
+    child.log.has(write.intention.id) && (had.get(write) ?? Infinity) > untilMs;
   for (const write of chronicle.logOf(child).slice(0, lastWseq - 1)) {
     const cuts = [...verdicts.keys()].filter((each) => isCutOf(each, write));
     const isCut = write.change !== undefined && verdicts.get(write) === true && !hasForgery;
