@@ -1,6 +1,7 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle, sharedProtobuf, type Bundled, type BundleOptions } from "./bundle.ts";
+import { historyCode } from "./history-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
 
@@ -29,7 +30,7 @@ export async function bundlePage(
       platform: "browser",
       target: "es2022",
       banner: { js: SYMBOLS },
-      plugins: [narrowBarrels, slimPage, sharedProtobuf],
+      plugins: [historyCode, narrowBarrels, slimPage, sharedProtobuf],
     },
   });
   for (const file of globSync("*.js", { cwd: outdir })) dropBareImports(join(outdir, file));

@@ -43,12 +43,14 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
 
 /** The same for methods of classes that a page does use. They throw instead. */
 const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
-  "packages/kernel/src/history/local-history.ts": "inPastOf|list|search|inIdOrder|export",
+  "packages/kernel/src/history/local-history.ts":
+    "inPastOf|list|search|inIdOrder|export|stepBack|hasPosition",
   "packages/kernel/src/core/roster.ts": "lastRoleOf",
   "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
   "packages/kernel/src/driver/state.ts": "pipeline|explain|readComplete",
   "packages/node/src/features/joining/admissions.ts": "findings|link",
-  "packages/node/src/features/custody/custody.ts": "refresh",
+  "packages/node/src/features/pruning/lazy-pruning.ts": "verify|switchTo|checkpoint|hasCheckpoint|isWanted",
+  "packages/node/src/features/custody/custody.ts": "refresh|reportPart",
   "packages/node/src/features/lifecycle/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
   "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",
   "packages/node/src/features/diagnosis/peer-states.ts": "findings|check",
