@@ -1438,6 +1438,9 @@ importers:
       '@lattice/yjs':
         specifier: workspace:*
         version: link:../types/yjs
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   packages/storage:
     dependencies:

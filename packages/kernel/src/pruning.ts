@@ -16,6 +16,7 @@ export {
 } from "./prune/checkpoints.ts";
 export { timeText } from "./past/moment.ts";
 export { coveredEnd } from "./prune/covered-end.ts";
+export { forgetDeleted } from "./prune/forget-deleted.ts";
 export { offerArchive, reviewArchive, type ArchiveReview } from "./prune/left-behind.ts";
 export { copiedSnapshot, type SnapshotSource } from "./prune/snapshot-source.ts";
 export { archivesOf, switchStore, withArchive } from "./prune/switch-store.ts";

@@ -284,6 +284,7 @@ export function defineStore<Client, Payload extends object, Event>(
     idsInState: definition.idsInState,
     asksSeen: definition.asksSeen,
     isObsolete: definition.isObsolete,
+    beforeErasure: definition.beforeErasure,
     convertRow: definition.convertRow,
   };
   return Object.assign(defined, { [BRAND]: tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT });

@@ -1,3 +1,4 @@
+import type { CommandContext } from "./context.ts";
 import type { StateReader, StateTx } from "./state.ts";
 
 /** One row of a table of the store type. */
@@ -25,6 +26,11 @@ export interface PruningHooks<Payload> {
    * Default: every row stays.
    */
   readonly isObsolete?: ((row: StateRow, read: StateReader) => boolean) | undefined;
+  /**
+   * Runs on an admin's node right before an erasure. It submits the operations that remove what the rows still hold of deleted
+   * data. An erasure keeps all rows that are left.
+   */
+  readonly beforeErasure?: ((context: CommandContext<Payload>) => Promise<void>) | undefined;
   /**
    * Writes a row of a snapshot with an older `layout` in the present one. The operations behind it are gone, so a type that
    * raises its layout cannot open stores with a window without this.

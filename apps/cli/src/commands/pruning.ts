@@ -110,10 +110,6 @@ async function erase(context: Context, args: CommandArguments): Promise<void> {
   context.output.note(
     "each other member erases when it next syncs; exports and former members keep what they have",
   );
-  if (text === undefined)
-    context.output.note(
-      "only the past is erased: tables still hold their deleted rows, and texts their deleted words until they are compacted",
-    );
 }
 
 /** The key may be deleted already, so that the erasure looks complete. */

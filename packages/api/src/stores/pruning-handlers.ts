@@ -65,7 +65,7 @@ function deleting({ type }: Store, key: Uint8Array): (store: Store) => Promise<u
   if (type.methods.get("delete")?.info.I.fields.some(({ name }) => name === "key") !== true)
     throw new LatticeError(
       "invalid-argument",
-      `a ${type.type} has no keys: overwrite the data first, then erase without a key`,
+      `a ${type.type} has no keys: delete or overwrite the data first, then erase without a key`,
     );
   return (store) => stateOf(store).call("delete", { key });
 }

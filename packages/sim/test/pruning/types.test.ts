@@ -10,6 +10,7 @@ import { set, SetsClient } from "@lattice/set";
 import type { Methods, ServiceClass, StoreType } from "@lattice/store";
 import { documents, DocumentsClient } from "@lattice/yjs";
 import { expect, it } from "vitest";
+import * as Y from "yjs";
 import { allOf } from "../../src/life/step.ts";
 import { Team } from "../../src/life/team.ts";
 import { Machine } from "../../src/machine.ts";
@@ -212,6 +213,100 @@ story("a late edit brings back a whole deleted row", rows, RowsClient, {
       conflicts.flatMap(({ versions }) => versions.map(({ value }) => value)),
     ]),
   expected: [[{ title: "ann", rank: 1, tags: ["z"] }, ['"ann"', '"late"']]],
+});
+
+/** `leak` writes "kept" and secrets, and deletes the secrets. */
+function erasure<Client>(
+  type: StoreType,
+  service: ServiceClass<Client>,
+  steps: Record<"leak" | "shown", (on: Methods<Client>) => Promise<unknown>> & { expected: unknown },
+): void {
+  it(`${type.type}: an erasure takes what was deleted`, () =>
+    withTeam([[...new Set([kvstore, type])]], async (team, ann, ben) => {
+      await createPruned(ann, type);
+      await team.pause(3_000);
+      await steps.leak(ben.methods(service));
+      await team.pause(3_000);
+      await ann.client.store.erase(PRUNED);
+      await team.pause(2 * WINDOW_MS);
+      const { intentionCount, window } = await ann.client.store.status(PRUNED);
+      await ann.client.store.erase(PRUNED);
+      expect(await ann.client.store.status(PRUNED), "a second one writes nothing").toMatchObject({
+        intentionCount,
+        window: { coveredCount: window!.coveredCount },
+      });
+      await team.pause(2 * WINDOW_MS);
+      for (const member of [ann, ben]) {
+        expect(await steps.shown(member.methods(service))).toEqual(steps.expected);
+        expect((await member.client.store.verify(PRUNED)).problems).toEqual([]);
+      }
+      for (const { machine } of [ann, ben]) {
+        await machine.stop();
+        const rowsOnDisk = [...machine.disk.image().values()].flatMap((file) => file.rows);
+        const bytes = Buffer.concat(rowsOnDisk.flatMap(([, at, value]) => [at, value])).toString("latin1");
+        expect([bytes.includes("kept"), bytes.match(/secret-\w+/g)]).toEqual([true, null]);
+      }
+    }));
+}
+
+erasure(set, SetsClient, {
+  leak: async (on) => [
+    await on.add({ name, elements: ["kept", "secret-a"] }),
+    await on.remove({ name, elements: ["secret-a"] }),
+  ],
+  shown: async (on) => (await on.list({ name })).elements,
+  expected: ["kept"],
+});
+
+erasure(list, ListsClient, {
+  leak: async (on) => [
+    await on.append({ name, values: ["secret-a", "secret-b"].map(utf8) }),
+    await on.remove({ name, index: 0 }),
+    await on.set({ name, index: 0, value: utf8("kept") }),
+  ],
+  shown: async (on) => (await on.list({ name })).items.map(({ value }) => text(value)),
+  expected: ["kept"],
+});
+
+/** The updates that write "kept secret-…", and then delete the secret. */
+function edits(secret: string): Uint8Array[] {
+  const [doc, updates] = [new Y.Doc(), [] as Uint8Array[]];
+  doc.on("update", (update: Uint8Array) => updates.push(update));
+  doc.getText("text").insert(0, `kept ${secret}`);
+  doc.getText("text").delete(4, secret.length + 1);
+  return updates;
+}
+
+erasure(documents, DocumentsClient, {
+  async leak(on) {
+    for (const update of edits("secret-a")) await on.push({ name, update });
+  },
+  shown: async (on) => (await on.text({ name, field: "text" })).text,
+  expected: "kept",
+});
+
+erasure(rows, RowsClient, {
+  async leak(on) {
+    const [gone, reborn] = [
+      { ...row, id: "gone" },
+      { ...row, id: "reborn" },
+    ];
+    for (const each of [row, gone, reborn]) {
+      const sets = [{ field: "tags", add: each === row ? [] : ['"secret-tag"'] }];
+      const fields = JSON.stringify({ title: each === row ? "kept" : `secret-${each.id}` });
+      await on.write({
+        changes: [rowsV1.Change.create({ ...each, kind: rowsV1.Change_Kind.INSERT, fields, sets })],
+      });
+      for (const update of edits(`secret-text_${each.id}`).slice(0, each === row ? 2 : 1))
+        await on.pushText({ ...each, field: "body", update });
+    }
+    for (const each of [gone, reborn]) await on.delete(each);
+    await on.write({
+      changes: [rowsV1.Change.create({ ...reborn, kind: rowsV1.Change_Kind.INSERT, fields: "{}" })],
+    });
+  },
+  shown: async (on) => (await on.list({ table: "t" })).rows.map(({ id, fields }) => `${id} ${fields}`),
+  expected: ['a {"title":"kept","body":"kept"}', "reborn {}"],
 });
 
 it("a watch that resumes from before a checkpoint gets a gap, because a deletion may be gone", () =>

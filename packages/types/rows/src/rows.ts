@@ -24,6 +24,7 @@ import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
 import { filesInState, indexes } from "./state/indexes.ts";
 import { CELLS, isElementKey } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
+import { forget } from "./write/forget.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
 
@@ -39,6 +40,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   asksSeen: (op) => op.rows.some(({ texts }) => texts.some(({ snapshot }) => snapshot !== undefined)),
   idsInState: updateIds,
   isObsolete: obsoleteRegisterRows(CELLS, isElementKey),
+  beforeErasure: forget,
   apply,
   applyCut,
   replaceIds,

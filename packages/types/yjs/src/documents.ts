@@ -2,6 +2,7 @@
 import { compareBytes, defineStore, LatticeError, type StateReader, type StoreType } from "@lattice/store";
 import { apply, applyCut } from "./apply.ts";
 import { setAwareness } from "./audience.ts";
+import { forgetDeletedText } from "./forget.ts";
 import { DocumentsClient } from "./gen/lattice/yjs/v1/yjs.client.ts";
 import { DocumentOp, type ListReply, type ListRequest } from "./gen/lattice/yjs/v1/yjs.ts";
 import { PAGE_COUNT } from "./limits.ts";
@@ -21,6 +22,7 @@ export const documents: StoreType<DocumentsClient> = defineStore({
   tracksSeen: true,
   asksSeen: ({ snapshot }) => snapshot !== undefined,
   idsInState: updateIds,
+  beforeErasure: forgetDeletedText,
   apply,
   applyCut,
   recreate,

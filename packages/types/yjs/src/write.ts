@@ -37,7 +37,10 @@ export async function compact(context: Context, name: string): Promise<void> {
   await submit(context, [snapshot]);
 }
 
-function snapshotOf({ parsed, cutCount, openGroups }: OpenDocument, name: string): DocumentOp | undefined {
+export function snapshotOf(
+  { parsed, cutCount, openGroups }: OpenDocument,
+  name: string,
+): DocumentOp | undefined {
   const update = parsed.snapshot();
   return update && { name, update, snapshot: { cutCount, keptGroups: openGroups } };
 }

@@ -24,6 +24,7 @@ import {
   checkpointOp,
   copyArchivedSnapshot,
   coveredEnd,
+  forgetDeleted,
   writeSnapshot,
   type Checkpoint,
   type SnapshotSource,
@@ -140,6 +141,7 @@ export class Checkpointer {
         reason`this checkpoint would undo an erasure: ${advice("erase", "erase the past")} instead, or revoke that erasure's author as of before it`,
       );
     await before?.(store);
+    if (isErasure) await forgetDeleted(store, signal);
     const make = (put: Put, watched: AbortSignal): Promise<Hash> =>
       archive === undefined
         ? this.#snapshot(store, { put, isErasure, signal: watched })

@@ -17,6 +17,11 @@ export function documentName({ table, id, generation }: Generation, field: strin
   return `${table}\t${id}\t${generation}\t${field}`;
 }
 
+export function generationOf(name: string): Generation {
+  const [table = "", id = "", generation] = name.split("\t");
+  return { table, id, generation: Number(generation) };
+}
+
 export function documentOpOf(
   { table, id }: RowName,
   { field, generation, ...change }: TextWrite,

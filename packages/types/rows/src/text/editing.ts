@@ -1,4 +1,4 @@
 /** Everything that needs Yjs. Only load-editing.ts may import it. */
-export { recreateDocument } from "@lattice/yjs/internal/editing";
+export { recreateDocument, withoutAnyText, withoutDeletedText } from "@lattice/yjs/internal/editing";
 export { followText, pushText, setCursor } from "./methods.ts";
 export { readText, replacement } from "./plain-text.ts";
