@@ -155,17 +155,8 @@ export class RowDraft {
 
   /** Undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
   write(): RowWrite | undefined {
-    return this.#exists || this.stored.exists ? this.#difference() : undefined;
-  }
-
-  /** For a deleted row: the write that removes what it still holds. Undefined if there is nothing. */
-  emptying(): RowWrite | undefined {
-    for (const field of [...this.stored.fields.keys(), ...this.stored.sets.keys()]) this.set(field, REMOVED);
-    return this.#difference();
-  }
-
-  #difference(): RowWrite | undefined {
     const { stored } = this;
+    if (!this.#exists && !stored.exists) return undefined;
     const cells = [...this.#cells.values()].flatMap((cell) => this.#cellWrite(cell) ?? []);
     const isSame = this.#exists === stored.exists && this.#birth === undefined;
     if (isSame && cells.length + this.#texts.length === 0) return undefined;
