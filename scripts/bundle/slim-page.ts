@@ -49,7 +49,8 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
   "packages/kernel/src/driver/state.ts": "pipeline|explain|readComplete",
   "packages/node/src/features/joining/admissions.ts": "findings|link",
-  "packages/node/src/features/pruning/lazy-pruning.ts": "verify|switchTo|checkpoint|hasCheckpoint|isWanted",
+  "packages/node/src/features/pruning/lazy-pruning.ts":
+    "verify|whenIdle|switchTo|checkpoint|hasCheckpoint|isWanted",
   "packages/node/src/features/custody/custody.ts": "refresh|reportPart",
   "packages/node/src/features/lifecycle/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
   "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",

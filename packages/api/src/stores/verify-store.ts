@@ -10,6 +10,9 @@ type Reply = WithReasons<daemon.VerifyReply>;
 
 const { PeerDigest_Verdict: Verdict } = daemon;
 
+/** A checkpoint closes a store, and the check then starts again. */
+const ATTEMPTS_MAX = 3;
+
 const VERDICTS = {
   same: Verdict.SAME,
   "other-set": Verdict.OTHER_SET,
@@ -19,8 +22,26 @@ const VERDICTS = {
 } as const;
 
 export async function verifyFamily(node: Node, top: Store, signal: AbortSignal): Promise<Reply> {
+  for (let attempt = 1; ; attempt++) {
+    await node.pruning.whenIdle();
+    const store = top.isOpen ? top : await node.pruning.settled(top);
+    const family = node.familyOf(store);
+    const hasSwitched = (): boolean =>
+      family.open.some(({ store: each }) => !each.isOpen && each.history.windowMs !== undefined);
+    try {
+      return await verifyOpen(node, { top: store, family, signal });
+    } catch (error) {
+      if (signal.aborted || attempt === ATTEMPTS_MAX || !hasSwitched()) throw error;
+    }
+  }
+}
+
+async function verifyOpen(
+  node: Node,
+  { top, family, signal }: { top: Store; family: ReturnType<Node["familyOf"]>; signal: AbortSignal },
+): Promise<Reply> {
   const reply = await verifyOne(node, top, signal);
-  const { open, closed, absent } = node.familyOf(top);
+  const { open, closed, absent } = family;
   for (const part of open) {
     const { store, path } = part;
     if (store !== top) {

@@ -487,6 +487,20 @@ for (const [what, forge] of Object.entries(FORGERIES))
     await expectAll([ann, ben], { plan: "real", price: "real" });
   });
 
+scene("verify passes at every moment of a checkpoint", ["writer"], async (team, ann, ben) => {
+  for (let delayMs = 0; delayMs < 60; delayMs += 2) {
+    await put(ann, "a", `${delayMs}`);
+    const erasing = ann.client!.store.erase(NOTES);
+    await team.pause(delayMs);
+    for (const { problems } of await Promise.all(
+      [ann, ben].map(({ client }) => client!.store.verify({ store: "team" })),
+    ))
+      expect([delayMs, problems]).toEqual([delayMs, []]);
+    await erasing;
+    await team.pause(3_000);
+  }
+});
+
 scene("a restore brings back the keys whose rows a snapshot has dropped", [], async (team, ann) => {
   const names = Array.from({ length: 600 }, (_, at) => `key-${at}`);
   await keys(ann).batch({ writes: names.map((name) => ({ key: utf8(name), value: utf8("old") })) });

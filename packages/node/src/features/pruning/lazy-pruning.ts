@@ -31,6 +31,10 @@ export class Pruning implements Pick<Loaded, keyof Loaded> {
     return store.history.windowMs === undefined ? store : await (await this.#load()).settled(store);
   }
 
+  async whenIdle(): Promise<void> {
+    await this.#loaded?.whenIdle();
+  }
+
   async keepArchives(store: Store, keepMs: number | undefined): Promise<void> {
     await (await this.#load()).keepArchives(store, keepMs);
   }

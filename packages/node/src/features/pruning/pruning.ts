@@ -104,6 +104,11 @@ export class Pruning implements NodeFeature {
     return this.#open(store.id);
   }
 
+  /** Resolves at a moment at which no store is closed for a switch. */
+  whenIdle(): Promise<void> {
+    return this.#turns.idle();
+  }
+
   /** See `ArchiveKeeper.read`. The store does not switch meanwhile. */
   readArchive<T>(store: Store, atMs: number, use: (archive: Storage) => Promise<T>): Promise<T> {
     return this.#turns.take(store.id, () => this.#parts.archives.read(store, atMs, use));
