@@ -215,6 +215,12 @@ story("a late edit brings back a whole deleted row", rows, RowsClient, {
   expected: [[{ title: "ann", rank: 1, tags: ["z"] }, ['"ann"', '"late"']]],
 });
 
+async function textOnDisk({ machine }: Member): Promise<string> {
+  await machine.stop();
+  const all = [...machine.disk.image().values()].flatMap((file) => file.rows);
+  return Buffer.concat(all.flatMap(([, at, value]) => [at, value])).toString("latin1");
+}
+
 /** `leak` writes "kept" and secrets, and deletes the secrets. */
 function erasure<Client>(
   type: StoreType,
@@ -240,10 +246,8 @@ function erasure<Client>(
         expect(await steps.shown(member.methods(service))).toEqual(steps.expected);
         expect((await member.client.store.verify(PRUNED)).problems).toEqual([]);
       }
-      for (const { machine } of [ann, ben]) {
-        await machine.stop();
-        const rowsOnDisk = [...machine.disk.image().values()].flatMap((file) => file.rows);
-        const bytes = Buffer.concat(rowsOnDisk.flatMap(([, at, value]) => [at, value])).toString("latin1");
+      for (const member of [ann, ben]) {
+        const bytes = await textOnDisk(member);
         expect([bytes.includes("kept"), bytes.match(/secret-\w+/g)]).toEqual([true, null]);
       }
     }));
@@ -308,6 +312,41 @@ erasure(rows, RowsClient, {
   shown: async (on) => (await on.list({ table: "t" })).rows.map(({ id, fields }) => `${id} ${fields}`),
   expected: ['a {"title":"kept","body":"kept"}', "reborn {}"],
 });
+
+it("an erasure of rows leaves a late deletion its effect, and takes what late writes had left", () =>
+  withTeam([[kvstore, rows]], async (team, ann, ben) => {
+    await createPruned(ann, rows);
+    const [ofAnn, gone] = [ann.methods(RowsClient), { ...row, id: "gone" }];
+    const [typed, deleted] = edits("secret-late") as [Uint8Array, Uint8Array];
+    await tagged(ofAnn, "{}", { add: ['"secret-tag"'] });
+    for (const id of ["late", "gone"]) {
+      await ofAnn.write({
+        changes: [rowsV1.Change.create({ ...row, id, kind: rowsV1.Change_Kind.INSERT, fields: "{}" })],
+      });
+      for (const update of [typed, deleted]) await ofAnn.pushText({ ...row, id, field: "body", update });
+    }
+    await team.pause(3_000);
+    await ann.machine.stop();
+    await tagged(ben.methods(RowsClient), "{}", { remove: ['"secret-tag"'] });
+    await ben.methods(RowsClient).delete({ ...row, id: "late" });
+    await ben.methods(RowsClient).update({ ...gone, fields: '{"body":"kept secret-words"}' });
+    await ben.machine.stop();
+    await ann.start();
+    await tagged(ann.methods(RowsClient), "{}", { remove: ['"secret-tag"'] });
+    await ann.methods(RowsClient).delete(gone);
+    await ann.client.store.erase({ ...PRUNED, force: true });
+    await ben.start();
+    await team.pause(5_000);
+    await ann.client.store.erase(PRUNED);
+    await team.pause(2 * WINDOW_MS);
+    const listed = await ben.methods(RowsClient).list({ table: "t" });
+    expect(listed.rows.map(({ id, conflicts }) => [id, conflicts])).toEqual([
+      ["a", []],
+      ["gone", []],
+    ]);
+    expect((await ben.methods(RowsClient).conflicts({})).conflicts).toEqual([]);
+    expect((await textOnDisk(ann)).match(/secret-\w+/g)).toBeNull();
+  }));
 
 it("a watch that resumes from before a checkpoint gets a gap, because a deletion may be gone", () =>
   withTeam([[kvstore]], async (team, ann) => {

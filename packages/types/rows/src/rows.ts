@@ -47,8 +47,14 @@ export const rows: StoreType<RowsClient> = defineStore({
   beforeRecreate: loadEditing,
   recreate,
   describe: (op) =>
-    op.rows.map(({ table, id, isDeleted, birth }) => ({
-      action: isDeleted ? "deleted" : birth === undefined ? "changed" : "added",
+    op.rows.map(({ table, id, isDeleted, birth, supersedes }) => ({
+      action: isDeleted
+        ? supersedes.length > 0
+          ? "deleted"
+          : "compacted"
+        : birth === undefined
+          ? "changed"
+          : "added",
       subject: `${table}/${id}`,
     })),
   commands: {

@@ -5,7 +5,7 @@ import type { DocumentOp } from "./gen/lattice/yjs/v1/yjs.ts";
 import { readDocument } from "./open-document.ts";
 import { joinParts, opsOf } from "./parts.ts";
 import { CUTS, namesFrom, rowsOf, UPDATES } from "./rows.ts";
-import { snapshotOf } from "./write.ts";
+import { wholeSnapshot } from "./write.ts";
 
 const EMPTY = Y.encodeStateAsUpdate(new Y.Doc());
 
@@ -18,11 +18,7 @@ export async function forgetDeletedText(context: CommandContext<DocumentOp>): Pr
 
 /** The caller must submit these at once, like every snapshot. */
 export function withoutDeletedText(read: StateReader, name: string): DocumentOp[] {
-  if (onlySnapshotOf(read, name) !== undefined) return [];
-  const document = readDocument(read, name);
-  const hasDeletions = Y.createDeleteSetFromStructStore(document.parsed.doc.store).clients.size > 0;
-  const snapshot = hasDeletions ? snapshotOf(document, name) : undefined;
-  return snapshot === undefined ? [] : opsOf(snapshot);
+  return onlySnapshotOf(read, name) === undefined ? opsOf(wholeSnapshot(readDocument(read, name), name)) : [];
 }
 
 /** The same for a document that nobody needs any more. */

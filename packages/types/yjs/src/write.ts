@@ -28,19 +28,19 @@ export async function push(context: Context, name: string, bytes: Uint8Array): P
 }
 
 export async function compact(context: Context, name: string): Promise<void> {
-  const snapshot = snapshotOf(openDocument(context, name), name);
-  if (snapshot === undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      `Yjs cannot read a snapshot of "${name}", so its updates stay`,
-    );
-  await submit(context, [snapshot]);
+  await submit(context, [wholeSnapshot(openDocument(context, name), name)]);
 }
 
-export function snapshotOf(
-  { parsed, cutCount, openGroups }: OpenDocument,
-  name: string,
-): DocumentOp | undefined {
+export function wholeSnapshot(document: OpenDocument, name: string): DocumentOp {
+  const snapshot = snapshotOf(document, name);
+  if (snapshot !== undefined) return snapshot;
+  throw new LatticeError(
+    "failed-precondition",
+    `Yjs cannot read a snapshot of "${name}", so its updates stay`,
+  );
+}
+
+function snapshotOf({ parsed, cutCount, openGroups }: OpenDocument, name: string): DocumentOp | undefined {
   const update = parsed.snapshot();
   return update && { name, update, snapshot: { cutCount, keptGroups: openGroups } };
 }

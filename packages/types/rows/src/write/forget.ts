@@ -1,54 +1,82 @@
-/** Before an erasure, empties the deleted rows, and drops what the rich texts keep of deleted words. */
-import { LatticeError } from "@lattice/model";
-import { namesFrom, type DocumentOp } from "@lattice/yjs/internal";
-import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+/**
+ * Before an erasure, empties the deleted rows, and drops what sets and rich texts keep of deleted data.
+ *
+ * These writes are deletions of their rows that replace no write. So a row stays as it is, and an edit or a real deletion that
+ * another member has made meanwhile still decides.
+ */
+import {
+  HEAD_COUNT_MAX,
+  rangeRegisters,
+  readHeads,
+  readRegister,
+  readRegisters,
+  type Register,
+} from "@lattice/kvstore/internal";
+import type { StateReader } from "@lattice/store";
+import { namesFrom } from "@lattice/yjs/internal";
+import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
-import type { RowName } from "../state/keys.ts";
-import { allRows } from "../state/stored-row.ts";
+import {
+  cellKey,
+  CELLS,
+  ELEMENT,
+  EXISTENCE,
+  FIELD,
+  rowKey,
+  rowNameOf,
+  textOf,
+  type RowName,
+} from "../state/keys.ts";
+import { StoredRow } from "../state/stored-row.ts";
 import { generationOf, hasTexts, textWriteOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
-import { RowDraft } from "./row-draft.ts";
 import { rowBytes, type Context } from "./submit.ts";
 
-const STEP_ROW_COUNT = 200;
+const STEP_CELL_COUNT = 1000;
 
 export async function forget(context: Context): Promise<void> {
-  let step: RowName[] = [];
-  for (const row of allRows(context.read)) {
-    if (step.push(row) < STEP_ROW_COUNT) continue;
-    await emptyDeleted(context, step);
-    step = [];
+  for (let after: Uint8Array | undefined = new Uint8Array(); after !== undefined; await context.pause?.()) {
+    const step = planStep(context.read, after);
+    if (step.rows.length > 0) await context.submit({ rows: step.rows });
+    after = step.last;
   }
-  await emptyDeleted(context, step);
   if (hasTexts(context.read)) await forgetTexts(context);
 }
 
-/** Plans and submits at once, so that no other write comes between. */
-async function emptyDeleted(context: Context, rows: readonly RowName[]): Promise<void> {
-  const drafts = rows.map((row) => new RowDraft(context.read, row)).filter(({ exists }) => !exists);
-  const cropped = drafts.find(({ stored }) => stored.isCropped);
-  if (cropped !== undefined)
-    throw new LatticeError(
-      "too-large",
-      `nothing erased: ${cropped.label} is deleted, and too large to empty: copy the store, which drops it`,
-    );
-  const writes = drafts.flatMap((draft) => draft.emptying() ?? []);
-  await Promise.all(inBatches(writes).map(async (batch) => context.submit({ rows: batch })));
-  await context.pause?.();
+/** `last` is undefined after the last step. */
+function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; last: Uint8Array | undefined } {
+  const rows: RowWrite[] = [];
+  const range = { ...(after.length > 0 && { gt: after }), limit: STEP_CELL_COUNT };
+  let last: Uint8Array | undefined;
+  let bytes = 0;
+  for (const [key, register] of rangeRegisters(readRegisters(read, CELLS), range)) {
+    last = key.slice();
+    const row = rowNameOf(textOf(key));
+    const cell = removalOf(read, { row, key, register });
+    if (cell === undefined) continue;
+    if (rows.length === 0 || rowKey(rows.at(-1)!) !== rowKey(row)) rows.push(neutralWrite(row));
+    rows.at(-1)!.cells.push(cell);
+    bytes += rowBytes({ ...neutralWrite(row), cells: [cell] });
+    if (bytes > WRITE_BYTES_MAX / 2) break;
+  }
+  return { rows, last };
 }
 
-function inBatches(writes: readonly RowWrite[]): RowWrite[][] {
-  const batches: RowWrite[][] = [];
-  let bytes = Infinity;
-  for (const write of writes) {
-    bytes += rowBytes(write);
-    if (bytes <= WRITE_BYTES_MAX) batches.at(-1)!.push(write);
-    else {
-      batches.push([write]);
-      bytes = rowBytes(write);
-    }
-  }
-  return batches;
+/** The key of an element is its text, and a snapshot drops it only if a single removal is left. */
+function removalOf(
+  read: StateReader,
+  { row, key, register }: { row: RowName; key: Uint8Array; register: Register },
+): CellWrite | undefined {
+  const registers = readRegisters(read, CELLS);
+  const [, , cell = "", element = ""] = textOf(key).split("\0");
+  if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
+  const isLeftOver =
+    register.shown.value === undefined
+      ? element !== "" && register.loserCount > 0
+      : readRegister(registers, cellKey(row, EXISTENCE))?.shown.value === undefined;
+  if (!isLeftOver) return undefined;
+  const supersedes = readHeads(registers, key, HEAD_COUNT_MAX).map(({ id }) => id);
+  return { field: cell.slice(1), element, value: "", supersedes };
 }
 
 async function forgetTexts(context: Context): Promise<void> {
@@ -56,15 +84,16 @@ async function forgetTexts(context: Context): Promise<void> {
   const { withoutAnyText, withoutDeletedText } = await loadEditing();
   for (const name of namesFrom(read, new Uint8Array())) {
     const place = generationOf(name);
-    const { stored } = new RowDraft(read, place);
-    const isShown = stored.exists && stored.generation === place.generation;
-    // Each op needs a new draft, so that it supersedes the one before.
-    const submit = async (op: DocumentOp): Promise<unknown> => {
-      const draft = new RowDraft(read, place);
-      draft.addText(textWriteOf(op));
-      return await context.submit({ rows: [(draft.exists ? draft.write() : draft.emptying())!] });
-    };
-    await Promise.all((isShown ? withoutDeletedText : withoutAnyText)(read, name).map(submit));
+    const row = new StoredRow(read, place);
+    const isShown = row.exists && row.generation === place.generation;
+    const ops = (isShown ? withoutDeletedText : withoutAnyText)(read, name);
+    await Promise.all(
+      ops.map(async (op) => context.submit({ rows: [{ ...neutralWrite(place), texts: [textWriteOf(op)] }] })),
+    );
     await context.pause?.();
   }
+}
+
+function neutralWrite({ table, id }: RowName): RowWrite {
+  return { table, id, isDeleted: true, supersedes: [], cells: [], texts: [] };
 }
