@@ -33,6 +33,8 @@ export class FakeNode {
   version = "0.3.0";
   closeCount = 0;
   upgradeCount = 0;
+  /** It cannot restore the past. */
+  isOld = false;
   eraseFailure: Error | undefined;
   name = "";
   /** Resolves when the method is called. */
@@ -174,7 +176,7 @@ export class FakeNode {
       keepArchives: async () => ({}),
       pipeline: unimplemented,
       callAt: unimplemented,
-      restore: async () => ({}),
+      restore: async () => (this.isOld ? unimplemented() : {}),
       export: unimplemented,
       checkImport: unimplemented,
       putChunk: unimplemented,

@@ -20,6 +20,7 @@ describe("a single command", () => {
 
   test("refuses a time if the node is too old for it, instead of showing today's data", async () => {
     const node = nodeWithStore();
+    node.isOld = true;
     await run(["put", "hello", "world"], { node });
     for (const words of [
       ["get", "hello", "--at", "2h"],

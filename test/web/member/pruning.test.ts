@@ -57,9 +57,9 @@ describeInBrowser("a store with a window", () => {
   it("makes a page load the code for checkpoints, which it does not need before", async () => {
     await node.answer("store", "create", "team", "--root");
     leader = await openTab(await node.answer("peer", "invite", "--role", "admin", "--store", "team"));
-    expect(site.requests.join()).not.toContain("pruning");
+    expect(site.requests.join()).not.toContain("history-code");
     await run(leader, `await team.child("docs", { create: true, window: "2s" }); await team.confirmed()`);
-    await expectSoon(() => site.requests.join()).toContain("pruning");
+    await expectSoon(() => site.requests.join()).toContain("history-code");
   });
 
   it("loses an erased value in all tabs and on disk, and keeps what the page wrote offline", async () => {
@@ -116,7 +116,7 @@ describeInBrowser("a store with a window", () => {
 
   it("opens after a crash without that code, and says that it cannot follow checkpoints until it loads", async () => {
     await browser.kill();
-    site.blocked = /pruning/;
+    site.blocked = /history-code/;
     const page = await openTab();
     await run(page, WATCH);
     expect(await entriesOf(page)).toEqual({ kept: "1", offline: "2" });
