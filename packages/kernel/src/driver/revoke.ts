@@ -107,7 +107,7 @@ export function cutTipIds(child: Store, member: PubKey, sinceMs: number | undefi
   const tips: Tip[] = cutTips(child, member, sinceMs).map(({ intention }) => intention);
   for (const { last } of child.log.coverage?.spans(member).toReversed() ?? []) {
     if (tips.length >= CUT_TIPS_MAX || hlcToMs(idTimestamp(last.id)) >= (sinceMs ?? Infinity)) continue;
-    if (!tips.some((tip) => lineage.precedes(last, tip))) tips.push(last);
+    if (!tips.some((tip) => equalBytes(tip.id, last.id) || lineage.precedes(last, tip))) tips.push(last);
   }
   return tips.map(({ id }) => id);
 }

@@ -50,7 +50,6 @@ export class Lineage implements Ancestry {
 
   /** Whether `earlier` is `tip` or precedes it. Both must have the same author, and be covered or in the log. */
   precedes(earlier: Tip, tip: Tip): boolean {
-    if (equalBytes(earlier.id, tip.id)) return true;
     if (earlier.seq > tip.seq) return false;
     if (!this.#covers(earlier)) return !this.#covers(tip) && this.#isWithin(this.#get(earlier.id), [tip.id]);
     const last = this.lastCovered(tip);
