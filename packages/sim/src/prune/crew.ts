@@ -1,5 +1,5 @@
 /** The members that share a pruned store, their time, and the model of what they have done. */
-import { createGenesis } from "@lattice/kernel";
+import { createGenesis, type Tip } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, LatticeError, sha256, signerFromSeed, utf8, type Signer } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
@@ -47,6 +47,8 @@ export class Crew {
   hasOverlap = false;
   /** Lies that every member must reject, whatever it has. */
   readonly unsound = new Set<Write>();
+  /** The citations of each lie that have another author or number than their write. */
+  readonly falseCitations = new Map<Write, readonly Tip[]>();
   #valueCount = 0;
 
   constructor(plan: PrunePlan, options: { keepsTimeline: boolean }) {

@@ -6,6 +6,7 @@ import {
   isBetter,
   offerArchive,
   withArchive,
+  type SnapshotSource,
 } from "@lattice/kernel/internal/pruning";
 import { equalBytes, LatticeError, signIntention } from "@lattice/model";
 import { Violation } from "../violation.ts";
@@ -53,13 +54,18 @@ export async function follow(turn: Turn): Promise<void> {
   checkOrder(crew, member, { other: crew.chronicle.checkpointOf(peer)!, isWanted });
   if (!isWanted) return;
   const badIndex = upset === "bad-part" ? random.below(snapshot.partCount) : undefined;
-  const source = copiedSnapshot(theirs, async (index) => {
+  const copied = copiedSnapshot(theirs, async (index) => {
     await crew.pause(1);
     if (!peer.isOpen) throw new LatticeError("unavailable", "the peer has closed the store");
     const part = snapshot.part(index);
     if (index !== badIndex) return part;
     return random.chance(0.5) ? part.subarray(0, random.below(part.length)) : withFlippedBit(part, random);
   });
+  const source: SnapshotSource = (put) =>
+    copied((index, part) => {
+      if (index === badIndex) throw new Violation("bad part", `${member.name} stores a wrong part ${index}`);
+      return put(index, part);
+    });
   const isBad = badIndex !== undefined || crew.hasForgery;
   const codes = [
     "failed-precondition",

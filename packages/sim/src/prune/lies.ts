@@ -132,6 +132,11 @@ function makeUp({ crew, member, random }: Turn, { prev, cited, condition }: Clai
     intention.condition.every((id) => cited.some((tip) => equalBytes(tip.id, id))) &&
     cited.every(({ id }) => idTimestamp(id) < timestamp);
   if (!isSound) crew.unsound.add(write);
+  const isFalse = ({ author, seq, id }: Tip): boolean => {
+    const real = crew.chronicle.get(id)?.intention;
+    return real !== undefined && !(real.seq === seq && equalBytes(real.author, author));
+  };
+  crew.falseCitations.set(write, cited.filter(isFalse));
   return write;
 }
 

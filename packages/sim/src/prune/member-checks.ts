@@ -18,7 +18,10 @@ export async function checkMember(crew: Crew, member: Member, sinceMs: number): 
   await child.state!.rebuilt();
   const verdicts = chronicle.verdictsIn(child);
   for (const write of verdicts.keys()) if (!had.has(write)) had.set(write, sinceMs);
-  const unsound = chronicle.logOf(child).filter((write) => crew.unsound.has(write));
+  const isUnsound = (write: Write): boolean =>
+    crew.unsound.has(write) ||
+    (crew.falseCitations.get(write) ?? []).some((tip) => !child.log.coverage!.covers(tip));
+  const unsound = chronicle.logOf(child).filter(isUnsound);
   if (unsound.length > 0) throw new Violation("citation", `${member.name} has accepted ${labelsOf(unsound)}`);
   if (crew.hasForgery) return;
   const hidden = chronicle

@@ -59,6 +59,8 @@ export class Member {
   backup: { readonly image: DiskImage; readonly had: ReadonlyMap<Write, number> } | undefined;
   /** Whether it ever went on from a backup or an empty disk. */
   hasLostDisk = false;
+  /** Whether it has ever got writes only through a snapshot. */
+  hasSkipped = false;
 
   constructor(options: MemberOptions) {
     this.#options = options;

@@ -1,6 +1,6 @@
 /** What happens to a member's disk and clock. */
 import { latestAccepted, rebuildStore } from "@lattice/kernel";
-import { equalBytes, hlcFromMs } from "@lattice/model";
+import { equalBytes, hlcFromMs, type IntentionId } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { prune } from "./checkpointing.ts";
 import type { Turn } from "./crew.ts";
@@ -50,6 +50,14 @@ export async function fork(turn: Turn): Promise<void> {
   await keepOwnIds(member);
   await member.child.ingest(branch.map(signed));
   await prune(turn, "prune");
+}
+
+/** Leaves the member as if its buffer had been full when the floating writes arrived. */
+export function overflow({ crew, member }: Turn): undefined {
+  const { log, logRows, replica } = member.child;
+  const ids = Array.from(logRows.table("floating").range(), ([id]) => id as IntentionId);
+  crew.tell(member, `drops ${ids.length} floating writes`);
+  log.write((writer) => ids.forEach((id) => replica.floating.remove((name) => writer.table(name), id)));
 }
 
 export async function rebuild({ crew, member, random }: Turn): Promise<void> {

@@ -17,6 +17,7 @@ const WEIGHTS = {
   restore: 1,
   fork: 1,
   loseDisk: 0,
+  overflow: 0,
   rebuild: 1,
   redate: 1,
   revoke: 1,
@@ -31,7 +32,7 @@ export type DeedKind = keyof typeof WEIGHTS;
 
 const FORKS = { fork: 7, backUp: 1, restore: 5, loseDisk: 1, replay: 4, prune: 10, erase: 3 };
 const REVOCATIONS = { revoke: 7, cut: 3, usurp: 1, erase: 3 };
-const RIVALS = { prune: 12, erase: 3, goBack: 3, expire: 3 };
+const RIVALS = { prune: 12, erase: 3, goBack: 3, expire: 3, overflow: 2 };
 const LIES = { lie: 20, write: 10, erase: 6, replay: 2, sync: 9 };
 
 /** A plan has one or two of these, because rare cases need several deeds of a kind. */

@@ -4,7 +4,7 @@
  * Rules
  *  1. Members with the same root log and checkpoint accept the same writes and have the same state, even with a liar.
  *  2. Each write is applied once, after all that its honest author had. The data is that of a simple model.
- *  3. A member reports each write that it no longer has, unless a joined span hides a fork of another author.
+ *  3. A switch keeps every write that it can. A member reports each write that it no longer has, unless a joined span hides a fork of another author.
  *  4. In the end, the verdicts on uncovered writes and the data are those of a node that never prunes.
  *  5. No log, snapshot or state after an erasure has an erased value.
  *  6. Members agree on which checkpoints count, and on their order.
@@ -25,7 +25,7 @@ import { finale } from "./finale.ts";
 import { flood, lie } from "./lies.ts";
 import { checkChains, checkErased, checkMember } from "./member-checks.ts";
 import type { Member } from "./member.ts";
-import { backUp, fork, rebuild, redate, replaceDisk } from "./mishaps.ts";
+import { backUp, fork, overflow, rebuild, redate, replaceDisk } from "./mishaps.ts";
 import type { Deed, DeedKind, PrunePlan } from "./prune-plan.ts";
 import { isAdmin, revoke, write, writeCuts } from "./writing.ts";
 
@@ -43,6 +43,7 @@ const DEEDS: Readonly<Record<DeedKind, (turn: Turn) => Promise<void> | undefined
   restore: (turn) => turn.member.backup && replaceDisk(turn, turn.member.backup),
   fork,
   loseDisk: (turn) => replaceDisk(turn, undefined),
+  overflow,
   rebuild,
   redate,
   revoke,

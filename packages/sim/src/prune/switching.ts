@@ -2,6 +2,7 @@
 import { switchStore, type SnapshotSource } from "@lattice/kernel/internal/pruning";
 import type { LatticeError } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import type { KnownCheckpoint, Verdicts } from "./chronicle.ts";
 import { refusal, type Turn } from "./crew.ts";
 
 export interface Switching {
@@ -29,6 +30,7 @@ export async function runSwitch(turn: Turn, how: Switching): Promise<LatticeErro
     } else if (store.isOpen) sideWork.push(refusal(how.meanwhile(), ["closed"]));
   });
   const before = store.history.snapshot?.ref.name.join();
+  const [from, had] = [crew.chronicle.checkpointOf(store), crew.chronicle.verdictsIn(store)];
   const live = { store, close: () => store.close() };
   const options = { live, type: crew.type, roles, clock, self: store.author, source: how.source };
   const switching = switchStore(place, random, options).catch((error: unknown) => {
@@ -50,5 +52,19 @@ export async function runSwitch(turn: Turn, how: Switching): Promise<LatticeErro
   crew.tell(member, refused === undefined ? outcome : `stays, because ${refused.message}`);
   if (hasSwitched) crew.trace.count("switches");
   if (refused?.details["rival"] !== undefined) crew.trace.count("rivals refused");
+  if (hasSwitched) await checkKept(turn, { from, had });
   return refused;
+}
+
+/** Rule 3: a switch loses no write, unless the member lacks what a rival's snapshot does not cover. */
+async function checkKept(
+  { crew, member }: Turn,
+  { from, had }: { from: KnownCheckpoint | undefined; had: Verdicts },
+): Promise<void> {
+  const { covered } = crew.chronicle.checkpointOf(member.child)!;
+  const isRival = [...(from?.covered.keys() ?? [])].some((write) => !covered.has(write));
+  const mayLose = (isRival && member.hasSkipped) || crew.hasLies || crew.hasForgery || crew.hasHiddenFork;
+  member.hasSkipped ||= [...covered.keys()].some((write) => !had.has(write));
+  if (!mayLose && (await member.archives()).at(-1)!.lacked.length > 0)
+    throw new Violation("left behind", `${member.name} has left writes in its archive`);
 }

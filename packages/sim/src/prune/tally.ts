@@ -4,7 +4,7 @@
  *
  *   counts     id → number of times applied, is cut
  *   additions  element ‖ id → value; empty if the addition is cut
- *   removals   id of an addition ‖ id of a removal → is cut
+ *   removals   id of an addition ‖ id of a removal that counts → nothing
  */
 import { kvstore, type kvstoreV1 } from "@lattice/kvstore";
 import { concatBytes, ID_BYTES, prefixEnd, type IntentionId } from "@lattice/model";
@@ -47,9 +47,9 @@ function apply(tx: StateTx, op: Op<Payload>, { isCut }: { isCut: boolean }): [] 
   tx.table("counts").put(op.id, Uint8Array.of(count, Number(isCut)));
   if (value !== undefined)
     tx.table("additions").put(concatBytes(key, op.id), isCut ? new Uint8Array(0) : value);
-  else
+  else if (!isCut)
     for (const added of additionsOf(tx, key).filter(op.hasSeen!))
-      tx.table("removals").put(concatBytes(added, op.id), Uint8Array.of(Number(isCut)));
+      tx.table("removals").put(concatBytes(added, op.id), new Uint8Array(0));
   return [];
 }
 
@@ -58,7 +58,7 @@ function additionsOf(read: StateReader, element: Uint8Array): IntentionId[] {
 }
 
 function isShown(read: StateReader, [key, value]: readonly [Uint8Array, Uint8Array]): boolean {
-  return value.length > 0 && rowsAt(read, "removals", key.slice(-ID_BYTES)).every(([, [isCut]]) => isCut);
+  return value.length > 0 && rowsAt(read, "removals", key.slice(-ID_BYTES)).length === 0;
 }
 
 function rowsAt(read: StateReader, table: string, prefix: Uint8Array): (readonly [Uint8Array, Uint8Array])[] {
