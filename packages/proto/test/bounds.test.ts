@@ -25,6 +25,12 @@ it("a message may have four numbers for each allowed element", () => {
   expect(binaryExcess(Tree, weights(41), 10)).toBe("more than 40 fields and numbers");
 });
 
+it("a list of numbers with a negative length cannot hide the elements after it", () => {
+  const list = Uint8Array.of(0x12, 0xff, 0xff, 0xff, 0xff, 0x0f);
+  const bytes = Buffer.concat([list, encoded({ children: Array.from({ length: 11 }, () => ({})) })]);
+  expect(binaryExcess(Tree, bytes, 10)).toBe("more than 40 fields and numbers");
+});
+
 it("a message may have 512 levels in either encoding", () => {
   expect(binaryExcess(Tree, encoded(chain(512)))).toBeUndefined();
   expect(binaryExcess(Tree, encoded(chain(513)))).toBe("more than 512 levels");

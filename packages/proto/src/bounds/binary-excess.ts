@@ -70,10 +70,15 @@ class BinaryScan {
     if (!field.repeat) this.#skip(declared, "fields");
     else if (declared === WireType.LengthDelimited) this.#skip(declared, "elements");
     else if (claimed !== WireType.LengthDelimited) this.#skip(declared, "fields");
-    else {
-      const end = this.#reader.uint32() + this.#reader.pos;
-      while (this.#reader.pos < end) this.#skip(declared, "fields");
-    }
+    else this.#packed(declared);
+  }
+
+  #packed(wireType: WireType): void {
+    const length = this.#reader.int32();
+    // Generated decoders take a negative length for an empty list, and the reflective one for an endless one.
+    if (length < 0) this.#count("fields", Infinity);
+    const end = length + this.#reader.pos;
+    while (this.#reader.pos < end) this.#skip(wireType, "fields");
   }
 
   /* oxlint-disable typescript/no-deprecated -- a peer can still send groups */
@@ -91,8 +96,8 @@ class BinaryScan {
     this.#reader.skip(wireType);
   }
 
-  #count(kind: "elements" | "fields" | "depth"): void {
-    this.#tally[kind] += 1;
+  #count(kind: "elements" | "fields" | "depth", count = 1): void {
+    this.#tally[kind] += count;
     if (this.excess !== undefined) throw new RangeError(this.excess);
   }
 }
