@@ -8,6 +8,8 @@ export const CLOCK_START = 1n << 16n;
 
 /** Default number of random cases per check of a store type. */
 export const RUNS_DEFAULT = 60;
+/** How many times more cases a method gets if none has succeeded. It may need a rare state, such as a conflict. */
+export const RARE_RUNS_FACTOR = 10;
 /** Operations in a random DAG. Bugs in ordering usually show with three or four, and more take longer. */
 export const DAG_COUNT_MAX = 12;
 /** From how many authors a node fetches before it is written. With fewer, more nodes are concurrent. */

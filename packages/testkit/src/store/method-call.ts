@@ -3,6 +3,7 @@ import { equalBytes, LatticeError } from "@lattice/model";
 import { neededRole, type StoreMethod } from "@lattice/store";
 import fc from "fast-check";
 import { authorNamed } from "../fakes/named-keys.ts";
+import { RARE_RUNS_FACTOR, RUNS_DEFAULT } from "../limits.ts";
 import { anyMessage } from "../message/any-message.ts";
 import { inWords } from "../message/in-words.ts";
 import { ContractViolation, errorInWords } from "./contract-violation.ts";
@@ -26,16 +27,27 @@ interface CallsOptions<Case> {
 
 /**
  * Like `holdForAll`, but for calls. Tries the empty store first, because every user starts with one, and then
- * random ones.
+ * random ones. The property returns whether its request succeeded. If none does, the check has shown nothing, and throws.
  */
 export async function holdForCalls<Case extends CallCase>(
   { under, method, casesOf }: CallsOptions<Case>,
-  property: (found: Case) => Promise<void>,
+  property: (found: Case) => Promise<boolean>,
 ): Promise<void> {
   const request = requestCases(under, method);
-  for (const nodes of [fc.constant([]), opDag(under)]) {
-    await holdForAll(under, casesOf(fc.record({ nodes, request })), property);
-  }
+  const isAnswered = async (nodes: fc.Arbitrary<CallCase["nodes"]>, runs: number): Promise<boolean> => {
+    let count = 0;
+    await holdForAll({ ...under, runs }, casesOf(fc.record({ nodes, request })), async (found) => {
+      if (await property(found)) count += 1;
+    });
+    return count > 0;
+  };
+  const { runs = RUNS_DEFAULT } = under;
+  const answers = [await isAnswered(fc.constant([]), runs), await isAnswered(opDag(under), runs)];
+  if (answers.includes(true) || (await isAnswered(opDag(under), runs * RARE_RUNS_FACTOR))) return;
+  const { localName } = method.info;
+  throw new ContractViolation(
+    `all requests to ${localName} of ${under.type.type} failed; pass some valid ones to describeStore: requests: { ${localName}: … }`,
+  );
 }
 
 /**
@@ -112,15 +124,6 @@ export function promisedError({ info }: StoreMethod, request: object, error: unk
   throw new ContractViolation(
     `${info.localName} failed with ${errorInWords(error)}; it must throw a LatticeError with a code other than "internal". The request: ${inWords(request)}`,
     { cause: error },
-  );
-}
-
-/** Throws if no request succeeded during a whole check, because then the check has shown nothing. */
-export function assertAnswered(under: StoreUnderTest, method: StoreMethod, answeredCount: number): void {
-  if (answeredCount > 0) return;
-  const { localName } = method.info;
-  throw new ContractViolation(
-    `all requests to ${localName} of ${under.type.type} failed; pass some valid ones to describeStore: requests: { ${localName}: … }`,
   );
 }
 

@@ -10,7 +10,6 @@ import { inWords } from "../message/in-words.ts";
 import { lengthened } from "../message/lengthened.ts";
 import { ContractViolation } from "./contract-violation.ts";
 import {
-  assertAnswered,
   beginCall,
   holdForCalls,
   isSameOutcome,
@@ -63,7 +62,6 @@ export async function checkCommands(under: StoreUnderTest): Promise<void> {
 
 async function checkQuery(under: StoreUnderTest, method: MethodOf<"query">): Promise<void> {
   const name = method.info.localName;
-  let answeredCount = 0;
   await holdForCalls({ under, method, casesOf: (calls) => calls }, async (found) => {
     const { replica, message } = beginCall(under, method, found);
     const before = replica.state.dump();
@@ -88,9 +86,8 @@ async function checkQuery(under: StoreUnderTest, method: MethodOf<"query">): Pro
         `the query ${name} gave another answer with a cached value that was updated instead of built. The request: ${inWords(message)}`,
       );
     }
-    if ("reply" in first) answeredCount += 1;
+    return "reply" in first;
   });
-  assertAnswered(under, method, answeredCount);
 }
 
 /** Uses each cache of the query after each operation, so that its value results from updates. */
@@ -108,13 +105,11 @@ function askWithWarmCaches(replica: MemoryReplica, method: MethodOf<"query">, me
 
 async function checkCommand(under: StoreUnderTest, method: MethodOf<"command">): Promise<void> {
   const name = method.info.localName;
-  let answeredCount = 0;
   const withBytes = (calls: fc.Arbitrary<CallCase>): fc.Arbitrary<CommandCase> =>
     fc.tuple(calls, fc.constantFrom(...LARGE_BYTES)).map(([call, bytes]) => ({ ...call, bytes }));
   await holdForCalls({ under, method, casesOf: withBytes }, async (found) => {
     const { replica, message } = beginCall(under, method, found);
-    if (!(await callCommand(method, replica, message))) return;
-    answeredCount += 1;
+    if (!(await callCommand(method, replica, message))) return false;
     for (const large of lengthened(method.info.I, message, found.bytes)) {
       for (let count = 0; count < LARGE_CALLS; count++) {
         if (!(await callCommand(method, replica, method.info.I.create(large) as object))) break;
@@ -126,8 +121,8 @@ async function checkCommand(under: StoreUnderTest, method: MethodOf<"command">):
       pictureOf(replica, `on the node that called ${name}`),
       pictureOf(other, "on another node"),
     );
+    return true;
   });
-  assertAnswered(under, method, answeredCount);
 }
 
 interface CommandCase extends CallCase {

@@ -1,14 +1,7 @@
 /** Checks that streams begin with the current state, report changes, and release everything when they end. */
 import fc from "fast-check";
 import { ContractViolation } from "../contract-violation.ts";
-import {
-  assertAnswered,
-  beginCall,
-  holdForCalls,
-  methodsOf,
-  type CallCase,
-  type MethodOf,
-} from "../method-call.ts";
+import { beginCall, holdForCalls, methodsOf, type CallCase, type MethodOf } from "../method-call.ts";
 import { written } from "../op-dag.ts";
 import type { StoreUnderTest, Writing } from "../store-under-test.ts";
 import { Consumer } from "./stream-consumer.ts";
@@ -20,7 +13,6 @@ export async function checkStreams(under: StoreUnderTest): Promise<void> {
 }
 
 async function checkStream(under: StoreUnderTest, method: MethodOf<"stream">): Promise<void> {
-  let answeredCount = 0;
   let changesTold = 0;
   let isAboutPresence = false;
   const withWritings = (calls: fc.Arbitrary<CallCase>): fc.Arbitrary<StreamCase> =>
@@ -38,14 +30,13 @@ async function checkStream(under: StoreUnderTest, method: MethodOf<"stream">): P
     const first = begin();
     const told = await followToTheEnd(first, write);
     isAboutPresence ||= first.watchesPresence;
-    if (told === undefined) return;
+    if (told === undefined) return false;
     await leaveAtOnce(begin());
     await begin().abortAndDrain("its signal was aborted before it began");
     if (told > 0) await assertNothingLost({ begin, write });
-    answeredCount += 1;
     changesTold += told;
+    return true;
   });
-  assertAnswered(under, method, answeredCount);
   if (changesTold === 0 && !isAboutPresence) {
     throw new ContractViolation(
       `the stream ${method.info.localName} of ${under.type.type} reported none of the operations that were applied while it was read`,
