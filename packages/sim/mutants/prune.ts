@@ -261,6 +261,20 @@ export const pruneMutants: readonly Mutant[] = [
     about: "a span that hides a write of the node passes as proof that a later one has it",
   },
   {
+    name: "hidden-end-proves",
+    file: LEFT,
+    find: "isHere(last, true)",
+    replace: "isHere(last, false)",
+    about: "two branches whose spans hide each other pass as one",
+  },
+  {
+    name: "covered-branch-unchecked",
+    file: LEFT,
+    find: "log.coverage!.before(span)?.last;",
+    replace: "undefined as Tip | undefined;",
+    about: "a node does not check where a span branches off its own covered writes",
+  },
+  {
     name: "receipt-skips-spans",
     file: `${KERNEL}/history/common-part.ts`,
     find: "if ((log.coverage?.topSeq(tip.author) ?? 0) > 0) return new Lineage(log).precedes(earlier, tip);",

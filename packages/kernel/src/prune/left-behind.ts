@@ -4,7 +4,7 @@
  * After a switch to a rival, some writes wait for parents that only another member's archive has. A forged snapshot can leave
  * them waiting for ever. And a joined span can cover a forked write that its snapshot has never seen.
  */
-import { equalBytes, utf8, type PubKey } from "@lattice/model";
+import { equalBytes, idHash, idTimestamp, makeId, utf8, ZERO_ID, type PubKey } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { Tip } from "../base/tips.ts";
 import type { Store } from "../driver/store.ts";
@@ -85,26 +85,31 @@ function claimOn(write: Tip | undefined, { old, fresh: { coverage } }: Logs): Cl
   return last && !equalBytes(write.id, last.id) ? [{ write, last, isInLog: old.has(write.id) }] : [];
 }
 
-/** Undefined unless the log has the first write of the span. */
-function writeBefore({ firstSeq, firstTime, last }: Span, log: WitnessLog): Tip | undefined {
+/** Undefined unless the log has the first write of the span, or covers the one before it. */
+function writeBefore(span: Span, log: WitnessLog): Tip | undefined {
+  const { firstSeq, firstTime, prevTime, last } = span;
   for (const { seq, wseq } of log.chain(last.author, firstSeq)) {
     if (seq !== firstSeq) break;
     const { intention } = log.at(wseq);
     if (intention.timestamp === firstTime) return prevOf(intention);
   }
-  return undefined;
+  const around = log.coverage!.before(span)?.last;
+  if (around === undefined || idTimestamp(around.id) === prevTime) return around;
+  // Inside a span, number and time identify a write.
+  return { author: last.author, seq: firstSeq - 1, id: makeId(prevTime, idHash(ZERO_ID)) };
 }
 
-/** Returns the claims that this log cannot prove. */
+/** Returns the claims that this log cannot prove. It must know `last` by its id, because its own spans may hide that write. */
 export function unprovenBy(log: WitnessLog, claims: readonly Claim[]): Claim[] {
-  const isHere = (tip: Tip, needsId = false): boolean => {
+  const isHere = (tip: Tip, needsId: boolean): boolean => {
     const [found, span] = [log.get(tip.id)?.intention, log.coverage!.branchOf(tip)];
     if (span !== undefined) return !needsId || equalBytes(span.last.id, tip.id);
     return !log.coverage!.covers(tip) && found?.seq === tip.seq && equalBytes(found.author, tip.author);
   };
   const lineage = new Lineage(log);
   return claims.filter(
-    ({ write, last, isInLog }) => !(isHere(write, isInLog) && isHere(last) && lineage.precedes(write, last)),
+    ({ write, last, isInLog }) =>
+      !(isHere(write, isInLog) && isHere(last, true) && lineage.precedes(write, last)),
   );
 }
 

@@ -59,6 +59,8 @@ export async function follow(turn: Turn): Promise<void> {
     if (!peer.isOpen) throw new LatticeError("unavailable", "the peer has closed the store");
     const part = snapshot.part(index);
     if (index !== badIndex) return part;
+    // A forger can leave a part empty.
+    if (part.length === 0) return random.bytes(1);
     return random.chance(0.5) ? part.subarray(0, random.below(part.length)) : withFlippedBit(part, random);
   });
   const source: SnapshotSource = (put) =>

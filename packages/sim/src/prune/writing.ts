@@ -1,5 +1,5 @@
 /** The deeds that add honest writes: values, revocations and their cuts. */
-import { STORE_LEVEL, writeCut, writeRevocation, type Store } from "@lattice/kernel";
+import { decodeOps, STORE_LEVEL, writeCut, writeRevocation, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import { HEAD_COUNT_MAX, readHeads, readRegisters, type Head } from "@lattice/kvstore/internal";
 import { equalBytes, utf8, type PubKey } from "@lattice/model";
@@ -102,7 +102,10 @@ function noted(crew: Crew, member: Member, what: string, submit: () => Promise<u
   const covered = chronicle.checkpointOf(child)?.covered.keys() ?? [];
   const [seen, from] = [new Set([...covered, ...chronicle.logOf(child)]), child.log.head.wseq + 1];
   const submitting = submit();
-  const added = [...child.log.records({ from })].map(({ intention }) => chronicle.add(name, intention, seen));
+  // With more heads than one write can cite, writes without an op come first. Each cites only some.
+  const added = [...child.log.records({ from })].map(({ intention }) =>
+    chronicle.add(name, intention, decodeOps(intention)?.op.oneofKind === undefined ? new Set() : seen),
+  );
   crew.tell(member, `${what}: ${labelsOf(added)}`);
   crew.trace.count("writes", added.length);
   if (added.some(({ intention }) => intention.condition.length === 64))
