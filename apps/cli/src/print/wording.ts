@@ -61,6 +61,12 @@ export const COMMAND_WORDING: Required<Wording> = {
   "readmit-to-sync": '"peer readmit" lets it back in',
   "readmit-or-revoke": 'decide with "peer readmit" or "peer revoke"',
 
+  "add-device": 'run "device add"',
+  "list-devices": '"device list" shows them',
+  "remove-device": (name) => `run "device remove ${quoteWord(name)}"`,
+  "create-phrase": 'run "person create"',
+  "give-phrase": 'add "--phrase"',
+
   "show-node": '"node status"',
   "show-its-node": 'its "node status"',
   connect: 'run "peer connect HOST:PORT"',

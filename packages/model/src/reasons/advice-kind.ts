@@ -62,6 +62,13 @@ export type AdviceKind =
   | "ask-readmission"
   | "readmit-to-sync"
   | "readmit-or-revoke"
+  // People.
+  | "add-device"
+  | "list-devices"
+  /** The subject is the name of the device. */
+  | "remove-device"
+  | "create-phrase"
+  | "give-phrase"
   // Connections.
   | "show-node"
   | "show-its-node"

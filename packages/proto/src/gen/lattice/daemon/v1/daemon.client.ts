@@ -17,6 +17,8 @@ import type { DeleteStoreReply } from "./daemon.ts";
 import type { DeleteStoreRequest } from "./daemon.ts";
 import type { ArchiveReply } from "./daemon.ts";
 import type { ReadmitRequest } from "./daemon.ts";
+import type { HandOverRequest } from "./daemon.ts";
+import type { RevokeDeviceRequest } from "./daemon.ts";
 import type { RevokeRequest } from "./daemon.ts";
 import type { RoleReply } from "./daemon.ts";
 import type { RoleRequest } from "./daemon.ts";
@@ -116,6 +118,11 @@ import type { EventsRequest } from "./daemon.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import type { ListTypesReply } from "./daemon.ts";
 import type { ListTypesRequest } from "./daemon.ts";
+import type { RenamePersonRequest } from "./daemon.ts";
+import type { Person } from "./daemon.ts";
+import type { CreatePersonRequest } from "./daemon.ts";
+import type { NewPhraseReply } from "./daemon.ts";
+import type { NewPhraseRequest } from "./daemon.ts";
 import type { SetNodeNameReply } from "./daemon.ts";
 import type { SetNodeNameRequest } from "./daemon.ts";
 import type { AttentionReply } from "./daemon.ts";
@@ -141,6 +148,18 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: SetName
      */
     setName(input: SetNodeNameRequest, options?: RpcOptions): UnaryCall<SetNodeNameRequest, SetNodeNameReply>;
+    /**
+     * @generated from protobuf rpc: NewPhrase
+     */
+    newPhrase(input: NewPhraseRequest, options?: RpcOptions): UnaryCall<NewPhraseRequest, NewPhraseReply>;
+    /**
+     * @generated from protobuf rpc: CreatePerson
+     */
+    createPerson(input: CreatePersonRequest, options?: RpcOptions): UnaryCall<CreatePersonRequest, Person>;
+    /**
+     * @generated from protobuf rpc: RenamePerson
+     */
+    renamePerson(input: RenamePersonRequest, options?: RpcOptions): UnaryCall<RenamePersonRequest, Person>;
     /**
      * @generated from protobuf rpc: ListTypes
      */
@@ -221,66 +240,87 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<SetNodeNameRequest, SetNodeNameReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: NewPhrase
+     */
+    newPhrase(input: NewPhraseRequest, options?: RpcOptions): UnaryCall<NewPhraseRequest, NewPhraseReply> {
+        const method = this.methods[3], opt = this._transport.mergeOptions(options);
+        return stackIntercept<NewPhraseRequest, NewPhraseReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: CreatePerson
+     */
+    createPerson(input: CreatePersonRequest, options?: RpcOptions): UnaryCall<CreatePersonRequest, Person> {
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        return stackIntercept<CreatePersonRequest, Person>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RenamePerson
+     */
+    renamePerson(input: RenamePersonRequest, options?: RpcOptions): UnaryCall<RenamePersonRequest, Person> {
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RenamePersonRequest, Person>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[3], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -289,7 +329,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -298,7 +338,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }
@@ -494,6 +534,18 @@ export interface IStoreServiceClient {
      * @generated from protobuf rpc: Revoke
      */
     revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply>;
+    /**
+     * @generated from protobuf rpc: AddDevice
+     */
+    addDevice(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, InviteReply>;
+    /**
+     * @generated from protobuf rpc: RevokeDevice
+     */
+    revokeDevice(input: RevokeDeviceRequest, options?: RpcOptions): UnaryCall<RevokeDeviceRequest, RoleReply>;
+    /**
+     * @generated from protobuf rpc: HandOver
+     */
+    handOver(input: HandOverRequest, options?: RpcOptions): UnaryCall<HandOverRequest, RoleReply>;
     /**
      * @generated from protobuf rpc: Readmit
      */
@@ -875,80 +927,101 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<RevokeRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: AddDevice
+     */
+    addDevice(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, InviteReply> {
+        const method = this.methods[46], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, InviteReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RevokeDevice
+     */
+    revokeDevice(input: RevokeDeviceRequest, options?: RpcOptions): UnaryCall<RevokeDeviceRequest, RoleReply> {
+        const method = this.methods[47], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RevokeDeviceRequest, RoleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: HandOver
+     */
+    handOver(input: HandOverRequest, options?: RpcOptions): UnaryCall<HandOverRequest, RoleReply> {
+        const method = this.methods[48], opt = this._transport.mergeOptions(options);
+        return stackIntercept<HandOverRequest, RoleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Readmit
      */
     readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply> {
-        const method = this.methods[46], opt = this._transport.mergeOptions(options);
+        const method = this.methods[49], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
-        const method = this.methods[47], opt = this._transport.mergeOptions(options);
+        const method = this.methods[50], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[48], opt = this._transport.mergeOptions(options);
+        const method = this.methods[51], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[49], opt = this._transport.mergeOptions(options);
+        const method = this.methods[52], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[50], opt = this._transport.mergeOptions(options);
+        const method = this.methods[53], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[51], opt = this._transport.mergeOptions(options);
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
 }

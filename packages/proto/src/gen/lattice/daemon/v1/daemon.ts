@@ -73,6 +73,83 @@ export interface NodeStatus {
      * @generated from protobuf field: string host_name = 13
      */
     hostName: string;
+    /**
+     * Absent until the person has a name or a phrase.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.Person person = 14
+     */
+    person?: Person;
+}
+/**
+ * The person that this node belongs to.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Person
+ */
+export interface Person {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * Stores that this node creates or joins get a recovery key.
+     *
+     * @generated from protobuf field: bool has_phrase = 2
+     */
+    hasPhrase: boolean;
+    /**
+     * Names of the root stores in which the person has no recovery key, although it has a phrase.
+     *
+     * @generated from protobuf field: repeated string uncovered = 3
+     */
+    uncovered: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.NewPhraseRequest
+ */
+export interface NewPhraseRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.NewPhraseReply
+ */
+export interface NewPhraseReply {
+    /**
+     * Twelve words.
+     *
+     * @generated from protobuf field: string phrase = 1
+     */
+    phrase: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.CreatePersonRequest
+ */
+export interface CreatePersonRequest {
+    /**
+     * From NewPhrase, or one that the person has already. The node keeps only a public key that follows from it.
+     *
+     * @generated from protobuf field: string phrase = 1
+     */
+    phrase: string;
+    /**
+     * Empty to keep the name.
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * Replace another phrase. Existing stores keep the old one.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RenamePersonRequest
+ */
+export interface RenamePersonRequest {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AttentionRequest
@@ -305,6 +382,12 @@ export interface JoinStoreRequest {
      * @generated from protobuf field: string token = 1
      */
     token: string;
+    /**
+     * With a link: the recovery phrase of a member, which makes this node a device of that person.
+     *
+     * @generated from protobuf field: optional string phrase = 2
+     */
+    phrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.JoinProgress
@@ -2039,6 +2122,12 @@ export interface UpgradeStoreReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness members = 5
      */
     members: MemberReadiness[];
+    /**
+     * What the new level brings, one line each.
+     *
+     * @generated from protobuf field: repeated string gains = 6
+     */
+    gains: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.MemberReadiness
@@ -2746,6 +2835,53 @@ export interface Peer {
      * @generated from protobuf field: optional bool outdated = 18
      */
     outdated?: boolean;
+    /**
+     * Absent below level 3, where each member is a person of its own.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.PeerPerson person = 19
+     */
+    person?: PeerPerson;
+}
+/**
+ * The person that a member is a device of.
+ *
+ * @generated from protobuf message lattice.daemon.v1.PeerPerson
+ */
+export interface PeerPerson {
+    /**
+     * The same for all its devices.
+     *
+     * @generated from protobuf field: bytes id = 1
+     */
+    id: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * The name of the device alone.
+     *
+     * @generated from protobuf field: string device = 3
+     */
+    device: string;
+    /**
+     * This node belongs to it.
+     *
+     * @generated from protobuf field: bool own = 4
+     */
+    own: boolean;
+    /**
+     * It can return with a recovery phrase.
+     *
+     * @generated from protobuf field: bool has_phrase = 5
+     */
+    hasPhrase: boolean;
+    /**
+     * This node may remove the device without a phrase.
+     *
+     * @generated from protobuf field: bool removable = 6
+     */
+    removable: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RoleRequest
@@ -2781,6 +2917,10 @@ export interface RoleRequest {
      * @generated from protobuf field: bool keep_admitted = 6
      */
     keepAdmitted: boolean;
+    /**
+     * @generated from protobuf field: optional string phrase = 7
+     */
+    phrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RevokeRequest
@@ -2820,6 +2960,80 @@ export interface RevokeRequest {
      * @generated from protobuf field: bool force = 6
      */
     force: boolean;
+    /**
+     * Act with the rank of this person's recovery key.
+     *
+     * @generated from protobuf field: optional string phrase = 7
+     */
+    phrase?: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RevokeDeviceRequest
+ */
+export interface RevokeDeviceRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The name of a device of this node's person, a whole name such as "Ben (phone)", or the start of a key.
+     *
+     * @generated from protobuf field: string device = 2
+     */
+    device: string;
+    /**
+     * These are as in RevokeRequest.
+     *
+     * @generated from protobuf field: bool dry_run = 3
+     */
+    dryRun: boolean;
+    /**
+     * @generated from protobuf field: uint64 since_ms = 4
+     */
+    sinceMs: bigint;
+    /**
+     * @generated from protobuf field: bool keep_admitted = 5
+     */
+    keepAdmitted: boolean;
+    /**
+     * @generated from protobuf field: bool force = 6
+     */
+    force: boolean;
+    /**
+     * Needed for a device that is older than this one.
+     *
+     * @generated from protobuf field: optional string phrase = 7
+     */
+    phrase?: string;
+    /**
+     * Devices that stay although the removed one has added them. This node always stays.
+     *
+     * @generated from protobuf field: repeated string keep = 8
+     */
+    keep: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.HandOverRequest
+ */
+export interface HandOverRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * @generated from protobuf field: bool dry_run = 3
+     */
+    dryRun: boolean;
+    /**
+     * Needed unless this node has the first place itself.
+     *
+     * @generated from protobuf field: optional string phrase = 4
+     */
+    phrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ReadmitRequest
@@ -2904,6 +3118,18 @@ export interface RoleReply {
      * @generated from protobuf field: repeated string at_risk = 11
      */
     atRisk: string[];
+    /**
+     * The names of the devices whose role changes, if the store has people.
+     *
+     * @generated from protobuf field: repeated string devices = 12
+     */
+    devices: string[];
+    /**
+     * What else the caller should know, one line each.
+     *
+     * @generated from protobuf field: repeated string warnings = 13
+     */
+    warnings: string[];
 }
 /**
  * Counts of one member's writes in one store.
@@ -3089,6 +3315,10 @@ export interface FormerMember {
      * @generated from protobuf field: string by = 5
      */
     by: string;
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.PeerPerson person = 6
+     */
+    person?: PeerPerson;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ConnectPeerRequest
@@ -3587,6 +3817,12 @@ export interface InviteInfo {
      * @generated from protobuf field: bytes used_by = 6
      */
     usedBy: Uint8Array;
+    /**
+     * It adds a device to the inviter's person.
+     *
+     * @generated from protobuf field: optional bool for_device = 7
+     */
+    forDevice?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UninviteRequest
@@ -3967,7 +4203,8 @@ class NodeStatus$Type extends MessageType<NodeStatus> {
             { no: 10, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 11, name: "clock_ahead_ms", kind: "scalar", T: 18 /*ScalarType.SINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 12, name: "network", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => WhyStep },
-            { no: 13, name: "host_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 13, name: "host_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 14, name: "person", kind: "message", T: () => Person }
         ]);
     }
 }
@@ -3975,6 +4212,68 @@ class NodeStatus$Type extends MessageType<NodeStatus> {
  * @generated MessageType for protobuf message lattice.daemon.v1.NodeStatus
  */
 export const NodeStatus = /* @__PURE__ */ new NodeStatus$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Person$Type extends MessageType<Person> {
+    constructor() {
+        super("lattice.daemon.v1.Person", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "has_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "uncovered", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Person
+ */
+export const Person = /* @__PURE__ */ new Person$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class NewPhraseRequest$Type extends MessageType<NewPhraseRequest> {
+    constructor() {
+        super("lattice.daemon.v1.NewPhraseRequest", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.NewPhraseRequest
+ */
+export const NewPhraseRequest = /* @__PURE__ */ new NewPhraseRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class NewPhraseReply$Type extends MessageType<NewPhraseReply> {
+    constructor() {
+        super("lattice.daemon.v1.NewPhraseReply", [
+            { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.NewPhraseReply
+ */
+export const NewPhraseReply = /* @__PURE__ */ new NewPhraseReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CreatePersonRequest$Type extends MessageType<CreatePersonRequest> {
+    constructor() {
+        super("lattice.daemon.v1.CreatePersonRequest", [
+            { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CreatePersonRequest
+ */
+export const CreatePersonRequest = /* @__PURE__ */ new CreatePersonRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RenamePersonRequest$Type extends MessageType<RenamePersonRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RenamePersonRequest", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RenamePersonRequest
+ */
+export const RenamePersonRequest = /* @__PURE__ */ new RenamePersonRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class AttentionRequest$Type extends MessageType<AttentionRequest> {
     constructor() {
@@ -4108,7 +4407,8 @@ export const NodeEvent = /* @__PURE__ */ new NodeEvent$Type();
 class JoinStoreRequest$Type extends MessageType<JoinStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.JoinStoreRequest", [
-            { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5111,7 +5411,8 @@ class UpgradeStoreReply$Type extends MessageType<UpgradeStoreReply> {
             { no: 2, name: "schema_to", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 3, name: "level_from", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 4, name: "level_to", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 5, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+            { no: 5, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
+            { no: 6, name: "gains", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5478,7 +5779,8 @@ class Peer$Type extends MessageType<Peer> {
             { no: 15, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 18, name: "outdated", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 18, name: "outdated", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 19, name: "person", kind: "message", T: () => PeerPerson }
         ]);
     }
 }
@@ -5486,6 +5788,23 @@ class Peer$Type extends MessageType<Peer> {
  * @generated MessageType for protobuf message lattice.daemon.v1.Peer
  */
 export const Peer = /* @__PURE__ */ new Peer$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PeerPerson$Type extends MessageType<PeerPerson> {
+    constructor() {
+        super("lattice.daemon.v1.PeerPerson", [
+            { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "device", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "own", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "has_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "removable", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PeerPerson
+ */
+export const PeerPerson = /* @__PURE__ */ new PeerPerson$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RoleRequest$Type extends MessageType<RoleRequest> {
     constructor() {
@@ -5495,7 +5814,8 @@ class RoleRequest$Type extends MessageType<RoleRequest> {
             { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 6, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5512,7 +5832,8 @@ class RevokeRequest$Type extends MessageType<RevokeRequest> {
             { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5520,6 +5841,40 @@ class RevokeRequest$Type extends MessageType<RevokeRequest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.RevokeRequest
  */
 export const RevokeRequest = /* @__PURE__ */ new RevokeRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RevokeDeviceRequest$Type extends MessageType<RevokeDeviceRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RevokeDeviceRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "device", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RevokeDeviceRequest
+ */
+export const RevokeDeviceRequest = /* @__PURE__ */ new RevokeDeviceRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class HandOverRequest$Type extends MessageType<HandOverRequest> {
+    constructor() {
+        super("lattice.daemon.v1.HandOverRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.HandOverRequest
+ */
+export const HandOverRequest = /* @__PURE__ */ new HandOverRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ReadmitRequest$Type extends MessageType<ReadmitRequest> {
     constructor() {
@@ -5548,7 +5903,9 @@ class RoleReply$Type extends MessageType<RoleReply> {
             { no: 8, name: "open_invite_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 9, name: "raises_fence", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
-            { no: 11, name: "at_risk", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 11, name: "at_risk", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 12, name: "devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 13, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5674,7 +6031,8 @@ class FormerMember$Type extends MessageType<FormerMember> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "reason", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 5, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 5, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "person", kind: "message", T: () => PeerPerson }
         ]);
     }
 }
@@ -5968,7 +6326,8 @@ class InviteInfo$Type extends MessageType<InviteInfo> {
             { no: 3, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "inviter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 6, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "for_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6174,6 +6533,9 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "GetStatus", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show node identity and status" }, I: GetStatusRequest, O: NodeStatus },
     { name: "Attention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List what is not in sync or needs attention, in all stores" }, I: AttentionRequest, O: AttentionReply },
     { name: "SetName", options: { "lattice.options.v1.summary": "Name this node in all its stores" }, I: SetNodeNameRequest, O: SetNodeNameReply },
+    { name: "NewPhrase", options: { "lattice.options.v1.summary": "Draw the words of a recovery phrase; the node does not keep them" }, I: NewPhraseRequest, O: NewPhraseReply },
+    { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for the stores that this node creates or joins from now on" }, I: CreatePersonRequest, O: Person },
+    { name: "RenamePerson", options: { "lattice.options.v1.summary": "Name the person that this node belongs to, in all its stores" }, I: RenamePersonRequest, O: Person },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite, or return to it with a link" }, I: JoinStoreRequest, O: JoinProgress },
@@ -6236,6 +6598,9 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Invite", options: { "lattice.options.v1.summary": "Create an invite" }, I: InviteRequest, O: InviteReply },
     { name: "SetRole", options: { "lattice.options.v1.summary": "Change the role of a member that this node outranks, or lower its own" }, I: RoleRequest, O: RoleReply },
     { name: "Revoke", options: { "lattice.options.v1.summary": "Remove a member; only its writes that this node has keep their effect" }, I: RevokeRequest, O: RoleReply },
+    { name: "AddDevice", options: { "lattice.options.v1.summary": "Create an invite for another device of this node's person; it lasts ten minutes" }, I: StoreRequest, O: InviteReply },
+    { name: "RevokeDevice", options: { "lattice.options.v1.summary": "Remove one device, and the devices that it has added" }, I: RevokeDeviceRequest, O: RoleReply },
+    { name: "HandOver", options: { "lattice.options.v1.summary": "Make a member the only owner, and all other owners admins" }, I: HandOverRequest, O: RoleReply },
     { name: "Readmit", options: { "lattice.options.v1.summary": "Let a former member back in" }, I: ReadmitRequest, O: RoleReply },
     { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days" }, I: StoreRequest, O: Store },
     { name: "Archive", options: { "lattice.options.v1.summary": "Close a store and those below it for all members, and keep the data" }, I: StoreRequest, O: ArchiveReply },

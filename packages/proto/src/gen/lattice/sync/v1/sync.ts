@@ -843,6 +843,89 @@ export interface JoinRequest {
      * @generated from protobuf field: optional bool spares_invite = 10
      */
     sparesInvite?: boolean;
+    /**
+     * Instead of an invite: the tag of the box with the sender's recovery key.
+     *
+     * @generated from protobuf field: optional bytes recovery_tag = 11
+     */
+    recoveryTag?: Uint8Array;
+    /**
+     * After an `Enrol`: the intentions with which the key of the invite, or the recovery key, admits the sender.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.SignedBody enrolment = 12
+     */
+    enrolment: SignedBody[];
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.SignedBody
+ */
+export interface SignedBody {
+    /**
+     * @generated from protobuf field: bytes body = 1
+     */
+    body: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes signature = 2
+     */
+    signature: Uint8Array;
+}
+/**
+ * What a newcomer needs to write with the key of its invite, or with its recovery key.
+ *
+ * @generated from protobuf message lattice.sync.v1.Enrol
+ */
+export interface Enrol {
+    /**
+     * @generated from protobuf field: bytes person = 1
+     */
+    person: Uint8Array;
+    /**
+     * @generated from protobuf field: uint32 role = 2
+     */
+    role: number;
+    /**
+     * @generated from protobuf field: lattice.sync.v1.ChainEnd end = 3
+     */
+    end?: ChainEnd;
+    /**
+     * The sealed seed of the recovery key.
+     *
+     * @generated from protobuf field: bytes sealed = 4
+     */
+    sealed: Uint8Array;
+    /**
+     * As in Admit.
+     *
+     * @generated from protobuf field: bytes after = 5
+     */
+    after: Uint8Array;
+}
+/**
+ * Where the next intention of a key goes.
+ *
+ * @generated from protobuf message lattice.sync.v1.ChainEnd
+ */
+export interface ChainEnd {
+    /**
+     * @generated from protobuf field: bytes prev = 1
+     */
+    prev: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 prev_seq = 2 [jstype = JS_NUMBER]
+     */
+    prevSeq: number;
+    /**
+     * Ids of the grants of the key.
+     *
+     * @generated from protobuf field: repeated bytes grants = 3
+     */
+    grants: Uint8Array[];
+    /**
+     * A timestamp above all in the log.
+     *
+     * @generated from protobuf field: uint64 timestamp = 4
+     */
+    timestamp: bigint;
 }
 /**
  * See Redeem in weaver.proto.
@@ -910,6 +993,12 @@ export interface JoinAccepted {
      * @generated from protobuf field: optional bool was_member = 4
      */
     wasMember?: boolean;
+    /**
+     * If set, the sender is not admitted yet, and asks again with an enrolment.
+     *
+     * @generated from protobuf field: lattice.sync.v1.Enrol enrol = 5
+     */
+    enrol?: Enrol;
 }
 /**
  * The content of an invite, `lattice1…`.
@@ -959,6 +1048,12 @@ export interface InviteToken {
      * @generated from protobuf field: optional bool members_admit = 9
      */
     membersAdmit?: boolean;
+    /**
+     * The invite is a key, so any member accepts the newcomer, and none is shown the secret.
+     *
+     * @generated from protobuf field: optional bool is_key = 10
+     */
+    isKey?: boolean;
 }
 /**
  * The content of a link, `latticelink1…`.
@@ -3201,7 +3296,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 8, name: "level", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 7, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
             { no: 9, name: "proof", kind: "message", T: () => InviteProof },
-            { no: 10, name: "spares_invite", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "spares_invite", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "recovery_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 12, name: "enrolment", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedBody }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3212,6 +3309,7 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         message.nodeName = "";
         message.addresses = [];
         message.level = 0;
+        message.enrolment = [];
         if (value !== undefined)
             reflectionMergePartial<JoinRequest>(this, message, value);
         return message;
@@ -3247,6 +3345,12 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                     break;
                 case /* optional bool spares_invite */ 10:
                     message.sparesInvite = reader.bool();
+                    break;
+                case /* optional bytes recovery_tag */ 11:
+                    message.recoveryTag = reader.bytes();
+                    break;
+                case /* repeated lattice.sync.v1.SignedBody enrolment */ 12:
+                    message.enrolment.push(SignedBody.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -3287,6 +3391,12 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* optional bool spares_invite = 10; */
         if (message.sparesInvite !== undefined)
             writer.tag(10, WireType.Varint).bool(message.sparesInvite);
+        /* optional bytes recovery_tag = 11; */
+        if (message.recoveryTag !== undefined)
+            writer.tag(11, WireType.LengthDelimited).bytes(message.recoveryTag);
+        /* repeated lattice.sync.v1.SignedBody enrolment = 12; */
+        for (let i = 0; i < message.enrolment.length; i++)
+            SignedBody.internalBinaryWrite(message.enrolment[i], writer.tag(12, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3297,6 +3407,210 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
  * @generated MessageType for protobuf message lattice.sync.v1.JoinRequest
  */
 export const JoinRequest = /* @__PURE__ */ new JoinRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SignedBody$Type extends MessageType<SignedBody> {
+    constructor() {
+        super("lattice.sync.v1.SignedBody", [
+            { no: 1, name: "body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<SignedBody>): SignedBody {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.body = new Uint8Array(0);
+        message.signature = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<SignedBody>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SignedBody): SignedBody {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes body */ 1:
+                    message.body = reader.bytes();
+                    break;
+                case /* bytes signature */ 2:
+                    message.signature = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SignedBody, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes body = 1; */
+        if (message.body.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.body);
+        /* bytes signature = 2; */
+        if (message.signature.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.signature);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.SignedBody
+ */
+export const SignedBody = /* @__PURE__ */ new SignedBody$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Enrol$Type extends MessageType<Enrol> {
+    constructor() {
+        super("lattice.sync.v1.Enrol", [
+            { no: 1, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "role", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "end", kind: "message", T: () => ChainEnd },
+            { no: 4, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Enrol>): Enrol {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.person = new Uint8Array(0);
+        message.role = 0;
+        message.sealed = new Uint8Array(0);
+        message.after = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Enrol>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Enrol): Enrol {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes person */ 1:
+                    message.person = reader.bytes();
+                    break;
+                case /* uint32 role */ 2:
+                    message.role = reader.uint32();
+                    break;
+                case /* lattice.sync.v1.ChainEnd end */ 3:
+                    message.end = ChainEnd.internalBinaryRead(reader, reader.uint32(), options, message.end);
+                    break;
+                case /* bytes sealed */ 4:
+                    message.sealed = reader.bytes();
+                    break;
+                case /* bytes after */ 5:
+                    message.after = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Enrol, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes person = 1; */
+        if (message.person.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.person);
+        /* uint32 role = 2; */
+        if (message.role !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.role);
+        /* lattice.sync.v1.ChainEnd end = 3; */
+        if (message.end)
+            ChainEnd.internalBinaryWrite(message.end, writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* bytes sealed = 4; */
+        if (message.sealed.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.sealed);
+        /* bytes after = 5; */
+        if (message.after.length)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.after);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Enrol
+ */
+export const Enrol = /* @__PURE__ */ new Enrol$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChainEnd$Type extends MessageType<ChainEnd> {
+    constructor() {
+        super("lattice.sync.v1.ChainEnd", [
+            { no: 1, name: "prev", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "prev_seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 3, name: "grants", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "timestamp", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ChainEnd>): ChainEnd {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.prev = new Uint8Array(0);
+        message.prevSeq = 0;
+        message.grants = [];
+        message.timestamp = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<ChainEnd>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChainEnd): ChainEnd {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes prev */ 1:
+                    message.prev = reader.bytes();
+                    break;
+                case /* uint64 prev_seq = 2 [jstype = JS_NUMBER] */ 2:
+                    message.prevSeq = reader.uint64().toNumber();
+                    break;
+                case /* repeated bytes grants */ 3:
+                    message.grants.push(reader.bytes());
+                    break;
+                case /* uint64 timestamp */ 4:
+                    message.timestamp = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ChainEnd, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes prev = 1; */
+        if (message.prev.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.prev);
+        /* uint64 prev_seq = 2 [jstype = JS_NUMBER]; */
+        if (message.prevSeq !== 0)
+            writer.tag(2, WireType.Varint).uint64(message.prevSeq);
+        /* repeated bytes grants = 3; */
+        for (let i = 0; i < message.grants.length; i++)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.grants[i]);
+        /* uint64 timestamp = 4; */
+        if (message.timestamp !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.timestamp);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.ChainEnd
+ */
+export const ChainEnd = /* @__PURE__ */ new ChainEnd$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class InviteProof$Type extends MessageType<InviteProof> {
     constructor() {
@@ -3426,7 +3740,8 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
             { no: 1, name: "genesis_body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
-            { no: 4, name: "was_member", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "was_member", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "enrol", kind: "message", T: () => Enrol }
         ]);
     }
     create(value?: PartialMessage<JoinAccepted>): JoinAccepted {
@@ -3455,6 +3770,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
                 case /* optional bool was_member */ 4:
                     message.wasMember = reader.bool();
                     break;
+                case /* lattice.sync.v1.Enrol enrol */ 5:
+                    message.enrol = Enrol.internalBinaryRead(reader, reader.uint32(), options, message.enrol);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3479,6 +3797,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
         /* optional bool was_member = 4; */
         if (message.wasMember !== undefined)
             writer.tag(4, WireType.Varint).bool(message.wasMember);
+        /* lattice.sync.v1.Enrol enrol = 5; */
+        if (message.enrol)
+            Enrol.internalBinaryWrite(message.enrol, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3501,7 +3822,8 @@ class InviteToken$Type extends MessageType<InviteToken> {
             { no: 6, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 7, name: "admins", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
             { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
-            { no: 9, name: "members_admit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 9, name: "members_admit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 10, name: "is_key", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<InviteToken>): InviteToken {
@@ -3550,6 +3872,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
                 case /* optional bool members_admit */ 9:
                     message.membersAdmit = reader.bool();
                     break;
+                case /* optional bool is_key */ 10:
+                    message.isKey = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3589,6 +3914,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
         /* optional bool members_admit = 9; */
         if (message.membersAdmit !== undefined)
             writer.tag(9, WireType.Varint).bool(message.membersAdmit);
+        /* optional bool is_key = 10; */
+        if (message.isKey !== undefined)
+            writer.tag(10, WireType.Varint).bool(message.isKey);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -256,6 +256,64 @@ export interface Admit {
      * @generated from protobuf field: optional bytes after = 5
      */
     after?: Uint8Array;
+    /**
+     * The following count from level 3 on. Without a consent, the member is a device and its own person.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.Consent consent = 6
+     */
+    consent?: Consent;
+    /**
+     * For the key of an invite. `secret_hash` then names the invite that this makes.
+     *
+     * @generated from protobuf field: optional uint64 expires_ms = 7
+     */
+    expiresMs?: bigint;
+    /**
+     * For a recovery key.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.Box box = 8
+     */
+    box?: Box;
+}
+/**
+ * A key agrees to belong to a person.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Consent
+ */
+export interface Consent {
+    /**
+     * The first key of the person.
+     *
+     * @generated from protobuf field: bytes person = 1
+     */
+    person: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.weaver.v1.KeyKind kind = 2
+     */
+    kind: KeyKind;
+    /**
+     * The key signs "lattice/consent/1" followed by SHA-256 over the genesis hash, the person and the kind as one byte.
+     *
+     * @generated from protobuf field: bytes signature = 3
+     */
+    signature: Uint8Array;
+}
+/**
+ * The seed of a recovery key, which only its phrase opens.
+ *
+ * @generated from protobuf message lattice.weaver.v1.Box
+ */
+export interface Box {
+    /**
+     * Lets the holder of the phrase find it.
+     *
+     * @generated from protobuf field: bytes tag = 1
+     */
+    tag: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes sealed = 2
+     */
+    sealed: Uint8Array;
 }
 /**
  * Removes another member, or lowers its role. Only in a root store.
@@ -303,6 +361,12 @@ export interface Revoke {
      * @generated from protobuf field: uint64 since_ms = 7
      */
     sinceMs: bigint;
+    /**
+     * The key is removed alone, and stays out if its person is readmitted.
+     *
+     * @generated from protobuf field: optional bool is_of_device = 8
+     */
+    isOfDevice?: boolean;
 }
 /**
  * A member leaves, or lowers its own role. Only in a root store.
@@ -407,6 +471,12 @@ export interface SetMemberName {
      * @generated from protobuf field: string name = 1
      */
     name: string;
+    /**
+     * From level 3 on, it renames its person instead.
+     *
+     * @generated from protobuf field: optional bool is_of_person = 2
+     */
+    isOfPerson?: boolean;
 }
 /**
  * Raises the highest schema of operations that count.
@@ -435,6 +505,12 @@ export interface MemberRow {
      * @generated from protobuf field: string name = 2
      */
     name: string;
+    /**
+     * That of its first admission, unless it is a device.
+     *
+     * @generated from protobuf field: optional lattice.weaver.v1.KeyKind kind = 3
+     */
+    kind?: KeyKind;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.Grant
@@ -502,6 +578,18 @@ export interface Term {
      * @generated from protobuf field: repeated lattice.weaver.v1.Revocation revocations = 5
      */
     revocations: Revocation[];
+    /**
+     * Absent if the member is its own person.
+     *
+     * @generated from protobuf field: optional bytes person = 6
+     */
+    person?: Uint8Array;
+    /**
+     * Absent for a device.
+     *
+     * @generated from protobuf field: optional lattice.weaver.v1.KeyKind kind = 7
+     */
+    kind?: KeyKind;
 }
 /**
  * Ends the roles of a term above `role`, up to `top`.
@@ -625,6 +713,12 @@ export interface InviteRow {
      * @generated from protobuf field: bool revoked = 5
      */
     revoked: boolean;
+    /**
+     * Set if the invite is a key that admits the newcomer itself.
+     *
+     * @generated from protobuf field: optional bytes key = 6
+     */
+    key?: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.ChildRow
@@ -714,6 +808,25 @@ export enum Role {
      * @generated from protobuf enum value: ROLE_OWNER = 4;
      */
     OWNER = 4
+}
+/**
+ * @generated from protobuf enum lattice.weaver.v1.KeyKind
+ */
+export enum KeyKind {
+    /**
+     * A device.
+     *
+     * @generated from protobuf enum value: KEY_KIND_UNSPECIFIED = 0;
+     */
+    UNSPECIFIED = 0,
+    /**
+     * @generated from protobuf enum value: KEY_KIND_RECOVERY = 1;
+     */
+    RECOVERY = 1,
+    /**
+     * @generated from protobuf enum value: KEY_KIND_INVITE = 2;
+     */
+    INVITE = 2
 }
 /**
  * @generated from protobuf enum lattice.weaver.v1.Status
@@ -1294,7 +1407,10 @@ class Admit$Type extends MessageType<Admit> {
             { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
             { no: 3, name: "secret_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 5, name: "after", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 5, name: "after", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "consent", kind: "message", T: () => Consent },
+            { no: 7, name: "expires_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 8, name: "box", kind: "message", T: () => Box }
         ]);
     }
     create(value?: PartialMessage<Admit>): Admit {
@@ -1327,6 +1443,15 @@ class Admit$Type extends MessageType<Admit> {
                 case /* optional bytes after */ 5:
                     message.after = reader.bytes();
                     break;
+                case /* lattice.weaver.v1.Consent consent */ 6:
+                    message.consent = Consent.internalBinaryRead(reader, reader.uint32(), options, message.consent);
+                    break;
+                case /* optional uint64 expires_ms */ 7:
+                    message.expiresMs = reader.uint64().toBigInt();
+                    break;
+                case /* lattice.weaver.v1.Box box */ 8:
+                    message.box = Box.internalBinaryRead(reader, reader.uint32(), options, message.box);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1354,6 +1479,15 @@ class Admit$Type extends MessageType<Admit> {
         /* optional bytes after = 5; */
         if (message.after !== undefined)
             writer.tag(5, WireType.LengthDelimited).bytes(message.after);
+        /* lattice.weaver.v1.Consent consent = 6; */
+        if (message.consent)
+            Consent.internalBinaryWrite(message.consent, writer.tag(6, WireType.LengthDelimited).fork(), options).join();
+        /* optional uint64 expires_ms = 7; */
+        if (message.expiresMs !== undefined)
+            writer.tag(7, WireType.Varint).uint64(message.expiresMs);
+        /* lattice.weaver.v1.Box box = 8; */
+        if (message.box)
+            Box.internalBinaryWrite(message.box, writer.tag(8, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1365,6 +1499,124 @@ class Admit$Type extends MessageType<Admit> {
  */
 export const Admit = /* @__PURE__ */ new Admit$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class Consent$Type extends MessageType<Consent> {
+    constructor() {
+        super("lattice.weaver.v1.Consent", [
+            { no: 1, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "kind", kind: "enum", T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] },
+            { no: 3, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Consent>): Consent {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.person = new Uint8Array(0);
+        message.kind = 0;
+        message.signature = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Consent>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Consent): Consent {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes person */ 1:
+                    message.person = reader.bytes();
+                    break;
+                case /* lattice.weaver.v1.KeyKind kind */ 2:
+                    message.kind = reader.int32();
+                    break;
+                case /* bytes signature */ 3:
+                    message.signature = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Consent, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes person = 1; */
+        if (message.person.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.person);
+        /* lattice.weaver.v1.KeyKind kind = 2; */
+        if (message.kind !== 0)
+            writer.tag(2, WireType.Varint).int32(message.kind);
+        /* bytes signature = 3; */
+        if (message.signature.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.signature);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Consent
+ */
+export const Consent = /* @__PURE__ */ new Consent$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Box$Type extends MessageType<Box> {
+    constructor() {
+        super("lattice.weaver.v1.Box", [
+            { no: 1, name: "tag", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Box>): Box {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.tag = new Uint8Array(0);
+        message.sealed = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Box>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Box): Box {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes tag */ 1:
+                    message.tag = reader.bytes();
+                    break;
+                case /* bytes sealed */ 2:
+                    message.sealed = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Box, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes tag = 1; */
+        if (message.tag.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.tag);
+        /* bytes sealed = 2; */
+        if (message.sealed.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.sealed);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.Box
+ */
+export const Box = /* @__PURE__ */ new Box$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class Revoke$Type extends MessageType<Revoke> {
     constructor() {
         super("lattice.weaver.v1.Revoke", [
@@ -1374,7 +1626,8 @@ class Revoke$Type extends MessageType<Revoke> {
             { no: 4, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 8, name: "is_of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Revoke>): Revoke {
@@ -1416,6 +1669,9 @@ class Revoke$Type extends MessageType<Revoke> {
                 case /* uint64 since_ms */ 7:
                     message.sinceMs = reader.uint64().toBigInt();
                     break;
+                case /* optional bool is_of_device */ 8:
+                    message.isOfDevice = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1449,6 +1705,9 @@ class Revoke$Type extends MessageType<Revoke> {
         /* uint64 since_ms = 7; */
         if (message.sinceMs !== 0n)
             writer.tag(7, WireType.Varint).uint64(message.sinceMs);
+        /* optional bool is_of_device = 8; */
+        if (message.isOfDevice !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.isOfDevice);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1761,7 +2020,8 @@ export const SetName = /* @__PURE__ */ new SetName$Type();
 class SetMemberName$Type extends MessageType<SetMemberName> {
     constructor() {
         super("lattice.weaver.v1.SetMemberName", [
-            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "is_of_person", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<SetMemberName>): SetMemberName {
@@ -1779,6 +2039,9 @@ class SetMemberName$Type extends MessageType<SetMemberName> {
                 case /* string name */ 1:
                     message.name = reader.string();
                     break;
+                case /* optional bool is_of_person */ 2:
+                    message.isOfPerson = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1794,6 +2057,9 @@ class SetMemberName$Type extends MessageType<SetMemberName> {
         /* string name = 1; */
         if (message.name !== "")
             writer.tag(1, WireType.LengthDelimited).string(message.name);
+        /* optional bool is_of_person = 2; */
+        if (message.isOfPerson !== undefined)
+            writer.tag(2, WireType.Varint).bool(message.isOfPerson);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1856,7 +2122,8 @@ class MemberRow$Type extends MessageType<MemberRow> {
     constructor() {
         super("lattice.weaver.v1.MemberRow", [
             { no: 1, name: "grants", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Grant },
-            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "kind", kind: "enum", opt: true, T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] }
         ]);
     }
     create(value?: PartialMessage<MemberRow>): MemberRow {
@@ -1878,6 +2145,9 @@ class MemberRow$Type extends MessageType<MemberRow> {
                 case /* string name */ 2:
                     message.name = reader.string();
                     break;
+                case /* optional lattice.weaver.v1.KeyKind kind */ 3:
+                    message.kind = reader.int32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1896,6 +2166,9 @@ class MemberRow$Type extends MessageType<MemberRow> {
         /* string name = 2; */
         if (message.name !== "")
             writer.tag(2, WireType.LengthDelimited).string(message.name);
+        /* optional lattice.weaver.v1.KeyKind kind = 3; */
+        if (message.kind !== undefined)
+            writer.tag(3, WireType.Varint).int32(message.kind);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2032,7 +2305,9 @@ class Term$Type extends MessageType<Term> {
             { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
             { no: 3, name: "by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "is_return", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "revocations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Revocation }
+            { no: 5, name: "revocations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Revocation },
+            { no: 6, name: "person", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "kind", kind: "enum", opt: true, T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] }
         ]);
     }
     create(value?: PartialMessage<Term>): Term {
@@ -2066,6 +2341,12 @@ class Term$Type extends MessageType<Term> {
                 case /* repeated lattice.weaver.v1.Revocation revocations */ 5:
                     message.revocations.push(Revocation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bytes person */ 6:
+                    message.person = reader.bytes();
+                    break;
+                case /* optional lattice.weaver.v1.KeyKind kind */ 7:
+                    message.kind = reader.int32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2093,6 +2374,12 @@ class Term$Type extends MessageType<Term> {
         /* repeated lattice.weaver.v1.Revocation revocations = 5; */
         for (let i = 0; i < message.revocations.length; i++)
             Revocation.internalBinaryWrite(message.revocations[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* optional bytes person = 6; */
+        if (message.person !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.person);
+        /* optional lattice.weaver.v1.KeyKind kind = 7; */
+        if (message.kind !== undefined)
+            writer.tag(7, WireType.Varint).int32(message.kind);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2330,7 +2617,8 @@ class InviteRow$Type extends MessageType<InviteRow> {
             { no: 2, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "inviter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 5, name: "revoked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 5, name: "revoked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "key", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<InviteRow>): InviteRow {
@@ -2364,6 +2652,9 @@ class InviteRow$Type extends MessageType<InviteRow> {
                 case /* bool revoked */ 5:
                     message.revoked = reader.bool();
                     break;
+                case /* optional bytes key */ 6:
+                    message.key = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2391,6 +2682,9 @@ class InviteRow$Type extends MessageType<InviteRow> {
         /* bool revoked = 5; */
         if (message.revoked !== false)
             writer.tag(5, WireType.Varint).bool(message.revoked);
+        /* optional bytes key = 6; */
+        if (message.key !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.key);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
