@@ -5,7 +5,11 @@ import { historyCode } from "./history-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
 
-const ENTRIES = ["index", "device", "worker"];
+/**
+ * Nobody imports `identity-text` directly. As an entry it gets a file of its own, which a page's bundler can drop. Inside `index`, it
+ * would make every page load the cipher at once that otherwise comes with the first connection.
+ */
+const ENTRIES = ["index", "device", "worker", "identity-text"];
 
 /**
  * Safari lacks the symbols of `using`. These stand-ins are the ones that esbuild and Babel fall back on, so
