@@ -1,10 +1,12 @@
 /** The filters of the list of changes. They are kept in the address, so that a link or a reload shows the same list. */
 import type { ReactNode } from "react";
-import { useMemberNames } from "../data/queries.ts";
+import { useFormerMembers, usePeers } from "../data/queries.ts";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
+import { memberName } from "../peers/member-name.ts";
+import { peopleOf } from "../people/people.ts";
 import { useParam } from "../routing/navigation.tsx";
-import { shownText } from "../text/shown-text.ts";
+import { toHex } from "../text/hex.ts";
 import type { ActivityFilter } from "./use-activity.ts";
 
 interface Option {
@@ -28,9 +30,10 @@ export function ActivityFilters({ id }: { readonly id: string }): ReactNode {
   const [by, setBy] = useParam("by");
   const [key, setKey] = useParam("key");
   const [since, setSince] = useParam("since");
-  const members = [...useMemberNames(id)].map(([value, name]) => ({
-    value,
-    label: shownText(name) || value.slice(0, 8),
+  const devices = [...(usePeers(id).data ?? []), ...useFormerMembers(id)];
+  const members = peopleOf(devices).map((person) => ({
+    value: toHex(person.devices[0].peer),
+    label: memberName(person),
   }));
   const people = [{ value: "", label: "Everybody" }, ...members];
   return (

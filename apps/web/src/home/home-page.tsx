@@ -6,6 +6,7 @@ import { lazyView } from "../parts/lazy-view.ts";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { PageHead } from "../parts/page-head.tsx";
+import { PhraseOffer } from "../people/phrase-offer.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { StoreList } from "../stores/store-list.tsx";
 import { countText } from "../text/numbers.ts";
@@ -19,6 +20,7 @@ import { useFreshAttention } from "./use-fresh-attention.ts";
 import "./home.css";
 
 const RecentChanges = lazyView(() => import("../activity/recent-changes.tsx"), "RecentChanges");
+const PersonSettings = lazyView(() => import("../people/person-settings.tsx"), "PersonSettings");
 
 const STORE_COUNT_MAX = 8;
 
@@ -43,14 +45,22 @@ export function HomePage(): ReactNode {
           <FirstVisit status={status} />
         </>
       ) : (
-        <Summary stores={stores} />
+        <Summary status={status} stores={stores} />
       )}
       <ThisDevice status={status} offersName={stores.length > 0} />
+      <Suspense>
+        <PersonSettings />
+      </Suspense>
     </div>
   );
 }
 
-function Summary({ stores }: { readonly stores: readonly daemon.Store[] }): ReactNode {
+interface SummaryProps {
+  readonly status: daemon.NodeStatus;
+  readonly stores: readonly daemon.Store[];
+}
+
+function Summary({ status, stores }: SummaryProps): ReactNode {
   const fresh = useFreshAttention();
   const { concerns = [], needs = [] } = fresh.attention ?? {};
   // The list of stores says which ones exist only here.
@@ -67,6 +77,7 @@ function Summary({ stores }: { readonly stores: readonly daemon.Store[] }): Reac
           </details>
         )}
       </section>
+      <PhraseOffer status={status} />
       <section className="stack" aria-labelledby="home-stores">
         <div className="section-head">
           <h2 id="home-stores">Stores</h2>

@@ -6,12 +6,14 @@ import type { Edit } from "./use-edit.tsx";
 export interface RenameFormProps {
   /** Such as "the store". */
   readonly what: string;
+  /** Default: "Name of" and `what`. */
+  readonly label?: string;
   readonly edit: Edit<string>;
   /** Also reloads the name. */
   readonly onRename: (name: string) => Promise<unknown>;
 }
 
-export function RenameForm({ what, edit, onRename }: RenameFormProps): ReactNode {
+export function RenameForm({ what, label = `Name of ${what}`, edit, onRename }: RenameFormProps): ReactNode {
   const { draft = "", set, forget, warning } = edit;
   const rename = useMutation({ mutationFn: onRename, onSuccess: forget });
   const onSubmit = (event: FormEvent): void => {
@@ -22,7 +24,7 @@ export function RenameForm({ what, edit, onRename }: RenameFormProps): ReactNode
     <form className="rename" onSubmit={onSubmit} onKeyDown={(event) => event.key === "Escape" && forget()}>
       <input
         type="text"
-        aria-label={`Name of ${what}`}
+        aria-label={label}
         autoFocus
         readOnly={rename.isPending}
         value={draft}

@@ -18,7 +18,8 @@ export interface ConfirmDialogProps {
 
 export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
   const { title, verb, isDangerous = false, isReady = true, onConfirm, onClose, children } = props;
-  const action = useMutation({ mutationFn: onConfirm, onSuccess: onClose });
+  // The action may hold a recovery phrase, so the cache must not keep it after the dialog closes.
+  const action = useMutation({ mutationFn: onConfirm, onSuccess: onClose, gcTime: 0 });
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
     action.mutate();

@@ -8,17 +8,19 @@ export interface DialogProps {
   readonly onClose: () => void;
   readonly children: ReactNode;
   readonly wide?: boolean;
+  /** A click beside the dialog does not close it, because its content cannot be shown again. */
+  readonly isSticky?: boolean;
 }
 
 /** The dialog is open while it is mounted. */
-export function Dialog({ title, onClose, children, wide = false }: DialogProps): ReactNode {
+export function Dialog({ title, onClose, children, wide = false, isSticky = false }: DialogProps): ReactNode {
   const popup = useRef<HTMLDivElement>(null);
   const firstField = (): HTMLElement | null =>
     popup.current?.querySelector<HTMLElement>(
       ".dialog-body :is(input:not([type=file], [hidden]), textarea):enabled",
     ) ?? popup.current;
   return (
-    <Base.Root open onOpenChange={onClose}>
+    <Base.Root open onOpenChange={onClose} disablePointerDismissal={isSticky}>
       <Base.Portal>
         <Base.Backdrop className="dialog-backdrop" />
         <Base.Popup

@@ -10,6 +10,7 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { shortHex, toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
+import { sentence } from "../text/sentence.ts";
 import { shownText } from "../text/shown-text.ts";
 import { memberName, memberNames } from "./member-name.ts";
 
@@ -48,6 +49,14 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
       <Fence reply={reply} />
     </div>
   );
+}
+
+export function Warnings({ reply }: { readonly reply: daemon.RoleReply }): ReactNode {
+  return reply.warnings.map((text) => (
+    <Notice key={text} kind="warning">
+      {sentence(shownText(text))}
+    </Notice>
+  ));
 }
 
 function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): ReactNode {

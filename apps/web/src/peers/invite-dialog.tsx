@@ -1,7 +1,6 @@
 /** Creates an invite with a role and a lifetime. */
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
-import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStores } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -10,7 +9,7 @@ import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
-import { storeTitle } from "../stores/store-tree.ts";
+import { rootOf, storeTitle } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";
 import { MadeInvite } from "./made-invite.tsx";
 import { rolesUpTo } from "./roles.ts";
@@ -62,7 +61,7 @@ export function InviteDialog({ id: opened, onClose }: InviteDialogProps): ReactN
             value={period}
             options={PERIODS}
             onChange={setPeriod}
-            help="One device can use it once. You can withdraw it until then."
+            help="One person can use it once. For a device of your own, choose Add a device instead."
           />
           <Problem what="Could not create the invite" error={invite.error} />
           <div className="form-end">
@@ -77,9 +76,4 @@ export function InviteDialog({ id: opened, onClose }: InviteDialogProps): ReactN
       )}
     </Dialog>
   );
-}
-
-function rootOf(stores: readonly daemon.Store[], id: string): daemon.Store | undefined {
-  const store = stores.find((each) => toHex(each.id) === id);
-  return store && (rootOf(stores, toHex(store.parentId)) ?? store);
 }

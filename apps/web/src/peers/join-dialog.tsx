@@ -1,4 +1,4 @@
-/** Joins a store with an invite and shows the progress. */
+/** Joins a store with an invite, or with a link and a recovery phrase, and shows the progress. */
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { daemon } from "@lattice/proto";
 import { isCancelled } from "../connection/call-problem.ts";
@@ -8,7 +8,9 @@ import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
+import { CheckField } from "../inputs/check-field.tsx";
 import { useKept } from "../inputs/use-kept.ts";
+import { PhraseField } from "../people/phrase-field.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
@@ -17,8 +19,16 @@ import { sentence } from "../text/sentence.ts";
 
 const { JoinProgress_Stage: Stage } = daemon;
 
-export function JoinDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
-  const [token, setToken, forget] = useKept("join.token", "");
+interface JoinDialogProps {
+  /** Asks for the recovery phrase from the start. */
+  readonly isRecovery: boolean;
+  readonly onClose: () => void;
+}
+
+export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode {
+  const [kept, keep, forget] = useKept("join.token", "");
+  const [token, setToken] = useState(kept);
+  const [phrase, setPhrase] = useState(isRecovery ? "" : undefined);
   const [progress, setProgress] = useState<daemon.JoinProgress>();
   const [error, setError] = useState<unknown>();
   const [isJoining, setIsJoining] = useState(false);
@@ -37,7 +47,7 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
     setIsJoining(true);
     try {
       let last: daemon.JoinProgress | undefined;
-      for await (const step of lattice.node.join({ token: token.trim() }, { signal })) {
+      for await (const step of lattice.node.join({ token: token.trim(), phrase }, { signal })) {
         setProgress(step);
         last = step;
       }
@@ -50,10 +60,20 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
       setIsJoining(false);
     }
   };
-  const change = (text: string): void => {
-    setToken(text);
+  const startOver = (): void => {
     setError(undefined);
     setProgress(undefined);
+  };
+  const changeToken = (text: string): void => {
+    setToken(text);
+    // Words with spaces may be a phrase in the wrong field, which must not reach the browser's storage.
+    if (/^\s*lattice\S*\s*$/.test(text)) keep(text);
+    else forget();
+    startOver();
+  };
+  const changePhrase = (text: string | undefined): void => {
+    setPhrase(text);
+    startOver();
   };
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
@@ -61,10 +81,10 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
     else void join();
   };
   return (
-    <Dialog title="Join a store" onClose={onClose}>
+    <Dialog title={phrase === undefined ? "Join a store" : "Recover a store"} onClose={onClose}>
       <form onSubmit={onSubmit}>
         <div className="field">
-          <label htmlFor="join-token">Invite or link</label>
+          <label htmlFor="join-token">{phrase === undefined ? "Invite or link" : "Link"}</label>
           <textarea
             id="join-token"
             className="mono"
@@ -73,10 +93,27 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
             placeholder="lattice1…"
             value={token}
             readOnly={isJoining || isDone}
-            onChange={(event) => change(event.target.value)}
+            onChange={(event) => changeToken(event.target.value)}
           />
-          <p className="field-help">To get one, ask an admin of the store to choose Invite under Members.</p>
+          <p className="field-help">
+            {phrase === undefined
+              ? "Ask an admin of the store to choose Invite under Members. If you are a member already, choose Add a device there on your other device."
+              : "Ask any member of the store for the “Link for returning members” under Members."}
+          </p>
         </div>
+        {isDone ? null : (
+          <>
+            <CheckField
+              isChecked={phrase !== undefined}
+              onChange={(isOn) => changePhrase(isOn ? "" : undefined)}
+            >
+              I have lost my devices, and have my recovery phrase
+            </CheckField>
+            {phrase === undefined ? null : (
+              <PhraseField value={phrase} onChange={changePhrase} readOnly={isJoining} />
+            )}
+          </>
+        )}
         {isJoining ? <Notice kind="note">{progressText(progress)}</Notice> : null}
         {isDone && !isJoining ? <Notice kind="success">You have joined the store.</Notice> : null}
         {progress?.warnings.map((text) => (
@@ -91,9 +128,9 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
             type="submit"
             variant="primary"
             isBusy={isJoining}
-            disabled={!isDone && token.trim() === ""}
+            disabled={!isDone && (token.trim() === "" || phrase?.trim() === "")}
           >
-            {isJoining ? "Joining…" : isDone ? "Open the store" : "Join"}
+            {isJoining ? "Joining…" : isDone ? "Open the store" : phrase === undefined ? "Join" : "Recover"}
           </Button>
         </div>
       </form>
@@ -103,7 +140,7 @@ export function JoinDialog({ onClose }: { readonly onClose: () => void }): React
 
 function progressText(progress: daemon.JoinProgress | undefined): string {
   if (progress === undefined || progress.stage <= Stage.CONNECTING)
-    return "Looking for the device that invited you…";
+    return "Looking for a member of the store…";
   if (progress.stage === Stage.ADMITTED) return "You are a member. Fetching the data…";
   return `Fetching the data: ${countOf(progress.intentionCount, "change")} so far…`;
 }

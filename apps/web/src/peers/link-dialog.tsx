@@ -34,8 +34,8 @@ export function LinkDialog({
             onFocus={(event) => event.target.select()}
           />
           <p className="field-help">
-            A member that has lost its disk imports its identity and joins with this link. It admits nobody
-            else.
+            Somebody who has lost all devices joins with this link and their recovery phrase. A member that
+            has lost its disk can also import its identity and join with it. It admits nobody else.
           </p>
         </div>
         <Problem what="Could not create the link" error={error} onRetry={() => void refetch()} />

@@ -18,12 +18,15 @@ const POLL_MS = 1_000;
 interface MadeInviteProps {
   readonly id: string;
   readonly invite: daemon.InviteReply;
+  /** It adds a device to the person of this node. */
+  readonly isForDevice?: boolean;
   readonly onClose: () => void;
 }
 
-export function MadeInvite({ id, invite, onClose }: MadeInviteProps): ReactNode {
+export function MadeInvite({ id, invite, isForDevice = false, onClose }: MadeInviteProps): ReactNode {
   const { state, joined } = useOutcome(id, invite.invite);
   const isOpen = state === "open";
+  const noun = isForDevice ? "link" : "invite";
   const frame = useRef<HTMLDivElement>(null);
   // The first button is Copy while the invite is open, and Done afterwards.
   useEffect(() => frame.current?.querySelector("button")?.focus({ preventScroll: true }), [isOpen]);
@@ -34,15 +37,15 @@ export function MadeInvite({ id, invite, onClose }: MadeInviteProps): ReactNode 
           <Reach reach={invite.reach} />
         ) : joined === undefined ? (
           <Lead tone="warning" note="Nobody can use it now. Create another one.">
-            The invite {state === "expired" ? "has expired" : "was withdrawn"}
+            The {noun} {state === "expired" ? "has expired" : "was withdrawn"}
           </Lead>
         ) : (
-          <Lead tone="good" note="The invite is used up. The devices now sync by themselves.">
+          <Lead tone="good" note={`The ${noun} is used up. The devices now sync by themselves.`}>
             <UserText text={memberName(joined)} clip /> has joined
           </Lead>
         )}
       </div>
-      {isOpen ? <Handover invite={invite} /> : null}
+      {isOpen ? <Handover invite={invite} isForDevice={isForDevice} /> : null}
       <div className="form-end">
         {isOpen ? <p className="invite-wait muted">Waiting for the other device…</p> : null}
         <Button variant={isOpen ? undefined : "primary"} onClick={onClose}>
@@ -106,23 +109,32 @@ function Reach({ reach }: { readonly reach: string | undefined }): ReactNode {
   );
 }
 
-function Handover({ invite }: { readonly invite: daemon.InviteReply }): ReactNode {
+function Handover({ invite, isForDevice }: Pick<MadeInviteProps, "invite" | "isForDevice">): ReactNode {
+  const noun = isForDevice ? "link" : "invite";
   return (
     <div className="invite-handover">
       <ol className="invite-steps">
         <li>
-          <strong>Send the invite privately.</strong> Anyone who has it can join. It expires{" "}
-          <Ago ms={Number(invite.expiresMs)} />, and is shown only now.
+          {isForDevice ? (
+            <>
+              <strong>Copy or scan the link.</strong> Anyone who has it can act as you in this store.
+            </>
+          ) : (
+            <>
+              <strong>Send the invite privately.</strong> Anyone who has it can join.
+            </>
+          )}{" "}
+          It expires <Ago ms={Number(invite.expiresMs)} />, and is shown only now.
           <div className="invite-token">
             <input
               type="text"
               className="mono"
-              aria-label="Invite"
+              aria-label={isForDevice ? "Link" : "Invite"}
               readOnly
               value={invite.token}
               onFocus={(event) => event.target.select()}
             />
-            <CopyButton text={invite.token} what="the invite" withText />
+            <CopyButton text={invite.token} what={`the ${noun}`} withText />
           </div>
         </li>
         <li>
@@ -132,7 +144,7 @@ function Handover({ invite }: { readonly invite: daemon.InviteReply }): ReactNod
           <strong>Keep this device online</strong> until the other one has joined.
         </li>
       </ol>
-      <QrCode text={invite.token} label="QR code of the invite" />
+      <QrCode text={invite.token} label={`QR code of the ${noun}`} />
     </div>
   );
 }

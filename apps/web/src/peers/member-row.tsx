@@ -1,9 +1,12 @@
-/** One member: who it is, what it has, whether it is connected, and its menu. */
+/** One member or device: who it is, what it has, whether it is connected, and its menu. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { Icon } from "../parts/icon.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Menu, type MenuProps } from "../parts/menu.tsx";
 import { Ago } from "../parts/time.tsx";
+import { UserText } from "../parts/user-text.tsx";
+import { shortHex, toHex } from "../text/hex.ts";
 import { memberName } from "./member-name.ts";
 import type { Standing } from "./standing.ts";
 
@@ -13,14 +16,23 @@ interface MemberRowProps {
   readonly peer: daemon.Peer;
   /** Undefined for this device, and if the node cannot know it. */
   readonly standing: Omit<Standing, "peer"> | undefined;
+  /** Set if the row is below that of its person, which shows this role. */
+  readonly personRole?: string;
   readonly actions: MenuProps["items"];
 }
 
-export function MemberRow({ peer, standing, actions }: MemberRowProps): ReactNode {
+export function MemberRow({ peer, standing, personRole, actions }: MemberRowProps): ReactNode {
   return (
     <li className="row member-row">
       <span className="row-main">
-        <Identity publicKey={peer.peer} name={peer.name} isSelf={peer.self} />
+        {personRole === undefined ? (
+          <Identity publicKey={peer.peer} name={peer.name} isSelf={peer.self} />
+        ) : (
+          <span className="device-label" title={toHex(peer.peer)}>
+            <Icon name="phone" />
+            <UserText text={peer.person?.device || shortHex(peer.peer)} clip />
+          </span>
+        )}
       </span>
       <span className="row-meta member-facts">
         <span className="member-copy">
@@ -33,10 +45,13 @@ export function MemberRow({ peer, standing, actions }: MemberRowProps): ReactNod
         <span className="member-contact">
           {peer.self ? "this device" : standing === undefined ? null : <Contact peer={peer} />}
         </span>
-        <span className="member-role">{peer.role}</span>
+        <span className="member-role">{peer.role === personRole ? null : peer.role}</span>
       </span>
       <span className="row-actions">
-        <Menu label={`Actions for ${memberName(peer)}`} items={actions} />
+        <Menu
+          label={`Actions for ${personRole === undefined ? "" : "the device "}${memberName(peer)}`}
+          items={actions}
+        />
       </span>
     </li>
   );

@@ -3,13 +3,14 @@ import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
-import { accessOf, isOutside } from "../stores/store-access.ts";
+import { accessOf, isClosed, isOutside } from "../stores/store-access.ts";
 import { memberName } from "./member-name.ts";
 import { overallOf, type Standing } from "./standing.ts";
 
@@ -20,9 +21,11 @@ interface MembersLeadProps {
   /** The node has stopped answering, so the status may be outdated. */
   readonly isStale: boolean;
   readonly onWhy: (peer: daemon.Peer) => void;
+  readonly onAddDevice: () => void;
 }
 
-export function MembersLead({ id, status, standings, isStale, onWhy }: MembersLeadProps): ReactNode {
+export function MembersLead(props: MembersLeadProps): ReactNode {
+  const { id, status, standings, isStale, onWhy, onAddDevice } = props;
   const openDialog = useOpenDialog();
   const copy = useMutation({
     mutationFn: () => lattice.store.wait({ store: id, members: ["2"] }),
@@ -36,12 +39,18 @@ export function MembersLead({ id, status, standings, isStale, onWhy }: MembersLe
     );
   const { tone, about, text, more } = overallOf(status, standings);
   const mayCopy = (status.receipts?.onlyHereFileCount ?? 0) > 0 && standings.some(({ peer }) => peer.live);
+  const mayAddDevice = status.store !== undefined && !isClosed(status.store) && !isOtherDevice();
   const actions = (
     <>
       {about === undefined ? null : <Button onClick={() => onWhy(about.peer)}>Why?</Button>}
       {mayCopy ? (
         <Button isBusy={copy.isPending} onClick={() => copy.mutate()}>
           {copy.isPending ? "Copying…" : "Copy to a member"}
+        </Button>
+      ) : null}
+      {mayAddDevice ? (
+        <Button icon="phone" onClick={onAddDevice}>
+          Add a device
         </Button>
       ) : null}
       {accessOf(status).mayArrange ? (

@@ -1,31 +1,33 @@
-/** Shows who lacks what, the members with their actions, the open invites and the former members. */
+/** Shows who lacks what, the people with their devices and actions, the open invites and the former members. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { usePeers, useStoreStatus } from "../data/queries.ts";
+import { usePeers, useStores, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
+import { AddDeviceDialog } from "../people/add-device-dialog.tsx";
+import { HandOverDialog } from "../people/hand-over-dialog.tsx";
+import { PeopleList, type MemberAction } from "../people/people-list.tsx";
+import { RemoveDeviceDialog } from "../people/remove-device-dialog.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf } from "../stores/store-access.ts";
-import { storeTitle } from "../stores/store-tree.ts";
+import { rootOf, storeTitle } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 import { FormerMembers } from "./former-members.tsx";
 import { LeaveDialog } from "./leave-dialog.tsx";
 import { LinkDialog } from "./link-dialog.tsx";
-import { MemberRow } from "./member-row.tsx";
 import { MembersLead } from "./members-lead.tsx";
 import { OpenInvites } from "./open-invites.tsx";
 import { RoleDialog } from "./role-dialog.tsx";
-import { isAtLeast, isOnlyOwner } from "./roles.ts";
 import { standingsOf } from "./standing.ts";
 import { WhyDialog } from "./why-dialog.tsx";
 import "./members.css";
 
 type OpenDialog =
-  | { readonly kind: "link" | "leave" }
-  | { readonly kind: "role" | "remove"; readonly peer: daemon.Peer };
+  | { readonly kind: "link" | "add-device" }
+  | { readonly kind: Exclude<MemberAction, "why">; readonly peer: daemon.Peer };
 
 interface MembersTabProps {
   readonly id: string;
@@ -38,6 +40,7 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const [dialog, setDialog] = useState<OpenDialog>();
   const peers = usePeers(id);
   const status = useStoreStatus(id);
+  const root = rootOf(useStores().data ?? [], id) ?? store;
   const error = peers.error ?? status.error;
   if (peers.data === undefined || status.data === undefined) {
     if (error === null) return <Loading what="the members" />;
@@ -46,59 +49,33 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const { role } = accessOf(status.data);
   const isMember = role !== "";
   const isRoot = store.parentId.length === 0;
-  const self = peers.data.find((peer) => peer.self);
+  const hasPeople = peers.data.some(({ person }) => person !== undefined);
   const standings = standingsOf(peers.data, status.data.receipts);
-  const mayStepDown = isAtLeast(role, "writer") && !isOnlyOwner(peers.data);
   const why = (peer: daemon.Peer): void => navigate(storePath(id, "members", toHex(peer.peer)));
   const close = (): void => setDialog(undefined);
   return (
     <div className="stack members-tab">
-      <MembersLead id={id} status={status.data} standings={standings} isStale={error !== null} onWhy={why} />
+      <MembersLead
+        id={id}
+        status={status.data}
+        standings={standings}
+        isStale={error !== null}
+        onWhy={why}
+        onAddDevice={() => setDialog({ kind: "add-device" })}
+      />
       {status.data.warnings.map((text) => (
         <Notice key={text} kind="warning">
           {sentence(text)}
         </Notice>
       ))}
-      <ul className="rows" aria-label="Members">
-        {standings.map(({ peer, ...standing }) => (
-          <MemberRow
-            key={toHex(peer.peer)}
-            peer={peer}
-            standing={isMember && error === null ? standing : undefined}
-            actions={[
-              isMember && { label: "Check the sync", onSelect: () => why(peer) },
-              ...(isMember && peer.outranked
-                ? [
-                    { label: "Change role", onSelect: () => setDialog({ kind: "role", peer }) },
-                    {
-                      label: "Remove",
-                      isDangerous: true,
-                      onSelect: () => setDialog({ kind: "remove", peer }),
-                    },
-                  ]
-                : []),
-            ]}
-          />
-        ))}
-        {self === undefined ? null : (
-          <MemberRow
-            peer={self}
-            standing={undefined}
-            actions={[
-              mayStepDown && {
-                label: "Change role",
-                onSelect: () => setDialog({ kind: "role", peer: self }),
-              },
-              isRoot &&
-                isMember && {
-                  label: "Leave",
-                  isDangerous: true,
-                  onSelect: () => setDialog({ kind: "leave" }),
-                },
-            ]}
-          />
-        )}
-      </ul>
+      <PeopleList
+        peers={peers.data}
+        standings={standings}
+        isKnown={isMember && error === null}
+        role={role}
+        isRoot={isRoot}
+        onAction={(kind, peer) => (kind === "why" ? why(peer) : setDialog({ kind, peer }))}
+      />
       {isRoot ? null : (
         <p className="muted">A child store has the same members as its root. Changes apply to both.</p>
       )}
@@ -106,7 +83,7 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
       <FormerMembers id={id} />
       {isMember && standings.length > 0 ? (
         <p className="members-foot muted">
-          Has a member lost its disk?
+          Has a member lost its disk, or all devices?
           <Button onClick={() => setDialog({ kind: "link" })}>Link for returning members</Button>
         </p>
       ) : null}
@@ -115,6 +92,13 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
       {dialog?.kind === "role" || dialog?.kind === "remove" ? (
         <RoleDialog id={id} peer={dialog.peer} isRevocation={dialog.kind === "remove"} onClose={close} />
       ) : null}
+      {dialog?.kind === "add-device" ? (
+        <AddDeviceDialog id={toHex(root.id)} title={storeTitle(root)} hasPeople={hasPeople} onClose={close} />
+      ) : null}
+      {dialog?.kind === "remove-device" ? (
+        <RemoveDeviceDialog id={id} peer={dialog.peer} onClose={close} />
+      ) : null}
+      {dialog?.kind === "hand-over" ? <HandOverDialog id={id} peer={dialog.peer} onClose={close} /> : null}
       {item === undefined ? null : (
         <WhyDialog
           key={item}

@@ -1,7 +1,7 @@
-/** Lists the invites that can still be used, and lets admins withdraw them. */
+/** Lists the invites that can still be used, and lets admins withdraw them. Anybody can withdraw their link for a device. */
 import { useState, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, useInvites, useMemberNames } from "../data/queries.ts";
+import { reloadStores, useInvites, useMemberNames, usePeers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
@@ -9,12 +9,14 @@ import { Ago } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
+import { equalBytes } from "../text/compare-bytes.ts";
 import { shortHex, toHex } from "../text/hex.ts";
 
 export function OpenInvites({ id }: { readonly id: string }): ReactNode {
   const { data, error, refetch } = useInvites(id);
   const { isAdmin } = useStoreAccess(id);
   const names = useMemberNames(id);
+  const self = usePeers(id).data?.find((peer) => peer.self);
   const [chosen, setChosen] = useState<Uint8Array>();
   if (data === undefined)
     return <Problem what="Could not list the invites" error={error} onRetry={() => void refetch()} />;
@@ -28,16 +30,17 @@ export function OpenInvites({ id }: { readonly id: string }): ReactNode {
     <>
       {open.length === 0 ? null : <h2 className="members-head">Open invites</h2>}
       <ul className="rows" aria-label="Open invites">
-        {open.map(({ invite, role, inviter, expiresMs }) => (
+        {open.map(({ invite, role, inviter, expiresMs, forDevice }) => (
           <li key={toHex(invite)} className="row">
             <span className="row-main">
-              Invite for one {role} <code className="muted">{shortHex(invite)}</code>
+              {forDevice === true ? "Link for a new device" : `Invite for one ${role}`}{" "}
+              <code className="muted">{shortHex(invite)}</code>
             </span>
             <span className="row-meta">
               by <UserText text={names.get(toHex(inviter)) || shortHex(inviter)} clip />, expires{" "}
               <Ago ms={Number(expiresMs)} />
             </span>
-            {isAdmin ? (
+            {isAdmin || (forDevice === true && self !== undefined && equalBytes(inviter, self.peer)) ? (
               <span className="row-actions">
                 <Button onClick={() => setChosen(invite)}>Withdraw</Button>
               </span>

@@ -65,15 +65,16 @@ export function overallOf(status: daemon.StoreStatus, standings: readonly Standi
   }
   const risks = [...lost, ...risksOf(status)];
   const first = standings[0]!;
+  const noun = first.peer.person === undefined ? "member" : "device";
   if (lost.length === 0 && (first.kind === "behind" || first.kind === "unknown")) {
     const others = standings.slice(1).filter(({ kind }) => kind === "behind" || kind === "unknown");
-    const rest = counted(others.length, "other member").map((members) => `${members} may lack changes too`);
+    const rest = counted(others.length, `other ${noun}`).map((members) => `${members} may lack changes too`);
     return { tone: "warning", about: first, text: first.text, more: [...rest, ...risks] };
   }
   if (risks.length > 0)
     return { tone: lost.length > 0 ? "problem" : "warning", text: risks[0]!, more: risks.slice(1) };
   if (first.kind === "partial") return { tone: "plain", about: first, text: first.text, more: [] };
-  const offline = counted(standings.filter(({ peer }) => !peer.live).length, "member is", "members are");
+  const offline = counted(standings.filter(({ peer }) => !peer.live).length, `${noun} is`, `${noun}s are`);
   return offline.length === 0
     ? { tone: "good", text: "Everybody has every change", more: [] }
     : {

@@ -6,6 +6,7 @@ import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { UserText } from "../parts/user-text.tsx";
+import { PersonSettings } from "../people/person-settings.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf, isClosed } from "../stores/store-access.ts";
@@ -49,6 +50,7 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
       </SettingGroup>
       {status === undefined || isClosed(store) ? null : <FileSpace id={id} diskBytes={status.diskBytes} />}
       {status === undefined ? null : <ChildStores id={id} mayCreate={mayArrange} />}
+      <PersonSettings />
       <ClosingActions store={store} onAction={onAction} />
       <Advanced store={store} />
       <Suspense>

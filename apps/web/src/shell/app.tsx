@@ -23,6 +23,7 @@ import { useFocusRescue } from "./use-focus-rescue.ts";
 const CreateStoreDialog = lazyView(() => import("../stores/create-store-dialog.tsx"), "CreateStoreDialog");
 const JoinDialog = lazyView(() => import("../peers/join-dialog.tsx"), "JoinDialog");
 const InviteDialog = lazyView(() => import("../peers/invite-dialog.tsx"), "InviteDialog");
+const PhraseDialog = lazyView(() => import("../people/phrase-dialog.tsx"), "PhraseDialog");
 const HelpDialog = lazyView(() => import("./help-dialog.tsx"), "HelpDialog");
 const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "ImportDialog");
 const Palette = lazyView(() => import("./palette.tsx"), "Palette");
@@ -155,7 +156,9 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
     case "create":
       return <CreateStoreDialog parent={dialog.parent} onClose={onClose} />;
     case "join":
-      return <JoinDialog onClose={onClose} />;
+      return <JoinDialog isRecovery={dialog.isRecovery === true} onClose={onClose} />;
+    case "phrase":
+      return <PhraseDialog onClose={onClose} />;
     case "invite":
       return <InviteDialog id={dialog.store} onClose={onClose} />;
     case "help":

@@ -3,7 +3,8 @@ import { createContext, use, type ReactNode } from "react";
 
 export type ShellDialog =
   | { readonly kind: "create"; readonly parent?: string }
-  | { readonly kind: "join" }
+  | { readonly kind: "join"; readonly isRecovery?: boolean }
+  | { readonly kind: "phrase" }
   | { readonly kind: "invite"; readonly store: string }
   | { readonly kind: "restore" }
   | { readonly kind: "help" }

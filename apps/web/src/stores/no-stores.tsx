@@ -37,7 +37,9 @@ export function NoStores({
         </div>
         <div className="card">
           <h3>Got an invite?</h3>
-          <p className="muted">Paste it, and this device gets its own copy of that store.</p>
+          <p className="muted">
+            Paste it, or the link from your other device, and this device gets its own copy of that store.
+          </p>
           <Button icon="join" onClick={() => before(() => openDialog({ kind: "join" }))}>
             Join with an invite
           </Button>
@@ -50,12 +52,24 @@ export function NoStores({
           </Button>
         </div>
       </div>
-      <p className="muted">
-        Lost a disk?{" "}
-        <button type="button" className="link-button" onClick={() => openDialog({ kind: "restore" })}>
-          Restore a backup
-        </button>
-      </p>
+      <div className="plain-list">
+        <p className="muted">
+          Lost a disk?{" "}
+          <button type="button" className="link-button" onClick={() => openDialog({ kind: "restore" })}>
+            Restore a backup
+          </button>
+        </p>
+        <p className="muted">
+          Lost all your devices?{" "}
+          <button
+            type="button"
+            className="link-button"
+            onClick={() => before(() => openDialog({ kind: "join", isRecovery: true }))}
+          >
+            Recover with your phrase
+          </button>
+        </p>
+      </div>
       <Problem what="Could not create the example" error={example.error} />
     </>
   );

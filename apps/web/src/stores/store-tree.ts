@@ -34,3 +34,9 @@ export function storeTree(stores: readonly daemon.Store[]): readonly StoreBranch
   add("", 0);
   return lines;
 }
+
+/** Returns the root above a store, or the store itself. */
+export function rootOf(stores: readonly daemon.Store[], id: string): daemon.Store | undefined {
+  const store = stores.find((each) => toHex(each.id) === id);
+  return store && (rootOf(stores, toHex(store.parentId)) ?? store);
+}

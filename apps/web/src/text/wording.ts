@@ -21,6 +21,12 @@ export const PAGE_WORDING: Wording = {
   leave: "leave the store under Members",
   "diagnose-sync": "check the sync under Members",
 
+  "add-device": 'choose "Add a device" under Members',
+  "list-devices": "see the devices under Members",
+  "remove-device": (device) => `remove ${device === "" ? "the device" : `"${device}"`} under Members`,
+  "create-phrase": "set up a recovery phrase under You on the home page",
+  "give-phrase": "enter your recovery phrase",
+
   export: "download a backup under Settings",
   "choose-export": "a backup that Lattice has written",
   import: "import a backup under Settings",

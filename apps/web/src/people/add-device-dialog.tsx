@@ -1,0 +1,114 @@
+/** Shows an invite for another device of this person. If the store or the person is not ready for it, that comes first. */
+import { useMutation } from "@tanstack/react-query";
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { lattice } from "../connection/lattice.ts";
+import { keys, reloadStores, useNodeStatus } from "../data/queries.ts";
+import { queryClient } from "../data/query-client.ts";
+import { TextField } from "../inputs/text-field.tsx";
+import { Button } from "../parts/button.tsx";
+import { Dialog } from "../parts/dialog.tsx";
+import { Lead } from "../parts/lead.tsx";
+import { Loading } from "../parts/loading.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { MadeInvite } from "../peers/made-invite.tsx";
+import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "../settings/upgrade-plan.tsx";
+import { useStoreAccess } from "../stores/store-access.ts";
+import { renamePerson } from "./rename-person.ts";
+
+interface AddDeviceDialogProps {
+  /** A root store. */
+  readonly id: string;
+  readonly title: string;
+  readonly hasPeople: boolean;
+  readonly onClose: () => void;
+}
+
+export function AddDeviceDialog({ id, title, hasPeople, onClose }: AddDeviceDialogProps): ReactNode {
+  const hasName = (useNodeStatus().data?.person?.name ?? "") !== "";
+  const isReady = hasPeople && hasName;
+  return (
+    <Dialog title={`Add a device to ${title}`} onClose={onClose} wide={isReady}>
+      {!hasPeople ? (
+        <UpgradeFirst id={id} onClose={onClose} />
+      ) : !hasName ? (
+        <NameFirst onClose={onClose} />
+      ) : (
+        <DeviceInvite id={id} onClose={onClose} />
+      )}
+    </Dialog>
+  );
+}
+
+type StepProps = Pick<AddDeviceDialogProps, "id" | "onClose">;
+
+function DeviceInvite({ id, onClose }: StepProps): ReactNode {
+  const { data, error, mutate } = useMutation({
+    mutationFn: () => lattice.store.addDevice({ store: id }),
+    onSettled: () => queryClient.invalidateQueries({ queryKey: keys.invites(id) }),
+    gcTime: 0,
+  });
+  useEffect(() => mutate(), [mutate]);
+  if (data !== undefined) return <MadeInvite id={id} invite={data} isForDevice onClose={onClose} />;
+  if (error === null) return <Loading what="the link" />;
+  return <Problem what="Could not create the link" error={error} onRetry={() => mutate()} />;
+}
+
+function UpgradeFirst({ id, onClose }: StepProps): ReactNode {
+  const { isAdmin } = useStoreAccess(id);
+  const { data: plan, error } = useUpgradePlan(id, isAdmin);
+  const [isAccepted, setAccepted] = useState(false);
+  const upgrade = useMutation({ mutationFn: () => lattice.store.upgrade({ store: id }).then(reloadStores) });
+  const note = isAdmin
+    ? "Every member's software must then support it. This cannot be undone."
+    : "Ask an admin to choose Upgrade under Settings. Then you can add your devices yourself.";
+  return (
+    <form onSubmit={submitting(() => upgrade.mutate())}>
+      <Lead note={note}>This store needs an upgrade first</Lead>
+      {plan === undefined ? null : <UpgradePlan plan={plan} isAccepted={isAccepted} onAccept={setAccepted} />}
+      <Problem error={upgrade.error ?? error} />
+      <div className="form-end">
+        <Button onClick={onClose}>Cancel</Button>
+        {isAdmin ? (
+          <Button
+            type="submit"
+            variant="primary"
+            disabled={plan === undefined || !(isAccepted || isEverybodyReady(plan))}
+            isBusy={upgrade.isPending}
+          >
+            Upgrade and continue
+          </Button>
+        ) : null}
+      </div>
+    </form>
+  );
+}
+
+function NameFirst({ onClose }: Pick<StepProps, "onClose">): ReactNode {
+  const [name, setName] = useState("");
+  const rename = useMutation({ mutationFn: () => renamePerson(name.trim()) });
+  return (
+    <form onSubmit={submitting(() => rename.mutate())}>
+      <TextField
+        label="Your name"
+        autoFocus
+        value={name}
+        onChange={setName}
+        help="Members see it with the name of each of your devices, such as “Ada (phone)”."
+      />
+      <Problem what="Could not save your name" error={rename.error} />
+      <div className="form-end">
+        <Button onClick={onClose}>Cancel</Button>
+        <Button type="submit" variant="primary" disabled={name.trim() === ""} isBusy={rename.isPending}>
+          Continue
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+function submitting(run: () => void): (event: FormEvent) => void {
+  return (event) => {
+    event.preventDefault();
+    run();
+  };
+}

@@ -1,0 +1,56 @@
+/** Makes another person the only owner of a store. */
+import type { ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { reloadStores } from "../data/queries.ts";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { Notice } from "../parts/notice.tsx";
+import { toast } from "../parts/toast.ts";
+import { UserText } from "../parts/user-text.tsx";
+import { Warnings } from "../peers/cut-preview.tsx";
+import { memberName } from "../peers/member-name.ts";
+import { toHex } from "../text/hex.ts";
+import { personOf } from "./people.ts";
+import { usePreview } from "./use-preview.tsx";
+
+interface HandOverDialogProps {
+  readonly id: string;
+  /** Any device of the next owner. */
+  readonly peer: daemon.Peer;
+  readonly onClose: () => void;
+}
+
+export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode {
+  const member = toHex(peer.peer);
+  const name = memberName(personOf(peer));
+  const { reply, isCurrent, phrase, status } = usePreview({
+    id,
+    inputs: ["hand-over", member],
+    isEnabled: true,
+    dryRun: (given) => lattice.store.handOver({ store: id, member, phrase: given, dryRun: true }),
+    whyPhrase: "This device alone cannot hand over the store.",
+  });
+  const confirm = async (): Promise<void> => {
+    await lattice.store.handOver({ store: id, member, phrase });
+    await reloadStores();
+    toast({ text: `Handed the store over to ${name}.` });
+  };
+  return (
+    <ConfirmDialog
+      title={`Hand over to ${name}`}
+      verb="Hand over"
+      isDangerous
+      isReady={isCurrent}
+      onConfirm={confirm}
+      onClose={onClose}
+    >
+      <p>
+        <UserText text={name} /> becomes the only owner of this store and all stores with the same root. You
+        and all other owners become admins.
+      </p>
+      <Notice kind="warning">The new owner can then remove you.</Notice>
+      {status}
+      {reply === undefined ? null : <Warnings reply={reply} />}
+    </ConfirmDialog>
+  );
+}

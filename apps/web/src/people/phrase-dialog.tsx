@@ -1,0 +1,195 @@
+/**
+ * Sets up a recovery phrase: a new one is shown once and checked, or the user enters one that they have.
+ *
+ * The phrase lives only in the state of this dialog, so the calls bypass the caches of queries and mutations.
+ */
+import { useState, type FormEvent, type ReactNode } from "react";
+import { lattice } from "../connection/lattice.ts";
+import { useNodeStatus, useStores } from "../data/queries.ts";
+import { TextField } from "../inputs/text-field.tsx";
+import { Button } from "../parts/button.tsx";
+import { Dialog } from "../parts/dialog.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
+import { toast } from "../parts/toast.ts";
+import { PhraseField, SECRET_INPUT } from "./phrase-field.tsx";
+import { reloadPerson } from "./rename-person.ts";
+import { isSameWord, placesToAsk } from "./typed-back.ts";
+import "./people.css";
+
+type Step =
+  | { readonly kind: "explain" | "enter" }
+  | { readonly kind: "show" | "check"; readonly words: readonly string[] };
+
+export function PhraseDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
+  const { person } = useNodeStatus().data ?? {};
+  const [isReplacing] = useState(person?.hasPhrase === true);
+  const [name, setName] = useState(person?.name ?? "");
+  const [step, setStep] = useState<Step>({ kind: "explain" });
+  const draw = async (): Promise<void> => {
+    const { phrase } = await lattice.node.newPhrase({});
+    setStep({ kind: "show", words: phrase.split(" ") });
+  };
+  const save = async (phrase: string): Promise<void> => {
+    await lattice.node.createPerson({ phrase, name: name.trim(), force: isReplacing });
+    await reloadPerson();
+    toast({ text: "Your recovery phrase protects the stores that you create or join from now on." });
+    onClose();
+  };
+  return (
+    <Dialog title="Recovery phrase" onClose={onClose} isSticky={step.kind !== "explain"}>
+      {step.kind === "explain" ? (
+        <StepForm
+          verb="Show my phrase"
+          onSubmit={draw}
+          other={<Button onClick={() => setStep({ kind: "enter" })}>I already have a phrase</Button>}
+        >
+          <Explanation isReplacing={isReplacing} />
+          <TextField
+            label="Your name"
+            value={name}
+            onChange={setName}
+            help="Members see it with the name of each of your devices, such as “Ada (phone)”."
+          />
+        </StepForm>
+      ) : step.kind === "show" ? (
+        <StepForm
+          key="show"
+          verb="I have written it down"
+          onSubmit={() => setStep({ ...step, kind: "check" })}
+          other={<Button onClick={onClose}>Cancel</Button>}
+        >
+          <Words words={step.words} />
+        </StepForm>
+      ) : step.kind === "check" ? (
+        <CheckWords words={step.words} onSave={save} onBack={() => setStep({ ...step, kind: "show" })} />
+      ) : (
+        <EnterPhrase onSave={save} onBack={() => setStep({ kind: "explain" })} />
+      )}
+    </Dialog>
+  );
+}
+
+function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactNode {
+  const hasStores = (useStores().data?.length ?? 0) > 0;
+  return (
+    <>
+      <p>
+        A recovery phrase is twelve words that you keep on paper. With it, you can remove a stolen device, and
+        return to your stores after you have lost all devices.
+      </p>
+      {isReplacing || hasStores ? (
+        <Notice kind="warning">
+          It protects only the stores that you create or join from now on.
+          {isReplacing ? " Keep your old phrase: the stores that use it still need it." : null}
+        </Notice>
+      ) : null}
+    </>
+  );
+}
+
+function Words({ words }: { readonly words: readonly string[] }): ReactNode {
+  return (
+    <>
+      <p tabIndex={-1} autoFocus className="phrase-intro">
+        Write these words down in this order, and keep them away from your devices. They are shown only now.
+      </p>
+      <ol className="phrase-words" aria-label="Your recovery phrase" translate="no">
+        {words.map((word, at) => (
+          <li key={at}>{word}</li>
+        ))}
+      </ol>
+      <Notice kind="warning">Anyone who has these words can act as you and remove your devices.</Notice>
+    </>
+  );
+}
+
+interface SaveProps {
+  readonly onSave: (phrase: string) => Promise<void>;
+  readonly onBack: () => void;
+}
+
+function CheckWords({ words, onSave, onBack }: SaveProps & { readonly words: readonly string[] }): ReactNode {
+  const [places] = useState(() => placesToAsk(words.length));
+  const [typed, setTyped] = useState<Readonly<Record<number, string>>>({});
+  const [wrong, setWrong] = useState<readonly number[]>([]);
+  const submit = async (): Promise<void> => {
+    const found = places.filter((at) => !isSameWord(typed[at] ?? "", words[at]!));
+    setWrong(found);
+    if (found.length === 0) await onSave(words.join(" "));
+  };
+  return (
+    <StepForm
+      verb="Use this phrase"
+      onSubmit={submit}
+      other={<Button onClick={onBack}>Show the words</Button>}
+    >
+      <p>To check your copy, type these words from it.</p>
+      {places.map((at) => (
+        <TextField
+          key={at}
+          label={`Word ${at + 1}`}
+          autoFocus={at === places[0]}
+          value={typed[at] ?? ""}
+          onChange={(text) => {
+            setTyped({ ...typed, [at]: text });
+            setWrong(wrong.filter((other) => other !== at));
+          }}
+          mistake={wrong.includes(at) ? `This is not word ${at + 1}. Check your copy.` : undefined}
+          {...SECRET_INPUT}
+        />
+      ))}
+    </StepForm>
+  );
+}
+
+function EnterPhrase({ onSave, onBack }: SaveProps): ReactNode {
+  const [phrase, setPhrase] = useState("");
+  return (
+    <StepForm
+      verb="Use this phrase"
+      isReady={phrase.trim() !== ""}
+      onSubmit={() => onSave(phrase)}
+      other={<Button onClick={onBack}>Back</Button>}
+    >
+      <p>
+        One phrase can protect the stores of all your devices. This step fetches no store: to get one back,
+        choose <em>Join</em> under <em>Stores</em>.
+      </p>
+      <PhraseField value={phrase} onChange={setPhrase} autoFocus />
+    </StepForm>
+  );
+}
+
+interface StepFormProps {
+  readonly verb: string;
+  readonly isReady?: boolean;
+  readonly onSubmit: () => Promise<void> | void;
+  /** The button beside the main one. */
+  readonly other: ReactNode;
+  readonly children: ReactNode;
+}
+
+function StepForm({ verb, isReady = true, onSubmit, other, children }: StepFormProps): ReactNode {
+  const [error, setError] = useState<unknown>();
+  const [isBusy, setBusy] = useState(false);
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    setError(undefined);
+    setBusy(true);
+    void Promise.resolve(onSubmit())
+      .catch(setError)
+      .finally(() => setBusy(false));
+  };
+  return (
+    <form onSubmit={submit} onInput={() => setError(undefined)}>
+      {children}
+      <Problem error={error} />
+      <div className="form-end">
+        {other}
+        <Button type="submit" variant="primary" disabled={!isReady} isBusy={isBusy}>
+          {verb}
+        </Button>
+      </div>
+    </form>
+  );
+}

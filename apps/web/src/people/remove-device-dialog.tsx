@@ -1,0 +1,115 @@
+/** Removes one device of a person. It shows the node's dry run before anything is written. */
+import { useState, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { reloadStores, usePeers } from "../data/queries.ts";
+import { CheckField } from "../inputs/check-field.tsx";
+import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { toast } from "../parts/toast.ts";
+import { UserText } from "../parts/user-text.tsx";
+import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
+import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
+import { memberName } from "../peers/member-name.ts";
+import { toHex } from "../text/hex.ts";
+import { isOwn, personIdOf } from "./people.ts";
+import { usePreview } from "./use-preview.tsx";
+
+interface RemoveDeviceDialogProps {
+  readonly id: string;
+  readonly peer: daemon.Peer;
+  readonly onClose: () => void;
+}
+
+export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode {
+  const device = toHex(peer.peer);
+  const [since, setSince] = useState<string>();
+  const [keep, setKeep] = useState<readonly string[]>([]);
+  const [keepAdmitted, setKeepAdmitted] = useState(false);
+  const [force, setForce] = useState(false);
+  const sinceMs = sinceMsOf(since);
+  const send = (dryRun: boolean, phrase: string | undefined): Promise<daemon.RoleReply> =>
+    lattice.store.revokeDevice({
+      store: id,
+      device,
+      sinceMs: BigInt(sinceMs ?? 0),
+      keep: [...keep],
+      keepAdmitted,
+      force,
+      dryRun,
+      phrase,
+    });
+  const { reply, isCurrent, phrase, status } = usePreview({
+    id,
+    inputs: ["device", device, sinceMs, keep],
+    isEnabled: sinceMs !== undefined,
+    dryRun: (given) => send(true, given),
+    whyPhrase: isOwn(peer) ? "That device is older than this one." : "That device ranks above this one.",
+  });
+  const added = (usePeers(id).data ?? []).filter(
+    (other) =>
+      personIdOf(other) === personIdOf(peer) &&
+      toHex(other.peer) !== device &&
+      !other.self &&
+      (keep.includes(toHex(other.peer)) || reply?.devices.includes(other.name) === true),
+  );
+  const name = memberName(peer);
+  const confirm = async (): Promise<void> => {
+    await send(false, phrase);
+    await reloadStores();
+    toast({ text: `Removed ${name}.` });
+  };
+  return (
+    <ConfirmDialog
+      title={`Remove ${name}`}
+      verb="Remove the device"
+      isDangerous
+      isReady={isCurrent}
+      onConfirm={confirm}
+      onClose={onClose}
+    >
+      <p>
+        That device stops syncing this store and all stores with the same root. It keeps the data that it has.
+        {isOwn(peer) ? " If it has other stores of yours, remove it there too." : null}
+      </p>
+      {status}
+      {reply === undefined && since === undefined ? null : <SinceField since={since} onChange={setSince} />}
+      {reply === undefined ? null : (
+        <>
+          <AddedDevices devices={added} keep={keep} onKeep={setKeep} />
+          <Warnings reply={reply} />
+          <CutPreview reply={reply} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
+          <AtRisk texts={reply.atRisk} force={force} onForce={setForce} />
+        </>
+      )}
+    </ConfirmDialog>
+  );
+}
+
+interface AddedDevicesProps {
+  readonly devices: readonly daemon.Peer[];
+  /** Keys in hex. */
+  readonly keep: readonly string[];
+  readonly onKeep: (keep: readonly string[]) => void;
+}
+
+function AddedDevices({ devices, keep, onKeep }: AddedDevicesProps): ReactNode {
+  if (devices.length === 0) return null;
+  return (
+    <div className="stack">
+      <h3>Devices that it added</h3>
+      <p>They are removed too, because a thief could have added them. Keep only those that you know.</p>
+      {devices.map((device) => {
+        const key = toHex(device.peer);
+        return (
+          <CheckField
+            key={key}
+            isChecked={keep.includes(key)}
+            onChange={(isKept) => onKeep(isKept ? [...keep, key] : keep.filter((each) => each !== key))}
+          >
+            Keep <UserText text={memberName(device)} />
+          </CheckField>
+        );
+      })}
+    </div>
+  );
+}
