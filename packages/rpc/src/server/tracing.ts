@@ -1,4 +1,5 @@
 /** Traces calls: their duration and outcome. */
+import { LatticeError } from "@lattice/model";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { callStream, callUnary, type AnyServiceHandlers } from "./handlers.ts";
 import type { LatticeHandlers } from "../client/in-process-client.ts";
@@ -58,7 +59,7 @@ function tracedUnary(handlers: AnyServiceHandlers, method: MethodInfo, tracing: 
       span.end();
       return reply;
     } catch (error) {
-      span.end(error);
+      span.end(withoutPhrase(error, request));
       throw error;
     }
   };
@@ -71,12 +72,18 @@ function tracedStream(handlers: AnyServiceHandlers, method: MethodInfo, tracing:
     try {
       yield* callStream(handlers, method, request, context);
     } catch (error) {
-      failure = error;
+      failure = withoutPhrase(error, request);
       throw error;
     } finally {
       span.end(failure);
     }
   };
+}
+
+/** The error for a mistyped recovery phrase quotes a word of it, which must not reach a collector. */
+function withoutPhrase(error: unknown, { phrase }: { phrase?: unknown }): unknown {
+  if (typeof phrase !== "string") return error;
+  return new LatticeError(LatticeError.from(error).code, "a call with a recovery phrase failed");
 }
 
 /** Returns the names in the request, but none of its data. */
