@@ -151,6 +151,17 @@ describe("a paired device", () => {
     }
   });
 
+  test("cannot choose the person's phrase or add a device, but can remove a lost one", async () => {
+    const { status, pair } = await open();
+    const ask = { ...JSON_BODY, cookie: await pair() };
+    for (const prefix of ["/api/", "/lattice.daemon.v1."]) {
+      for (const method of ["NodeService/NewPhrase", "NodeService/CreatePerson", "StoreService/AddDevice"])
+        expect(await status(prefix + method, ask), method).toBe(403);
+      const body = JSON.stringify({ store: "nowhere", device: "laptop" });
+      expect(await status(`${prefix}StoreService/RevokeDevice`, { ...ask, body })).toBe(404);
+    }
+  });
+
   test("loses its streams when it is removed, and others keep theirs", async () => {
     const { node, send, status, pair } = await open();
     const [phone, tablet] = [await pair("phone"), await pair("tablet")];

@@ -3,7 +3,8 @@
  *
  * Invariants
  *  1. Only the cookie of a paired device counts. The token, its cookie and login links mean nothing here.
- *  2. A paired device cannot call the methods that give or take access to the page.
+ *  2. A paired device cannot call the methods that give or take access to the page. Nor can it add a device to the
+ *     node's person or choose its recovery phrase, which would let it act as that person after it is unpaired.
  *  3. `Host` must be an IP address or a name of this machine. DNS rebinding needs a name of the attacker. The
  *     port is not checked, because routers and containers may map it.
  */
@@ -20,8 +21,16 @@ import { cookieOf, requireOwnPage } from "./own-page.ts";
 import type { PairedDevice, PairedDevices } from "./paired-devices.ts";
 import type { PairingCode } from "./pairing-code.ts";
 
-const NODE_SERVICE = "lattice.daemon.v1.NodeService";
-const LOCAL_METHODS: ReadonlySet<string> = new Set(["WebLink", "PairDevice", "ListDevices", "RemoveDevice"]);
+/** These are for the node's own machine only. */
+const LOCAL_METHODS: ReadonlySet<string> = new Set([
+  "lattice.daemon.v1.NodeService/WebLink",
+  "lattice.daemon.v1.NodeService/PairDevice",
+  "lattice.daemon.v1.NodeService/ListDevices",
+  "lattice.daemon.v1.NodeService/RemoveDevice",
+  "lattice.daemon.v1.NodeService/NewPhrase",
+  "lattice.daemon.v1.NodeService/CreatePerson",
+  "lattice.daemon.v1.StoreService/AddDevice",
+]);
 
 export interface RemoteAccessOptions {
   readonly port: number;
@@ -61,7 +70,7 @@ export class RemoteAccess implements Access {
   }
 
   checkMethod({ service, name }: MethodInfo): void {
-    if (service.typeName !== NODE_SERVICE || !LOCAL_METHODS.has(name)) return;
+    if (!LOCAL_METHODS.has(`${service.typeName}/${name}`)) return;
     throw new LatticeError("permission-denied", "a paired device cannot do this: use the node's own machine");
   }
 
