@@ -74,11 +74,14 @@ async function withInvite(block: (typeof blocks)[number]): Promise<ConsoleBlock>
   return { ...block, steps };
 }
 
-/** Blocks with an invite leave out the notes on progress and on connections, whose number and order vary. */
+/**
+ * Blocks with an invite leave out the notes on progress and on connections, whose number and order vary. All leave out
+ * the hint that only a terminal shows.
+ */
 function withoutNotes(text: string, block: ConsoleBlock): string {
   return screenOf(block).includes(INVITE)
     ? text.replaceAll(/^(?:note:|\*|warning: only this machine can reach) .*\n/gm, "")
-    : text;
+    : text.replace(/^note: this store has no recovery phrase.*\n/m, "");
 }
 
 /** Types each command when the prompt appears, then Ctrl-D. */

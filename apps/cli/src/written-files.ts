@@ -1,5 +1,6 @@
 /** Helps to write files durably and reports errors. */
-import { closeSync, fsyncSync, openSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
 
 const DENIED = ["permission denied", "check the rights to its directory"] as const;
@@ -16,6 +17,25 @@ const REASONS: Readonly<Record<string, readonly [reason: string, remedy?: string
   EROFS: ["the file system is read-only"],
   EIO: ["the disk reports an error", "check the disk"],
 };
+
+/** Only the user can read the file. Never overwrites an existing one. */
+export function writeSecretFile(path: string, text: string): void {
+  let file: number | undefined;
+  try {
+    file = openSync(path, "wx", 0o600);
+    writeFileSync(file, text);
+    fsyncSync(file);
+    syncDirectory(dirname(path));
+  } catch (error) {
+    if (file !== undefined) rmSync(path, { force: true });
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw writeError(path, error);
+    throw new LatticeError("already-exists", `${path} already exists: choose another file, or move it away`, {
+      cause: error,
+    });
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
 
 /** Makes new files in the directory survive a crash. */
 export function syncDirectory(path: string): void {

@@ -16,6 +16,7 @@ import { COMMANDS, ResolveRequest, Shelf, ShelfState } from "./shelf.ts";
 const ID_STARTS = ["a1b2c3d4", "e5f60718", "a1ffeedd"];
 const TIME_MS = BigInt(Date.UTC(2026, 0, 2, 3, 4, 5));
 const NODE_KEY = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
+export const PHRASE = "legal winner thank year wave sausage worth useful lunch window tiger yellow";
 
 interface FakeStore {
   readonly info: daemon.Store;
@@ -25,6 +26,8 @@ interface FakeStore {
 export class FakeNode {
   readonly stores: FakeStore[] = [];
   readonly opened: OpenOptions[] = [];
+  /** The recovery phrases of the requests that can have one. */
+  readonly phrases: (string | undefined)[] = [];
   /** Warnings at startup. */
   warnings: readonly string[] = [];
   /** Warnings in every reply of a store. */
@@ -128,6 +131,12 @@ export class FakeNode {
         this.name = name;
         return {};
       },
+      newPhrase: async () => ({ phrase: PHRASE }),
+      createPerson: async ({ name, phrase }: daemon.CreatePersonRequest) => {
+        this.phrases.push(phrase);
+        return { name, hasPhrase: true };
+      },
+      renamePerson: async ({ name }: daemon.RenamePersonRequest) => ({ name }),
       clusterStatus: async () => ({}),
       searchCluster: async () => ({}),
       getClusterKey: async () => ({}),
@@ -153,7 +162,8 @@ export class FakeNode {
   async *#join(token: string) {
     const { CONNECTING, ADMITTED, SYNCING, DONE } = daemon.JoinProgress_Stage;
     yield { stage: CONNECTING };
-    if (token !== "good") throw new LatticeError("invite-used", "the invite was used already");
+    if (token !== "good" && token !== "latticelink1")
+      throw new LatticeError("invite-used", "the invite was used already");
     const store = this.create({ name: "joined" });
     yield { stage: ADMITTED, store };
     yield { stage: SYNCING, store, intentionCount: 120n };
@@ -205,6 +215,12 @@ export class FakeNode {
       resumeWrites: async () => ({}),
       setRole: async () => ({}),
       revoke: async () => ({}),
+      addDevice: async () => ({ token: "lattice1device", expiresMs: TIME_MS }),
+      revokeDevice: async ({ device, phrase }: daemon.RevokeDeviceRequest) => {
+        this.phrases.push(phrase);
+        return { name: device, roleFrom: "owner" };
+      },
+      handOver: async () => ({}),
       readmit: async () => ({}),
       leave: async () => ({}),
       archive: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
@@ -264,7 +280,14 @@ export class FakeNode {
         const waiting = daemon.MemberReadiness_Readiness.WAITING;
         const members = [{ peer: author, name: "alice", readiness: waiting }];
         if (!dryRun) this.upgradeCount++;
-        return { schemaFrom: 1, schemaTo: 2, levelFrom: 0, levelTo: 1, members };
+        return {
+          schemaFrom: 1,
+          schemaTo: 2,
+          levelFrom: 0,
+          levelTo: 3,
+          gains: ["people with several devices"],
+          members,
+        };
       },
       rebuild: async () => ({ intentionCount: 4n, stateDigest: id(1) }),
       history: async ({ limit }: daemon.PageRequest) => page(intentions, limit),

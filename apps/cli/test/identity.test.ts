@@ -95,7 +95,7 @@ describe("node identity export", () => {
     ]);
     expect(await dialogue(argv, ["\u0003"])).toEqual([
       130,
-      "Passphrase: \nerror: no passphrase was entered\n",
+      "Passphrase: \nerror: nothing was entered\n",
     ]);
     expect(existsSync(file)).toBe(false);
     expect(await dialogue(argv, ["four words", "four words"])).toEqual([

@@ -104,7 +104,9 @@ describe("a single command", () => {
     const dry = await run(["store", "upgrade", "--dry-run"], { node });
     expect(dry).toMatchObject({
       code: 0,
-      out: "schema  1 -> 2\nlevel   0 -> 1\nalice   shows old values until its software is updated\n",
+      out:
+        "schema  1 -> 2\nlevel   0 -> 3\nbrings  people with several devices\n" +
+        "alice   must update first; shows old values until its software is updated\n",
     });
     expect(node.upgradeCount).toBe(0);
     expect((await run(["store", "upgrade", "--yes"], { node })).out).toBe(dry.out);

@@ -10,7 +10,7 @@ import type { DaemonMessage } from "../terminal/output.ts";
 /** Describes the output of `--json`: one document, or each line of a stream. */
 export type JsonAnswer = DaemonMessage | { readonly etcd: string } | { readonly text: string };
 
-export type Group = "node" | "store" | "peer" | "join" | "cluster" | "debug" | "shell";
+export type Group = "node" | "store" | "peer" | "person" | "join" | "cluster" | "debug" | "shell";
 
 export interface Positional {
   readonly name: string;

@@ -10,17 +10,17 @@ export const joinCommand: Command = {
   summary: "Join a store with an invite or a link, and select it (prompt and scripts only)",
   positionals: [{ name: "token" }],
   secret: true,
-  run: (context, args) => join(context, args.text("token")),
+  run: (context, args) => join(context, { token: args.text("token") }),
 };
 
-async function join(context: Context, token: string): Promise<void> {
+export async function join(context: Context, request: daemon.JoinStoreRequest): Promise<void> {
   const { LatticeError } = await import("@lattice/model");
   const { progressText } = await import("../print/join-progress.ts");
   const { output, session, signal } = context;
   const client = await context.client();
   let last = "";
   let joined: daemon.JoinProgress | undefined;
-  for await (const progress of client.node.join({ token }, { signal })) {
+  for await (const progress of client.node.join(request, { signal })) {
     if (progress.store !== undefined) joined = progress;
     const text = progressText(progress);
     if (text !== "" && text !== last) output.note(text);

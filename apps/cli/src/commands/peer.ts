@@ -1,10 +1,9 @@
 import { parseDurationMs } from "../line/duration.ts";
-import { UsageError } from "../errors.ts";
+import { PAGE_FLAG, showInvite } from "../people/show-invite.ts";
 import { storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
-import { warnIfRemoved } from "./root-write.ts";
 
 export const peerCommands: readonly Command[] = [
   {
@@ -18,17 +17,17 @@ export const peerCommands: readonly Command[] = [
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
       const { output } = context;
       if (output.json) return output.show("ListPeersReply", reply);
-      output.show("ListPeersReply", {
-        ...reply,
-        former: [],
-        peers: reply.peers.map(({ problem: _, ...row }) =>
-          output.verbose ? row : { ...row, addresses: [] },
-        ),
-      });
-      if (reply.former.length > 0) {
-        output.lines(["", output.paint("title", "former members:")]);
-        output.show("ListPeersReply", { peers: [], next: new Uint8Array(0), former: reply.former });
-      }
+      const { memberLines } = await import("../people/member-lines.ts");
+      const rows = reply.peers.map(({ problem: _, ...row }) =>
+        output.verbose ? row : { ...row, addresses: [] },
+      );
+      output.lines(memberLines("peers", rows, output));
+      if (reply.former.length > 0)
+        output.lines([
+          "",
+          output.paint("title", "former members:"),
+          ...memberLines("former", reply.former, output),
+        ]);
       const { about, labelOf } = await import("../doctor/steps.ts");
       for (const { check, text, remedy } of reply.peers.flatMap((peer) =>
         peer.problem ? about(labelOf(peer), peer.problem) : [],
@@ -71,43 +70,25 @@ export const peerCommands: readonly Command[] = [
       },
       { name: "expires", value: "SPAN", help: "lifetime, such as 12h or 7d (7d)" },
       { name: "qr", help: "also show a QR code, on stderr" },
-      { name: "page", value: "URL", help: "print a link with which this web page joins" },
+      PAGE_FLAG,
     ],
-    async run(context, args) {
-      const { output, session, signal } = context;
+    run(context, args) {
       const expires = args.value("expires");
       const expiresInMs = expires === undefined ? 0n : BigInt(parseDurationMs(expires));
       const role = args.value("role") ?? "";
-      const page = args.value("page");
-      const before = page === undefined ? "" : `${pageUrl(page)}#`;
-      const request = { store: storeKey(await context.store()), role, expiresInMs };
-      const reply = await (await context.client()).store.invite(request, { signal });
-      warnIfRemoved(
-        context,
-        await (await context.client()).store.resolve({ store: request.store }, { signal }),
-      );
-      output.show("InviteReply", reply, () => [before + reply.token]);
-      if (args.has("qr")) {
-        const { qrLines } = await import("../print/qr-code.ts");
-        for (const line of qrLines(before + reply.token, session.options.console.paintError))
-          output.aside(line);
-      }
-      const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
-      const limit = reply.local
-        ? "; it works only within this network, unless you forward a port and use --announce"
-        : "";
-      output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
-      if (reply.reach === "machine")
-        output.warn(
-          "only this machine can reach this node; connect it to a network, restart the node with --listen 0.0.0.0, and invite again",
-        );
+      const { client, signal } = context;
+      return showInvite(context, {
+        args,
+        hasQrCode: args.has("qr"),
+        create: async (store) => (await client()).store.invite({ store, role, expiresInMs }, { signal }),
+      });
     },
   },
   {
     path: ["peer", "link"],
     json: "LinkReply",
     group: "peer",
-    summary: "Print a link with which members return after a lost disk; it admits nobody",
+    summary: "Print a link with which members return after a lost disk or device; it admits nobody",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       const reply = await (
@@ -126,7 +107,10 @@ export const peerCommands: readonly Command[] = [
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       const reply = await (await context.client()).store.listInvites(request, { signal: context.signal });
-      context.output.show("ListInvitesReply", reply);
+      const invites = reply.invites.map(({ forDevice, ...row }) =>
+        forDevice === true ? { ...row, state: `${row.state} (for a device)` } : row,
+      );
+      context.output.show("ListInvitesReply", context.output.json ? reply : { ...reply, invites });
     },
   },
   {
@@ -143,8 +127,3 @@ export const peerCommands: readonly Command[] = [
     },
   },
 ];
-
-function pageUrl(text: string): string {
-  if (/^https?:\/\/[^#]+$/i.test(text) && URL.canParse(text)) return new URL(text).href;
-  throw new UsageError(`--page: "${text}" must be an address such as https://example.org/notes, without "#"`);
-}

@@ -2,6 +2,7 @@
 import { didYouMean } from "@lattice/model";
 import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type FlagValues } from "../line/flags.ts";
+import { rejectPhraseIn } from "../people/phrase-flags.ts";
 import { CommandArguments, lineFlagsOf, usageOf, type Command, type Positional } from "./command.ts";
 import { activityCommand } from "./activity.ts";
 import { clusterCommands } from "./cluster.ts";
@@ -16,6 +17,8 @@ import { lifecycleCommands } from "./lifecycle.ts";
 import { pruningCommands } from "./pruning.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
+import { ownDeviceCommands } from "./people/device.ts";
+import { personCommands } from "./people/person.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
 import { restoreCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
@@ -41,6 +44,8 @@ export const COMMANDS: readonly Command[] = [
   ...peerCommands,
   ...roleCommands,
   ...whyCommands,
+  ...personCommands,
+  ...ownDeviceCommands,
   joinCommand,
   ...clusterCommands,
   ...debugCommands,
@@ -100,6 +105,7 @@ export function parseCommand(
   command: Command,
   words: readonly string[],
 ): { args: CommandArguments; given: FlagValues } {
+  if (isAboutPeople(command)) rejectPhraseIn(words.slice(command.path.length));
   const flags = [...lineFlagsOf(command), ...(command.parsesItself === true ? [] : (command.flags ?? []))];
   const given = takeFlags(words.slice(command.path.length), flags);
   if (given.switches.has("help")) return { args: emptyArguments(), given };
@@ -120,6 +126,11 @@ export function parseCommand(
   const literal = given.literal === undefined ? [] : [...(rest ? ["--"] : []), ...given.literal];
   const positionals = assign(command, [...given.words, ...literal]);
   return { args: new CommandArguments({ ...given, positionals }), given };
+}
+
+/** A user may paste a recovery phrase into such a command by mistake. */
+export function isAboutPeople({ group }: Command): boolean {
+  return group === "person" || group === "peer" || group === "join";
 }
 
 function noPast({ group }: Command): UsageError {

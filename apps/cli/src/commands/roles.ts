@@ -1,9 +1,11 @@
 /** The commands that change who may do what in a store. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import type { LatticeClient } from "@lattice/rpc";
 import type { Context } from "../line/context.ts";
 import type { Flag } from "../line/flags.ts";
 import { parseMomentMs } from "../line/moment.ts";
+import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS } from "../session/wait.ts";
@@ -11,7 +13,9 @@ import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 import { writeToRoot } from "./root-write.ts";
 
-const CUT_FLAGS: readonly Flag[] = [
+const RANK_FLAGS = phraseFlags("act with the rank of your recovery phrase");
+
+export const CUT_FLAGS: readonly Flag[] = [
   { name: "dry-run", help: "only show what would change, and for whom" },
   {
     name: "since",
@@ -20,8 +24,14 @@ const CUT_FLAGS: readonly Flag[] = [
   },
   { name: "keep-admitted", help: "keep the members that it has admitted since that time" },
   { name: "yes", help: "confirm the effects that cannot be undone" },
+  ...RANK_FLAGS,
   ...WAIT_FLAGS,
 ];
+
+export const FORCE_FLAG: Flag = {
+  name: "force",
+  help: "do not fetch the files and child stores that only the member holds",
+};
 
 export const roleCommands: readonly Command[] = [
   {
@@ -34,19 +44,32 @@ export const roleCommands: readonly Command[] = [
       { name: "role", completes: "role" },
     ],
     flags: CUT_FLAGS,
-    run: (context, args) => changeRole(context, args, args.text("role")),
+    run: (context, args) =>
+      changeRole(context, args, {
+        isRemoval: false,
+        send: ({ store }, cut) =>
+          store.setRole(
+            { ...cut, member: args.text("member"), role: args.text("role") },
+            { signal: context.signal },
+          ),
+      }),
   },
   {
     path: ["peer", "revoke"],
     json: "RoleReply",
     group: "peer",
-    summary: "Remove a member; only its writes that this node has keep their effect",
+    summary: "Remove a member with all its devices; only its writes that this node has keep their effect",
     positionals: [{ name: "member", completes: "member" }],
-    flags: [
-      ...CUT_FLAGS,
-      { name: "force", help: "do not fetch the files and child stores that only the member holds" },
-    ],
-    run: (context, args) => changeRole(context, args, undefined),
+    flags: [...CUT_FLAGS, FORCE_FLAG],
+    run: (context, args) =>
+      changeRole(context, args, {
+        isRemoval: true,
+        send: ({ store }, cut) =>
+          store.revoke(
+            { ...cut, member: args.text("member"), force: args.has("force") },
+            { signal: context.signal },
+          ),
+      }),
   },
   {
     path: ["peer", "readmit"],
@@ -60,37 +83,75 @@ export const roleCommands: readonly Command[] = [
     flags: WAIT_FLAGS,
     run: readmit,
   },
+  {
+    path: ["peer", "hand-over"],
+    json: "RoleReply",
+    group: "peer",
+    summary: "Make a member the only owner, and all other owners admins",
+    positionals: [{ name: "member", completes: "member" }],
+    flags: [
+      { name: "dry-run", help: "only show what would change" },
+      { name: "yes", help: "confirm it; only the new owner can undo it" },
+      ...RANK_FLAGS,
+      ...WAIT_FLAGS,
+    ],
+    run: handOver,
+  },
 ];
 
-/** Without a role, removes the member. */
-async function changeRole(context: Context, args: CommandArguments, role: string | undefined): Promise<void> {
-  const { output, signal } = context;
+interface RoleChange {
+  readonly isRemoval: boolean;
+  readonly send: (
+    client: LatticeClient,
+    cut: Omit<daemon.RevokeRequest, "member" | "force">,
+  ) => Promise<daemon.RoleReply>;
+}
+
+/** Runs a command that has `CUT_FLAGS`. */
+export async function changeRole(
+  context: Context,
+  args: CommandArguments,
+  change: RoleChange,
+): Promise<void> {
+  const { output } = context;
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
   const [client, store] = [await context.client(), await context.store()];
   const keepAdmitted = args.has("keep-admitted");
-  const send = (member: string, dryRun: boolean): Promise<daemon.RoleReply> => {
-    const request = { store: storeKey(store), member, sinceMs: BigInt(sinceMs), keepAdmitted, dryRun };
-    return (
-      role === undefined
-        ? client.store.revoke({ ...request, force: args.has("force") }, { signal })
-        : client.store.setRole({ ...request, role }, { signal })
-    ).catch(explainOldNode);
+  const cut = {
+    store: storeKey(store),
+    sinceMs: BigInt(sinceMs),
+    keepAdmitted,
+    ...(await phraseField(context, args)),
   };
+  const send = (dryRun: boolean): Promise<daemon.RoleReply> =>
+    change.send(client, { ...cut, dryRun }).catch(explainOldNode);
   const { roleChangeLines } = await import("../print/role-change.ts");
   const show = (reply: daemon.RoleReply): void =>
-    output.show("RoleReply", reply, () =>
+    showReply(
+      context,
+      reply,
       roleChangeLines(reply, { sinceMs, keepAdmitted, isDone: !args.has("dry-run"), paint: output.paint }),
     );
   if (args.has("dry-run")) {
     await refreshReceipts(context, storeKey(store));
-    show(await send(args.text("member"), true));
+    show(await send(true));
     return output.note("nothing has changed yet");
   }
-  if (!args.has("yes")) await assertReversible(await send(args.text("member"), true), { keepAdmitted });
-  if (role === undefined && !args.has("force"))
+  if (!args.has("yes")) await assertReversible(await send(true), { keepAdmitted });
+  if (change.isRemoval && !args.has("force"))
     context.progress("fetching what only the member holds; to remove it at once, cancel and add --force");
-  await writeToRoot(context, { store, args }, async () => show(await send(args.text("member"), false)));
+  await writeToRoot(context, { store, args }, async () => show(await send(false)));
+}
+
+async function phraseField(context: Context, args: CommandArguments): Promise<{ phrase?: string }> {
+  if (!wantsPhrase(args)) return {};
+  return { phrase: await (await import("../people/read-phrase.ts")).readPhrase(context, args) };
+}
+
+function showReply({ output }: Context, reply: daemon.RoleReply, lines: readonly string[]): void {
+  output.show("RoleReply", reply, () => lines);
+  for (const text of reply.warnings) output.warn(text);
 }
 
 async function assertReversible(
@@ -120,10 +181,30 @@ async function readmit(context: Context, args: CommandArguments): Promise<void> 
   const request = { store: storeKey(store), member: args.text("member"), role: args.maybeText("role") ?? "" };
   await writeToRoot(context, { store, args }, async () => {
     const reply = await client.store.readmit(request, { signal }).catch(explainOldNode);
-    const { roleText } = await import("../print/role-change.ts");
-    output.show("RoleReply", reply, () => [roleText(reply)]);
+    const { roleLines } = await import("../print/role-change.ts");
+    showReply(context, reply, roleLines(reply, output.paint));
     output.note(
       "its writes count again as soon as it has heard of this; those that were cut stay cut, and its node says which",
     );
   });
+}
+
+async function handOver(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const [client, store] = [await context.client(), await context.store()];
+  const [member, dryRun] = [args.text("member"), args.has("dry-run")];
+  // This comes first, so that nobody types the phrase in vain.
+  if (!dryRun && !args.has("yes"))
+    throw new LatticeError(
+      "failed-precondition",
+      `${member} will be the only owner, and can then remove you: --dry-run shows the details, --yes continues`,
+    );
+  const request = { store: storeKey(store), member, dryRun, ...(await phraseField(context, args)) };
+  const { roleLines } = await import("../print/role-change.ts");
+  const send = async (): Promise<void> => {
+    const reply = await client.store.handOver(request, { signal }).catch(explainOldNode);
+    showReply(context, reply, roleLines(reply, output.paint));
+  };
+  await (dryRun ? send() : writeToRoot(context, { store, args }, send));
+  if (dryRun) output.note("nothing has changed yet");
 }

@@ -1,6 +1,7 @@
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
+import { offerPhrase } from "../people/offer-phrase.ts";
 import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
 import { oneLine } from "../print/text.ts";
 import { ancestry, isInUse } from "../session/store-family.ts";
@@ -263,6 +264,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     const isShown = session.options.mode === "one-shot" || output.verbose;
     output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
   });
+  if (request.parent === "") await offerPhrase(context);
 }
 
 /** The name after the colon is short for a type, unless several end like that. The node reports an unknown type. */

@@ -3,6 +3,7 @@ import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
+import { oneLine } from "../print/text.ts";
 import { peerName } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { Command, CommandArguments } from "./command.ts";
@@ -47,10 +48,12 @@ function assertNobodyWaits({ members }: daemon.UpgradeStoreReply): void {
   );
 }
 
-function upgradeLines({ schemaFrom, schemaTo, levelFrom, levelTo, members }: daemon.UpgradeStoreReply) {
+function upgradeLines(reply: daemon.UpgradeStoreReply): string[] {
+  const { schemaFrom, schemaTo, levelFrom, levelTo, gains, members } = reply;
   return alignRows([
     ["schema", stepText(schemaFrom, schemaTo)],
     ["level", stepText(levelFrom, levelTo)],
+    ...gains.map((gain, at) => [at === 0 ? "brings" : "", oneLine(gain)]),
     ...members.map((member) => [peerName(member), READINESS[member.readiness]]),
   ]);
 }
@@ -61,6 +64,6 @@ function stepText(from: number, to: number): string {
 
 const READINESS: Readonly<Record<daemon.MemberReadiness_Readiness, string>> = {
   [Readiness.READY]: "ready",
-  [Readiness.WAITING]: "shows old values until its software is updated",
+  [Readiness.WAITING]: "must update first; shows old values until its software is updated",
   [Readiness.UNSPECIFIED]: "unknown: has not been connected since this node was updated",
 };

@@ -14,6 +14,7 @@ import { takeFlags, type Completes, type Flag } from "../line/flags.ts";
 import { LINE_FLAGS } from "../line/invocation.ts";
 import type { Candidate } from "./candidate.ts";
 import { knownValues } from "./known-values.ts";
+import { memberCandidates, type MemberKind } from "./member-candidates.ts";
 import { COLOR_CHOICES } from "../print/paint.ts";
 import { escapeText } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
@@ -195,6 +196,7 @@ class Completion {
         return plain(ROLES);
       case "member":
       case "former-member":
+      case "device":
         return this.#members(kind);
       case "children":
         return this.#children();
@@ -207,17 +209,10 @@ class Completion {
     }
   }
 
-  async #members(kind: "member" | "former-member"): Promise<readonly Candidate[]> {
+  async #members(kind: MemberKind): Promise<readonly Candidate[]> {
     const store = await this.#currentStore();
     if (store === undefined) return [];
-    const { peers, former } = await (await this.#client()).store.listPeers({ store: storeKey(store) });
-    const all: readonly Pick<daemon.Peer, "name" | "peer" | "role">[] =
-      kind === "member" ? peers : former.map((each) => ({ ...each, role: each.reason }));
-    const byName = Map.groupBy(all, ({ name }) => name);
-    return all.map(({ name, peer, role }) => ({
-      word: name !== "" && byName.get(name)!.length === 1 ? escapeText(name) : shortHex(peer),
-      help: role,
-    }));
+    return memberCandidates(await (await this.#client()).store.listPeers({ store: storeKey(store) }), kind);
   }
 
   async #children(): Promise<readonly Candidate[]> {

@@ -8,7 +8,7 @@ const BYTES_MAX = 64 << 10;
  * Reads a file, pipe or device completely. Throws `too-large` above the maximum size, so endless devices are
  * safe.
  */
-export async function readSmallFile(path: string): Promise<Uint8Array> {
+export async function readSmallFile(path: string, expected = "an exported identity"): Promise<Uint8Array> {
   const parts: Buffer[] = [];
   try {
     for await (const part of createReadStream(path, { end: BYTES_MAX })) parts.push(part as Buffer);
@@ -22,8 +22,5 @@ export async function readSmallFile(path: string): Promise<Uint8Array> {
   }
   const all = Buffer.concat(parts);
   if (all.length <= BYTES_MAX) return all;
-  throw new LatticeError(
-    "too-large",
-    `${path} has more than ${BYTES_MAX} bytes, so it is not an exported identity`,
-  );
+  throw new LatticeError("too-large", `${path} has more than ${BYTES_MAX} bytes, so it is not ${expected}`);
 }

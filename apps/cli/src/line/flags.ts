@@ -29,6 +29,7 @@ export type Completes =
   | "role"
   | "member"
   | "former-member"
+  | "device"
   | "children"
   | "color"
   | "shell"

@@ -44,6 +44,7 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
       streams: world,
       ...asking(world),
     }),
+    ...(console instanceof ReplConsole && { ask: (prompts, signal) => console.askSecretly(prompts, signal) }),
     dataDirectory: invocation.dataDirectory,
     typedBefore: invocation.mode === "one-shot" ? typedBefore(invocation) : [],
     env: world.env,

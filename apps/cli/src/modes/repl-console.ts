@@ -6,6 +6,7 @@
  *  2. After `close`, lines go directly to the streams.
  */
 import { createInterface, cursorTo, moveCursor, clearScreenDown, type Interface } from "node:readline";
+import { askSecretly } from "../terminal/ask-secretly.ts";
 import { paints, type Console } from "../terminal/console.ts";
 import type { ColorChoice, Paint } from "../print/paint.ts";
 import { ProgressLine } from "../terminal/progress-line.ts";
@@ -32,7 +33,9 @@ export class ReplConsole implements Console {
   readonly paintError: Paint;
   readonly #progress: ProgressLine;
   #interface: Interface | undefined;
+  #opened: { handlers: ReplHandlers; history: string[] } | undefined;
   #isPrompting = false;
+  #isAsking = false;
 
   constructor(world: Pick<World, "input" | "output" | "errors" | "env">, color: ColorChoice = "auto") {
     this.#world = world;
@@ -43,6 +46,7 @@ export class ReplConsole implements Console {
   }
 
   open(handlers: ReplHandlers, history: string[]): void {
+    const opened = (this.#opened = { handlers, history });
     const reader = createInterface({
       input: this.#world.input,
       output: this.#world.output,
@@ -62,9 +66,29 @@ export class ReplConsole implements Console {
       handlers.line(line);
     });
     reader.on("SIGINT", () => handlers.interrupt());
-    reader.on("close", () => handlers.close());
-    reader.on("history", (lines: string[]) => handlers.history(lines));
+    reader.on("close", () => {
+      if (!this.#isAsking) handlers.close();
+    });
+    reader.on("history", (lines: string[]) => {
+      opened.history = lines;
+      handlers.history(lines);
+    });
     this.#interface = reader;
+  }
+
+  /** Closes the prompt's reader meanwhile, because it would show the answers and add them to the history. */
+  async askSecretly(prompts: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+    const { handlers, history } = this.#opened!;
+    const { input, errors } = this.#world;
+    this.#isAsking = true;
+    this.#interface?.close();
+    try {
+      return await askSecretly({ input, errors, interrupt: () => handlers.interrupt() }, prompts, signal);
+    } finally {
+      this.#isAsking = false;
+      if (input.readableEnded) handlers.close();
+      else if (this.#interface !== undefined) this.open(handlers, history);
+    }
   }
 
   prompt(text: string): void {

@@ -4,9 +4,10 @@
  */
 import { daemon } from "@lattice/proto";
 import { LatticeError } from "@lattice/model";
-import { findCommand } from "../commands/registry.ts";
+import { findCommand, isAboutPeople } from "../commands/registry.ts";
 import { complete } from "../completion/completion.ts";
 import { formatError } from "../errors.ts";
+import { looksLikePhrase } from "../people/phrase-flags.ts";
 import { oneLine } from "../print/text.ts";
 import { asksForJson, runWords } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
@@ -152,7 +153,11 @@ class Repl {
 }
 
 function isSecret(line: string): boolean {
-  return findCommand(splitWords(line).words)?.secret === true;
+  const { words } = splitWords(line);
+  const command = findCommand(words);
+  // A recovery phrase may be pasted too early, or into the wrong place.
+  if (command === undefined) return /^[a-z ]+$/i.test(line) && looksLikePhrase(words);
+  return command.secret === true || (isAboutPeople(command) && looksLikePhrase(words));
 }
 
 /** Prints events until the signal aborts or the node stops. */

@@ -11,13 +11,23 @@ export function nodeStatusLines(status: daemon.NodeStatus, options: RenderOption
   const paint = options.paint ?? plainPaint;
   return alignRows([
     ...blockRows(
-      fields.filter((field) => !["network", "host_name"].includes(field.name) && isPopulated(status, field)),
+      fields.filter(
+        (field) => !["network", "host_name", "person"].includes(field.name) && isPopulated(status, field),
+      ),
       { ...status },
       options,
     ),
+    ...(status.person === undefined ? [] : [[paint("faint", "person"), personText(status.person)]]),
     ...status.network.map(({ check, text }) => [
       paint("faint", oneLine(check).replace(" ", "-")),
       oneLine(text),
     ]),
   ]);
+}
+
+function personText({ name, hasPhrase, uncovered }: daemon.Person): string {
+  const gaps = uncovered.length === 0 ? "" : ` that does not cover ${uncovered.join(", ")}`;
+  return oneLine(
+    `${name || "unnamed"}, ${hasPhrase ? `with a recovery phrase${gaps}` : "without a recovery phrase"}`,
+  );
 }

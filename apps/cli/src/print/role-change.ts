@@ -16,9 +16,9 @@ export interface RoleChangeOptions {
 }
 
 export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOptions): string[] {
-  if (reply.cuts.length === 0) return [roleText(reply)];
+  if (reply.cuts.length === 0) return roleLines(reply, options.paint);
   const name = labelOf(reply);
-  const sections: Readonly<Record<string, readonly string[]>> = {
+  return roleLines(reply, options.paint, {
     since: options.sinceMs === 0 ? [] : [new Date(options.sinceMs).toISOString()],
     writes: writeTexts(reply, options),
     ...(options.isDone ? { fetched: reply.atRisk.map(oneLine) } : { "at risk": riskTexts(reply) }),
@@ -31,14 +31,24 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
         ? []
         : [`${reply.openInviteCount} open; if ${name} may have seen one, withdraw it (see: peer invites)`],
     software: softwareTexts(reply),
-  };
-  const rows = Object.entries(sections).flatMap(([label, texts]) =>
-    texts.map((text, index) => [index === 0 ? options.paint("faint", label) : "", text]),
+  });
+}
+
+/** Shows the roles, the devices that they apply to, and further sections by their labels. */
+export function roleLines(
+  reply: daemon.RoleReply,
+  paint: Paint,
+  sections: Readonly<Record<string, readonly string[]>> = {},
+): string[] {
+  const isImplied = reply.devices.length === 1 && reply.devices[0] === reply.name;
+  const devices = isImplied ? [] : reply.devices.map(oneLine);
+  const rows = Object.entries({ devices, ...sections }).flatMap(([label, texts]) =>
+    texts.map((text, index) => [index === 0 ? paint("faint", label) : "", text]),
   );
   return [roleText(reply), ...alignRows(rows)];
 }
 
-export function roleText(reply: daemon.RoleReply): string {
+function roleText(reply: daemon.RoleReply): string {
   const [from, to] = [reply.roleFrom, reply.roleTo].map((role) => role || "not a member");
   return `${labelOf(reply)}: ${from === to ? `${from}, as before` : `${from} -> ${to}`}`;
 }

@@ -21,7 +21,7 @@ export async function askSecretly(
       errors.write(prompt);
       const line = await lines.next();
       errors.write("\n");
-      if (line.done === true) throw new LatticeError("cancelled", "no passphrase was entered");
+      if (line.done === true) throw new LatticeError("cancelled", "nothing was entered");
       answers.push(line.value);
     }
   } finally {

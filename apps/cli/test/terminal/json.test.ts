@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { COMMANDS } from "../../src/commands/registry.ts";
 import { fromJson, toJson, type Json } from "../../src/fields/json.ts";
 import type { MessageType } from "../../src/fields/message.ts";
-import { FakeNode } from "../fake-node.ts";
+import { FakeNode, PHRASE } from "../fake-node.ts";
 import { run } from "../harness.ts";
 
 /** Values for required positional arguments. */
@@ -14,6 +14,7 @@ const WORDS: Readonly<Record<string, string>> = {
   key: "color",
   invite: "cd",
   token: "good",
+  link: "latticelink1",
   device: "phone",
   address: "host:1",
   member: "alice",
@@ -31,6 +32,7 @@ function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[numbe
     ...path,
     ...positionals.filter(({ optional }) => optional !== true).map(({ name }) => WORDS[name]!),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
+    ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),
   ];
 }
 
@@ -39,7 +41,10 @@ test.each(named.map((command) => [command.path.join(" "), command] as const))(
   async (_name, command) => {
     const node = new FakeNode();
     node.create({ name: "notes", status: command.path[1] === "delete" ? "left" : "" });
-    const { code, out, err } = await run([...wordsOf(command), "--json"], { node });
+    const { code, out, err } = await run([...wordsOf(command), "--json"], {
+      node,
+      env: { LATTICE_PHRASE: PHRASE },
+    });
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out.split("\n")).toHaveLength(2);
     const printed = JSON.parse(out) as Json;

@@ -1,0 +1,55 @@
+/** Commands for the person that this node belongs to. */
+import { explainOldNode } from "../../compat/old-node.ts";
+import { UsageError } from "../../errors.ts";
+import { PHRASE_FILE_FLAG, phraseFlags } from "../../people/phrase-flags.ts";
+import type { Command } from "../command.ts";
+import { join } from "../join.ts";
+
+export const personCommands: readonly Command[] = [
+  {
+    path: ["person", "create"],
+    json: "Person",
+    group: "person",
+    summary: "Make a recovery phrase for the stores that this node creates or joins from now on",
+    positionals: [{ name: "name", optional: true }],
+    flags: [
+      {
+        name: "save-phrase",
+        value: "FILE",
+        help: "write the phrase to a new file instead of showing it; - prints it",
+      },
+      ...phraseFlags("use the phrase that you already have"),
+      { name: "force", help: "replace this node's phrase; existing stores keep the old one" },
+    ],
+    run: async (context, args) => (await import("../../people/create-person.ts")).createPerson(context, args),
+  },
+  {
+    path: ["person", "rename"],
+    json: "Person",
+    group: "person",
+    summary: "Name your person in all stores of this node",
+    positionals: [{ name: "name" }],
+    async run({ client, output, signal }, args) {
+      const request = { name: args.text("name") };
+      const person = await (await client()).node.renamePerson(request, { signal }).catch(explainOldNode);
+      output.show("Person", person, () => []);
+    },
+  },
+  {
+    path: ["person", "recover"],
+    json: "Store",
+    group: "person",
+    summary: 'Return to a store with your recovery phrase and a link from "peer link"',
+    positionals: [{ name: "link" }],
+    flags: [PHRASE_FILE_FLAG],
+    secret: true,
+    async run(context, args) {
+      const token = args.text("link");
+      if (!/latticelink1/i.test(token))
+        throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
+      const { readPhrase } = await import("../../people/read-phrase.ts");
+      await join(context, { token, phrase: await readPhrase(context, args) });
+      context.output.note('your other devices are still members: see "device list", and remove lost ones');
+    },
+  },
+];

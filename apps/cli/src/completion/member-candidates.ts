@@ -1,0 +1,30 @@
+/** Completes the names of people, and of this person's other devices. */
+import type { daemon } from "@lattice/proto";
+import { byPerson } from "../people/member-lines.ts";
+import { escapeText } from "../print/text.ts";
+import { shortHex } from "../print/value.ts";
+import type { Candidate } from "./candidate.ts";
+
+export type MemberKind = "member" | "former-member" | "device";
+
+type Named = Pick<daemon.Peer, "name" | "peer" | "role" | "person">;
+
+/** Offers the key instead of a name that is empty or not unique. */
+export function memberCandidates(reply: daemon.ListPeersReply, kind: MemberKind): Candidate[] {
+  const all = namedOf(reply, kind);
+  const byName = Map.groupBy(all, ({ name }) => name);
+  return all.map(({ name, peer, role }) => ({
+    word: name !== "" && byName.get(name)!.length === 1 ? escapeText(name) : shortHex(peer),
+    help: role,
+  }));
+}
+
+function namedOf({ peers, former }: daemon.ListPeersReply, kind: MemberKind): readonly Named[] {
+  if (kind === "device")
+    return peers.flatMap((each) =>
+      each.person?.own === true && !each.self ? { ...each, name: each.person.device } : [],
+    );
+  const rows: readonly Named[] =
+    kind === "member" ? peers : former.map((each) => ({ ...each, role: each.reason }));
+  return byPerson(rows).map(([first]) => ({ ...first!, name: first!.person?.name ?? first!.name }));
+}

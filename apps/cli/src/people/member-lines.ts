@@ -1,0 +1,71 @@
+/** Formats the members of a store, with the devices of each person together. */
+import { counted, toHex } from "@lattice/model";
+import { daemon } from "@lattice/proto";
+import { plainPaint } from "../print/paint.ts";
+import { renderReply, type RenderOptions } from "../print/reply.ts";
+import { alignRows } from "../print/table.ts";
+import { escapeText } from "../print/text.ts";
+import { formatTime, shortHex } from "../print/value.ts";
+import type { MessageType } from "../fields/message.ts";
+
+type Member = Pick<daemon.Peer, "peer" | "name" | "person">;
+
+const REPLY = daemon.ListPeersReply as unknown as MessageType;
+
+/** Keeps the order of the first devices. Below level 3, each member is a person. */
+export function byPerson<Row extends Member>(members: readonly Row[]): Row[][] {
+  return [...Map.groupBy(members, ({ peer, person }) => toHex(person?.id ?? peer)).values()];
+}
+
+/** A person with one device takes one row. Several devices are branches below a line with the person's name. */
+export function memberLines(
+  field: "peers" | "former",
+  members: readonly Member[],
+  options: RenderOptions,
+): string[] {
+  const people = byPerson(members);
+  const rows = people.flatMap((devices) =>
+    devices.map(({ person, ...row }, at) => {
+      const branch = `${at + 1 < devices.length ? "├─" : "└─"} ${person?.device ?? ""}`;
+      return devices.length === 1 ? row : { ...row, name: branch };
+    }),
+  );
+  const [head, ...body] = renderReply(REPLY, { ...REPLY.create(), [field]: rows }, options).lines;
+  if (head === undefined) return [];
+  const indent = " ".repeat(keyText(members[0]!.peer, options).length + 2);
+  const lines = people.flatMap((devices) => {
+    const { peer, person } = devices[0]!;
+    const name = escapeText(person?.name ?? "") || shortHex(person?.id ?? peer);
+    const title = devices.length === 1 ? [] : [`${indent}${name}, ${counted(devices.length, "device")}`];
+    return [...title, ...body.splice(0, devices.length)];
+  });
+  return [head, ...lines];
+}
+
+/** The devices of one person, and then the former ones. */
+export function deviceLines({ peers, former }: daemon.ListPeersReply, options: RenderOptions): string[] {
+  const { paint = plainPaint } = options;
+  const start = ({ peer, name, person }: Member): string[] => [
+    keyText(peer, options),
+    escapeText(person?.device ?? name) || "-",
+  ];
+  return alignRows([
+    ["PEER", "DEVICE", "ROLE", "SEEN"].map((label) => paint("title", label)),
+    ...peers.map((device) => [...start(device), device.role, seenText(device), markOf(device)]),
+    ...former.map((device) => [...start(device), "-", "-", `(${device.reason})`]),
+  ]);
+}
+
+function keyText(key: Uint8Array, { verbose }: RenderOptions): string {
+  return verbose ? toHex(key) : shortHex(key);
+}
+
+function seenText({ self, live, seenMs }: daemon.Peer): string {
+  return self || live ? "now" : formatTime(seenMs, "ms") || "never";
+}
+
+function markOf({ self, person }: daemon.Peer): string {
+  if (self) return "(this device)";
+  if (person?.removable === true) return "";
+  return person?.hasPhrase === true ? "(removing it needs the phrase)" : "(this device cannot remove it)";
+}

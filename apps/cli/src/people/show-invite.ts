@@ -1,0 +1,48 @@
+/** Prints an invite, for a member or for a device. */
+import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "../commands/command.ts";
+import { warnIfRemoved } from "../commands/root-write.ts";
+import { UsageError } from "../errors.ts";
+import type { Context } from "../line/context.ts";
+import type { Flag } from "../line/flags.ts";
+import { storeKey } from "../session/store-key.ts";
+
+export const PAGE_FLAG: Flag = {
+  name: "page",
+  value: "URL",
+  help: "print a link with which this web page joins",
+};
+
+interface Inviting {
+  readonly args: CommandArguments;
+  readonly hasQrCode: boolean;
+  readonly create: (store: string) => Promise<daemon.InviteReply>;
+}
+
+export async function showInvite(context: Context, { args, hasQrCode, create }: Inviting): Promise<void> {
+  const { output, session, signal } = context;
+  const page = args.value(PAGE_FLAG.name);
+  const before = page === undefined ? "" : `${pageUrl(page)}#`;
+  const store = storeKey(await context.store());
+  const reply = await create(store);
+  warnIfRemoved(context, await (await context.client()).store.resolve({ store }, { signal }));
+  output.show("InviteReply", reply, () => [before + reply.token]);
+  if (hasQrCode) {
+    const { qrLines } = await import("../print/qr-code.ts");
+    for (const line of qrLines(before + reply.token, session.options.console.paintError)) output.aside(line);
+  }
+  const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
+  const limit = reply.local
+    ? "; it works only within this network, unless you forward a port and use --announce"
+    : "";
+  output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
+  if (reply.reach === "machine")
+    output.warn(
+      "only this machine can reach this node; connect it to a network, restart the node with --listen 0.0.0.0, and invite again",
+    );
+}
+
+function pageUrl(text: string): string {
+  if (/^https?:\/\/[^#]+$/i.test(text) && URL.canParse(text)) return new URL(text).href;
+  throw new UsageError(`--page: "${text}" must be an address such as https://example.org/notes, without "#"`);
+}
