@@ -22,6 +22,7 @@ export const SECTIONS: readonly Section[] = [
       page("Guide", "docs/guide.md", "index.html"),
       page("Concepts", "docs/concepts.md"),
       page("Members", "docs/members.md"),
+      page("Devices", "docs/devices.md"),
       page("Activity", "docs/activity.md"),
       page("History", "docs/history.md"),
       page("Build an app", "docs/tutorial.md"),

@@ -1,0 +1,46 @@
+/** Runs the example of docs/devices.md. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { expectSame, expectVerified, newNode, temporaryDirectory } from "../e2e/daemon.ts";
+import { blocksOf, runBlock } from "./team-transcript.ts";
+
+it("an owner loses both devices, one to a thief, and returns with her phrase, as the example shows", async () => {
+  const nodes = {
+    laptop: newNode(),
+    phone: newNode(),
+    server: newNode(),
+    thief: newNode(),
+    tablet: newNode(),
+  };
+  const { laptop, server, thief, tablet } = nodes;
+  await Promise.all(Object.values(nodes).map((node) => node.start()));
+  for (const [name, node] of Object.entries(nodes)) await node.answer("node", "set-name", name);
+  const file = join(temporaryDirectory(), "words.txt");
+  const [before, ...after] = blocksOf("docs/devices.md");
+
+  await runBlock(before!, nodes, { "words.txt": file });
+  // The theft must be later than all writes so far.
+  const theftMs = Date.now() + 1;
+  await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(theftMs);
+  const meanings = { "words.txt": file, "2026-03-14T09:30": new Date(theftMs).toISOString() };
+  for (const block of after) await runBlock(block, nodes, meanings);
+
+  await tablet.answer("put", "home", "again", "--wait", "server");
+  await expectSame(tablet, server);
+  await expectVerified(tablet);
+  expect(await server.answer("--store", "photos", "get", "cover")).toBe("harbor");
+  expect(await server.answer("peer", "list")).toMatch(
+    /ann \(tablet\) +owner[^]*former members:[^]*ann, 3 devices/,
+  );
+  for (const node of [laptop, thief]) expect(await node.answer("list")).not.toMatch(/crew|home/);
+
+  await Promise.all([laptop, server, thief, tablet].map((node) => node.stop()));
+  const phrase = readFileSync(file, "utf8").trim();
+  const stored = Object.values(nodes).flatMap(({ dataDirectory }) =>
+    readdirSync(dataDirectory, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => join(parentPath, name)),
+  );
+  expect(stored.filter((path) => readFileSync(path).includes(phrase))).toEqual([]);
+});

@@ -1,0 +1,50 @@
+/** Runs the blocks of a document in which each prompt names a node, as in `ann$ lattice list`. */
+import { readFileSync } from "node:fs";
+import { expect } from "vitest";
+import { tokenize } from "../../apps/cli/src/line/tokenizer.ts";
+import type { NodeProcess } from "../e2e/daemon.ts";
+import { eventually } from "../e2e/shared-store.ts";
+import { consoleBlocks, patternOf, type ConsoleBlock, type Step } from "./console-blocks.ts";
+
+export function blocksOf(path: string): ConsoleBlock[] {
+  const document = readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  return consoleBlocks(document, { language: "shell-session", prompt: /^(\w+)\$ +(.*)$/ });
+}
+
+/** `meanings` replaces words of the commands. An invite or a link stands for the output of the step before. */
+export async function runBlock(
+  { steps }: ConsoleBlock,
+  nodes: Readonly<Record<string, NodeProcess>>,
+  meanings: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  let last = "";
+  for (const step of steps)
+    last = await runStep(nodes[step.prompt]!, step, {
+      ...meanings,
+      "lattice1…": last,
+      "latticelink1…": last,
+    });
+}
+
+async function runStep(
+  node: NodeProcess,
+  { command, answer }: Step,
+  meanings: Readonly<Record<string, string>>,
+): Promise<string> {
+  if (command === "kill %1") return await node.stop().then(() => "");
+  if (command === "lattice --daemon &") return await node.start();
+  const words = tokenize(command)
+    .slice(1)
+    .map((word) => meanings[word] ?? word);
+  let shown = "";
+  const attempt = async (): Promise<void> => {
+    const { code, out, err } = await node.run(words);
+    // The examples leave out notes and warnings.
+    shown = (code === 0 ? out : err.slice(err.indexOf("error: "))).trimEnd();
+    expect(shown, command).toMatch(patternOf(answer.join("\n")));
+    expect(code === 0, `${command}: ${shown}`).toBe(answer[0]?.startsWith("error: ") !== true);
+  };
+  // A reader of the example would wait a moment for the sync.
+  await (words.includes("list") ? eventually(attempt) : attempt());
+  return shown;
+}
