@@ -4,6 +4,7 @@ import { daemon, NodeServiceClient } from "@lattice/proto";
 import type { Entry, Node, NodeEvent, NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { Attention } from "./attention/attention.ts";
+import { ownPerson } from "./members/devices.ts";
 import { connectPeer } from "./members/peers.ts";
 import { toStore } from "./stores/store-message.ts";
 
@@ -51,6 +52,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
         warnings: [...(facts.warnings ?? []), ...node.warnings()],
         clockAheadMs: BigInt(Math.round(node.clockAheadMs())),
         network: facts.network?.() ?? [],
+        ...((node.people.hasPhrase || node.people.name !== "") && { person: ownPerson(node) }),
       };
     },
     attention: (_, { signal }) =>
@@ -59,10 +61,19 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       await node.setName(name);
       return {};
     },
+    newPhrase: async () => ({ phrase: await node.people.newPhrase() }),
+    createPerson: async (request) => {
+      await node.people.create(request);
+      return ownPerson(node);
+    },
+    renamePerson: async ({ name }) => {
+      await node.people.rename(name);
+      return ownPerson(node);
+    },
     listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
-    join: ({ token }, { signal }) => toProgress(node, node.join(token, { signal })),
+    join: ({ token, phrase }, { signal }) => toProgress(node, node.join(token, { signal, phrase })),
     connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
     webLink: async () => ({ link: ofWebPage(facts.webLink?.()) }),
     pairDevice: async () => ofWebPage(facts.devices?.()).pairDevice(),

@@ -37,7 +37,7 @@ export interface Answers {
 export interface ConfirmOptions {
   /** Whether this node will rely on the answer and drop its copy. The member then reads the whole file first. */
   readonly attest: boolean;
-  readonly except?: PubKey | undefined;
+  readonly except?: readonly PubKey[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -96,7 +96,9 @@ export class Copies {
     const over = signal === undefined ? closing : AbortSignal.any([signal, closing]);
     const knownCount = (peer: PubKey): number =>
       files.filter((file) => this.holdersOf(file, [peer]).length).length;
-    const members = peers.usable().filter((peer) => except === undefined || toHex(peer) !== toHex(except));
+    const members = peers
+      .usable()
+      .filter((peer) => except?.some((key) => toHex(key) === toHex(peer)) !== true);
     const ranked = members
       .map((peer) => ({ peer, count: knownCount(peer) }))
       .sort((a, b) => b.count - a.count);

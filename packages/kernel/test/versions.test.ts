@@ -82,7 +82,7 @@ describe("the level of a store", () => {
     const fenced = fence(STORE_LEVEL + 1, admitAlice);
     const bob = signerNamed("bob");
     made.ingest([admitAlice, ...fenced, world.admit(bob, Role.WRITER, fenced[1]!.intention)]);
-    expect(made.projection.paused).toMatch(/level 2, this node has 1\): update/);
+    expect(made.projection.paused).toMatch(/level 4, this node has 3\): update/);
     expect(made.system.roleNow(bob.publicKey)).toBe(Role.WRITER);
   });
 

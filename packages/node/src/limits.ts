@@ -115,3 +115,7 @@ export const REFUSED_SWITCH_MS = 10 * 60_000;
 export const ERASURE_DELAY_MS = 7 * 86_400_000;
 /** Files that a node finds unused within this time after its switch to an erasure count as erased. */
 export const ERASED_FILES_LAG_MS = 60_000;
+/** The intentions of an enrolment: the recovery key, the device, the name and the step down. */
+export const ENROLMENT_STEPS_MAX = 4;
+/** How long after its expiry the use of an invite may still be on its way. */
+export const INVITE_CLOSING_WAIT_MS = 7 * 24 * 60 * 60_000;

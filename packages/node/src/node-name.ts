@@ -19,37 +19,38 @@ export class NodeName {
   }
 
   async set(name: string): Promise<void> {
-    checkNodeName(name);
+    checkName(name, "node");
     await this.#inventory.putSetting("name", name);
   }
 
   /** After a return, takes the name from the store, unless the user has set a new one. Writes nothing that could fork the log. */
   async restore(store: Store): Promise<void> {
-    const known = store.system.memberName(this.#self);
+    const known = store.system.deviceName(this.#self);
     if (this.value === "" && known !== "") await this.#inventory.putSetting("name", known);
   }
 
-  /** Writes the name to a store, if this node is a writer of it and the store does not have the name yet. */
+  /** Writes the name to a store, if this node may write it there and the store does not have the name yet. */
   async publish(store: Store): Promise<void> {
     if (store.gate.find("returning")) return;
     const name = this.value;
-    const isMember = store.parent === undefined && store.roster.can(this.#self, "write");
-    if (name === "" || !isMember || store.system.memberName(this.#self) === name) return;
+    const isMember =
+      store.parent === undefined && store.roster.can(this.#self, store.system.hasPeople() ? "read" : "write");
+    if (name === "" || !isMember || store.system.deviceName(this.#self) === name) return;
     await store.submitSystem({ oneofKind: "setMemberName", setMemberName: { name } });
   }
 }
 
 /** Throws `invalid-argument` if `name` is empty, too long or has control characters. */
-export function checkNodeName(name: string): void {
+export function checkName(name: string, of: "node" | "person"): void {
   if (name.trim() === "" || name.length > NODE_NAME_CHARS_MAX) {
     throw new LatticeError(
       "invalid-argument",
-      `the name of a node must have 1 to ${NODE_NAME_CHARS_MAX} characters`,
+      `the name of a ${of} must have 1 to ${NODE_NAME_CHARS_MAX} characters`,
     );
   }
   if (/\p{Cc}/u.test(name))
     throw new LatticeError(
       "invalid-argument",
-      "the name of a node must be one line without control characters",
+      `the name of a ${of} must be one line without control characters`,
     );
 }

@@ -32,6 +32,7 @@ import { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import { ChildCuts } from "./features/members/child-cuts.ts";
 import { Departures } from "./features/members/departures.ts";
 import { RoleChanges } from "./features/members/role-changes.ts";
+import { People } from "./features/people/people.ts";
 import { Membership } from "./stores/membership.ts";
 import { compareWithPeer } from "./sessions/peer-sync.ts";
 import { PeerStates } from "./features/diagnosis/peer-states.ts";
@@ -172,6 +173,7 @@ export class NodeParts extends NodePorts {
   readonly rescue: Rescue = new Rescue(this);
   readonly upgrades: Upgrades = new Upgrades(this);
   readonly admissions: Admissions = new Admissions(this);
+  readonly people: People = new People(this);
   readonly childCuts: ChildCuts = new ChildCuts(this);
   readonly roles: RoleChanges = new RoleChanges(this);
   readonly departures: Departures = new Departures(this);
@@ -207,6 +209,7 @@ export class NodeParts extends NodePorts {
       this.clockRepair,
       this.upgrades,
       this.admissions,
+      this.people,
       this.returns,
       this.restores,
       this.departures,

@@ -31,8 +31,9 @@ import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./fe
 import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
 import type { RoleChanges } from "./features/members/role-changes.ts";
+import type { People } from "./features/people/people.ts";
 import type { NameClashes } from "./stores/name-clashes.ts";
-import { checkNodeName } from "./node-name.ts";
+import { checkName } from "./node-name.ts";
 import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
 import type { Holdings } from "./features/receipts/holdings.ts";
 import type { Pruning } from "./features/pruning/pruning.ts";
@@ -62,6 +63,8 @@ export class Node implements AsyncDisposable {
   readonly returns: Returns;
   /** Changes and revokes roles. */
   readonly roles: RoleChanges;
+  /** The person that this node belongs to. */
+  readonly people: People;
   /** Leaves stores. */
   readonly departures: Departures;
   /** Archives, destroys and deletes stores. */
@@ -86,6 +89,7 @@ export class Node implements AsyncDisposable {
     this.diagnosis = parts.diagnosis;
     this.returns = parts.returns;
     this.roles = parts.roles;
+    this.people = parts.people;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
     this.nameClashes = parts.nameClashes;
@@ -277,10 +281,10 @@ export class Node implements AsyncDisposable {
    * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
    * Can be repeated after an error.
    */
-  join(tokenText: string, { signal, name, sparesInvite }: JoinChoices = {}): AsyncIterable<JoinStep> {
-    if (name !== undefined) checkNodeName(name);
+  join(tokenText: string, { signal, name, sparesInvite, phrase }: JoinChoices = {}): AsyncIterable<JoinStep> {
+    if (name !== undefined) checkName(name, "node");
     const parts: JoinParts = this.#parts;
-    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, signal });
+    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal });
   }
 
   /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */

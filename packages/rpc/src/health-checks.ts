@@ -36,6 +36,7 @@ export type PeerFacts = Pick<
   "peer" | "name" | "role" | "self" | "live" | "forkCount" | "route"
 > & {
   readonly problem?: Step | undefined;
+  readonly person?: daemon.PeerPerson | undefined;
 };
 
 type Step = WithReasons<Omit<daemon.WhyStep, "check" | "verdict">> &
@@ -115,16 +116,30 @@ function ofForks({ peers }: StoreFacts): Concern[] {
     }));
 }
 
-/** A store that nobody shares has no use for a second owner. */
+/** A store that nobody shares has no use for a second owner. Nor does an owner that can return with a phrase. */
 function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
-  const [owner, second] = peers.filter(({ role }) => role === "owner");
-  if (!isRoot || peers.length < 2 || owner === undefined || second !== undefined) return;
-  yield {
-    kind: "one-owner",
-    verdict: "note",
-    text: `${labelOf(owner)} is the only owner, and nobody can replace it if its identity is lost`,
-    remedy: reason`on ${labelOf(owner)}, ${advice("add-owner", "make a second member an owner")}`,
-  };
+  const owners = isRoot && peers.length > 1 ? peers.filter(({ role }) => role === "owner") : [];
+  const people = [...Map.groupBy(owners, ({ peer, person }) => toHex(person?.id ?? peer)).values()];
+  for (const [owner, second] of people) {
+    if (owner === undefined || second !== undefined || owner.person?.hasPhrase === true) continue;
+    const [label, addDevice] = [labelOf(owner), advice("add-device", "add a device")];
+    const addOwner = advice("add-owner", "make a second member an owner");
+    if (people.length === 1)
+      yield {
+        kind: "one-owner",
+        verdict: "note",
+        text: `${label} is the only owner, and nobody can replace it if its identity is lost`,
+        remedy: reason`on ${label}, ${addOwner}; it has no recovery phrase and no second device, so you can also ${addDevice}`,
+      };
+    else if (owner.person !== undefined)
+      yield {
+        kind: "one-device",
+        verdict: "note",
+        peer: owner.peer,
+        text: `${label} is an owner without a recovery phrase or a second device`,
+        remedy: reason`on ${label}, ${addDevice}`,
+      };
+  }
 }
 
 /** Members are often offline, so that is only a note. A child store has the members of its root, which names them. */

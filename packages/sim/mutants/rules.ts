@@ -39,7 +39,7 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: "stranger-witnessed",
     file: INGEST,
-    find: "known = mayBeWitnessed(roles, author);",
+    find: "known = mayBeWitnessed(roles, author, { isInRoot });",
     replace: "known = true;",
     about: "intentions by authors without write permission are witnessed",
   },

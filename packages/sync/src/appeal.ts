@@ -1,7 +1,7 @@
 /**
  * Lets a member prove to a node that refuses it as removed that this node has missed a change of the members (weaver.md §7). Core.
  *
- * Whatever makes a former member a member again starts with an op by somebody who is an admin in the refusing node's view. The
+ * Whatever makes a former member a member again starts with an op by somebody who may change the members in the refusing node's view. The
  * appeal therefore holds the latest such op of each author.
  */
 import { compareBytes, decodeIntention, equalBytes, verifyIntention, type Intention } from "@lattice/model";
@@ -26,11 +26,11 @@ export function makeAppeal({ roster, history }: SharedStore): sync.Batch {
   return toBatchMessage(items);
 }
 
-/** Whether an appeal holds a change of the members that an admin has signed and this node lacks. */
+/** Whether an appeal holds a change of the members that such a key has signed and this node lacks. */
 export function verifyAppeal({ roster, history, id: storeId }: SharedStore, appeal: sync.Batch): boolean {
   for (const intention of authentic(fromBatchFrame(appeal))) {
     if (!equalBytes(intention.storeId, storeId) || history.has(intention.id)) continue;
-    if (roster.can(intention.author, "admin") && isChangeOfMembers(intention)) return true;
+    if (roster.mayChangeMembers(intention.author) && isChangeOfMembers(intention)) return true;
   }
   return false;
 }

@@ -1,8 +1,17 @@
 /**
- * How a new member joins a store (weaver.md §7): one request to the inviter and one reply. The channel
+ * How a new member joins a store (weaver.md §7): one request to the inviter and one reply, or two if the newcomer enrols. The channel
  * authenticates the newcomer, and the secret proves that it was invited.
  */
-import { isErrorCode, LatticeError, reasonOf, say, type Clock, type Hash } from "@lattice/model";
+import {
+  ID_BYTES,
+  isErrorCode,
+  LatticeError,
+  PUBKEY_BYTES,
+  reasonOf,
+  say,
+  type Clock,
+  type Hash,
+} from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { STORE_LEVEL, verifyGenesis, type Offered } from "@lattice/kernel";
 import type { SyncChannel } from "./channel.ts";
@@ -30,6 +39,8 @@ export interface JoinGrant {
    * inviter sent no time.
    */
   readonly inviterAheadMs?: number | undefined;
+  /** If set, the newcomer is not admitted yet, and must sign an enrolment. */
+  readonly enrol?: sync.Enrol | undefined;
 }
 
 export interface JoinRequestOptions {
@@ -38,6 +49,10 @@ export interface JoinRequestOptions {
   readonly secret: Uint8Array;
   /** Sent instead of the secret. */
   readonly proof?: sync.InviteProof | undefined;
+  /** Sent instead of an invite. */
+  readonly recoveryTag?: Uint8Array | undefined;
+  /** Signs an enrolment, if the member asks for one. */
+  readonly enrol?: ((offer: sync.Enrol) => Promise<readonly Offered[]>) | undefined;
   /** See `JoinRequest`. */
   readonly sparesInvite?: boolean | undefined;
   readonly nodeName: string;
@@ -45,18 +60,24 @@ export interface JoinRequestOptions {
   readonly signal?: AbortSignal;
 }
 
+interface Talk {
+  readonly channel: SyncChannel;
+  readonly frames: AsyncIterator<Uint8Array, unknown>;
+}
+
+const INVALID_ANSWER = "the inviter sent an invalid answer";
+
 /**
  * Asks the inviter to admit this node. The returned genesis is verified against `genesisHash`. Rejects with
  * the inviter's reason, or with `unavailable`. For a withdrawn invite, the error has `details.invite` set to `withdrawn`.
  */
 export async function requestJoin(channel: SyncChannel, options: JoinRequestOptions): Promise<JoinGrant> {
-  const { genesisHash, secret, proof, nodeName, addresses, signal } = options;
+  const { genesisHash, secret, proof, recoveryTag, nodeName, addresses, signal } = options;
   const abort = () => channel.abort();
   const cancel = options.clock.after(JOIN_WAIT_MS, abort);
   signal?.addEventListener("abort", abort);
   try {
     signal?.throwIfAborted();
-    const clock = new PeerClock(options.clock);
     const request = {
       version: PROTOCOL_VERSION,
       genesisHash,
@@ -65,18 +86,19 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
       nodeName,
       // The inviter may run release 0.1.
       addresses: shortAddresses(addresses),
-      timeMs: clock.ownMs,
       level: STORE_LEVEL,
+      ...(recoveryTag && { recoveryTag }),
     };
-    await channel.send(sync.JoinRequest.toBinary(request));
-    const { reply, timeMs } = await readReply(channel);
-    const inviterAheadMs = timeMs === undefined ? undefined : clock.aheadMs(timeMs);
-    if (reply.oneofKind === "refused") throw refusal(reply.refused);
-    if (reply.oneofKind !== "accepted") throw new LatticeError("unavailable", "the inviter did not answer");
-    const genesis = { body: reply.accepted.genesisBody, signature: reply.accepted.genesisSignature };
-    verifyGenesis(genesis, genesisHash);
-    const peers = reply.accepted.peers.slice(0, ADDRESSES_COUNT_MAX).filter(isAddressBook);
-    return { genesis, peers, inviterAheadMs, wasMember: reply.accepted.wasMember };
+    const talk = { channel, frames: channel.frames[Symbol.asyncIterator]() };
+    const first = await ask(talk, request, options);
+    if (first.enrol === undefined) return first;
+    const grant = await ask(
+      talk,
+      { ...request, enrolment: await signEnrolment(first.enrol, options) },
+      options,
+    );
+    if (grant.enrol !== undefined) throw new LatticeError("unavailable", INVALID_ANSWER);
+    return grant;
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -88,15 +110,46 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
   }
 }
 
-async function readReply(channel: SyncChannel): Promise<sync.JoinReply> {
-  for await (const frame of channel.frames) {
-    try {
-      return decodeBounded(sync.JoinReply, frame, FRAME_FIELD_COUNT_MAX);
-    } catch (cause) {
-      throw new LatticeError("unavailable", "the inviter sent an invalid answer", { cause });
-    }
+async function ask(
+  { channel, frames }: Talk,
+  request: sync.JoinRequest,
+  { genesisHash, clock: own }: JoinRequestOptions,
+): Promise<JoinGrant> {
+  const clock = new PeerClock(own);
+  await channel.send(sync.JoinRequest.toBinary({ ...request, timeMs: clock.ownMs }));
+  const { reply, timeMs } = await readReply(frames);
+  const inviterAheadMs = timeMs === undefined ? undefined : clock.aheadMs(timeMs);
+  if (reply.oneofKind === "refused") throw refusal(reply.refused);
+  if (reply.oneofKind !== "accepted") throw new LatticeError("unavailable", "the inviter did not answer");
+  const { genesisBody: body, genesisSignature: signature, wasMember, enrol } = reply.accepted;
+  verifyGenesis({ body, signature }, genesisHash);
+  const peers = reply.accepted.peers.slice(0, ADDRESSES_COUNT_MAX).filter(isAddressBook);
+  return { genesis: { body, signature }, peers, inviterAheadMs, wasMember, ...(enrol && { enrol }) };
+}
+
+/** Throws `unavailable` if the offer is of no use. */
+async function signEnrolment(offer: sync.Enrol, { enrol }: JoinRequestOptions): Promise<sync.Enrolment> {
+  const { end, person } = offer;
+  const isValid =
+    end !== undefined &&
+    person.length === PUBKEY_BYTES &&
+    end.grants.length <= 1 &&
+    [end.prev, ...end.grants].every(({ length }) => length === ID_BYTES) &&
+    end.timestamp < 2n ** 63n &&
+    end.prevSeq < 2 ** 52;
+  if (enrol === undefined || !isValid) throw new LatticeError("unavailable", INVALID_ANSWER);
+  return { intentions: (await enrol(offer)).map(({ body, signature }) => ({ body, signature: signature! })) };
+}
+
+async function readReply(frames: Talk["frames"]): Promise<sync.JoinReply> {
+  const { done, value } = await frames.next();
+  if (done === true)
+    throw new LatticeError("unavailable", "the inviter closed the connection without an answer: try again");
+  try {
+    return decodeBounded(sync.JoinReply, value, FRAME_FIELD_COUNT_MAX);
+  } catch (cause) {
+    throw new LatticeError("unavailable", INVALID_ANSWER, { cause });
   }
-  throw new LatticeError("unavailable", "the inviter closed the connection without an answer: try again");
 }
 
 function refusal({ code, message }: sync.Refused): LatticeError {
@@ -111,9 +164,12 @@ export async function serveJoin(
 ): Promise<void> {
   const cancel = options.clock.after(JOIN_WAIT_MS, () => channel.abort());
   try {
-    const request = await readRequest(channel);
-    const reply = await answer(request, options.grant);
-    await channel.send(sync.JoinReply.toBinary({ reply, timeMs: new PeerClock(options.clock).ownMs }));
+    const frames = channel.frames[Symbol.asyncIterator]();
+    for (let isOver = false; !isOver;) {
+      const reply = await answer(await readRequest(frames), options.grant);
+      await channel.send(sync.JoinReply.toBinary({ reply, timeMs: new PeerClock(options.clock).ownMs }));
+      isOver = reply.oneofKind !== "accepted" || reply.accepted.enrol === undefined;
+    }
     await channel.close();
   } catch {
     // The newcomer is gone, or does not speak the protocol. Its side reports the broken channel.
@@ -123,15 +179,15 @@ export async function serveJoin(
   }
 }
 
-async function readRequest(channel: SyncChannel): Promise<sync.JoinRequest> {
-  for await (const frame of channel.frames) {
-    const request = decodeBounded(sync.JoinRequest, frame, FRAME_FIELD_COUNT_MAX);
+async function readRequest(frames: Talk["frames"]): Promise<sync.JoinRequest> {
+  const { done, value } = await frames.next();
+  if (done !== true) {
+    const request = decodeBounded(sync.JoinRequest, value, FRAME_FIELD_COUNT_MAX);
     const isValid =
       request.version === PROTOCOL_VERSION &&
       request.addresses.length <= ADDRESSES_COUNT_MAX &&
       request.addresses.every(({ length }) => length <= ADDRESS_CHARS_MAX);
     if (isValid) return request;
-    break;
   }
   throw new LatticeError("invalid-argument", "the newcomer sent no request");
 }
@@ -141,12 +197,13 @@ async function answer(
   grant: (request: sync.JoinRequest) => Promise<JoinGrant>,
 ): Promise<sync.JoinReply["reply"]> {
   try {
-    const { genesis, peers, wasMember } = await grant(request);
+    const { genesis, peers, wasMember, enrol } = await grant(request);
     const accepted = {
       genesisBody: genesis.body,
       genesisSignature: genesis.signature ?? new Uint8Array(0),
       peers: readableAddresses(peers, request.level),
       ...(wasMember === true && { wasMember }),
+      ...(enrol && { enrol }),
     };
     return { oneofKind: "accepted", accepted };
   } catch (error) {

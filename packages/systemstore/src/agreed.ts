@@ -18,13 +18,21 @@ export const LEVEL_BASE = 2 ** 30;
  *
  *   0  release 0.1
  *   1  ops name the schema they need; schema and level are two numbers; roles can be revoked
+ *   2  not used
+ *   3  a person has several keys, and an invite is a key
  */
-export const STORE_LEVEL = 1;
+export const STORE_LEVEL = 3;
+export const REVOCATION_LEVEL = 1;
+export const PEOPLE_LEVEL = 3;
 
 type Raise = weaver.SchemaRaise;
 
 export function isLevel(schema: number): boolean {
   return schema >= LEVEL_BASE;
+}
+
+export function isPeopleRaise({ op }: weaver.SystemOp): boolean {
+  return op.oneofKind === "setSchema" && op.setSchema.schema >= LEVEL_BASE + PEOPLE_LEVEL;
 }
 
 /** Returns the schema or level that is agreed for an op with this `schema` and id. */

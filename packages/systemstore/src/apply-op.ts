@@ -19,6 +19,7 @@ import {
 import { weaver } from "@lattice/proto";
 import { damagedState } from "@lattice/store";
 import { agreedNow } from "./agreed.ts";
+import { keyInviteId } from "./invite-proof.ts";
 import { NAME_BYTES_MAX } from "./limits.ts";
 import { mayAdminister, Role } from "./roles.ts";
 import {
@@ -28,6 +29,7 @@ import {
   MEMBER,
   NAME_KEY,
   parse,
+  PERSON_NAME,
   SCHEMA_KEY,
   STATUS,
   type Rows,
@@ -47,6 +49,10 @@ export interface Authority {
   /** The role that remains after revocations. */
   readonly role: Role;
   readonly isInRoot: boolean;
+  /** The person of the author, if the rules for people hold for the op. */
+  readonly person?: Uint8Array | undefined;
+  /** For an admission to a person, which is settled beforehand. */
+  readonly affiliation?: { readonly kind: weaver.KeyKind; readonly counts: boolean } | undefined;
 }
 
 const NEEDED_ROLES: Readonly<Record<string, Role>> = { setMemberName: Role.READER, redeem: Role.WRITER };
@@ -59,6 +65,8 @@ export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidRea
   if (op.oneofKind === "admit") return applyAdmit(table, at, op.admit, author);
   const needed = NEEDED_ROLES[op.oneofKind] ?? Role.ADMIN;
   if (role < needed && granted >= needed) return VoidReason.cut;
+  if (op.oneofKind === "revoke" && author.person !== undefined && role === Role.UNSPECIFIED)
+    return VoidReason.cut;
   switch (op.oneofKind) {
     case "invite":
       return applyInvite(table, at, op.invite, role);
@@ -69,7 +77,9 @@ export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidRea
     case "setName":
       return applySetName(table, op.setName, role);
     case "setMemberName":
-      return applySetMemberName(table, at, op.setMemberName);
+      return op.setMemberName.isOfPerson === true && author.person !== undefined
+        ? applySetPersonName(table, author.person, op.setMemberName)
+        : applySetMemberName(table, at, op.setMemberName);
     case "setSchema":
       return applySetSchema(table, at, op.setSchema, role);
     case "setStatus":
@@ -117,36 +127,53 @@ function applyUninvite(table: Rows, at: SystemOpAt, uninvite: weaver.Uninvite, r
  * must.
  */
 function applyAdmit(table: Rows, at: SystemOpAt, admit: weaver.Admit, author: Authority): VoidReason | "" {
-  const fault = faultOfAdmit(admit, author.granted);
+  const { affiliation } = author;
+  const fault = affiliation ? "" : faultOfAdmit(admit, author.granted);
   if (fault !== "") return fault;
   const key = concatBytes(MEMBER, admit.member);
   const stored = table.get(key);
-  const row = stored === undefined ? { grants: [], name: admit.name } : parse(weaver.MemberRow, stored);
+  const first = { grants: [], name: admit.name, ...(affiliation?.kind && { kind: affiliation.kind }) };
+  const row = stored === undefined ? first : parse(weaver.MemberRow, stored);
   const before = row.grants.at(-1)?.role ?? 0;
   if (before < admit.role) {
     row.grants.push({ id: at.id, role: admit.role, by: at.author });
     table.put(key, weaver.MemberRow.toBinary(row));
   }
-  if (faultOfAdmit(admit, author.role) !== "") return VoidReason.cut;
-  markUsed(table, admit);
+  if (!(affiliation?.counts ?? faultOfAdmit(admit, author.role) === "")) return VoidReason.cut;
+  if (affiliation?.kind === weaver.KeyKind.INVITE) putKeyInvite(table, at, admit);
+  // Every member knows the ids of all invites.
+  else if (mayAdminister(author.role) || equalBytes(admit.secretHash, keyInviteId(at.author)))
+    markUsed(table, admit);
   // After a revocation, the same role can be granted again.
   return before >= admit.role && !table.has(LEVEL_OPS_KEY) ? VoidReason.admitMember : "";
 }
 
-export function faultOfAdmit(admit: weaver.Admit, role: Role): VoidReason | "" {
-  if (!mayAdminister(role)) return VoidReason.admitByNonAdmin;
+function putKeyInvite(table: Rows, { author }: SystemOpAt, admit: weaver.Admit): void {
+  const { member, role, expiresMs = 0n } = admit;
+  const key = concatBytes(INVITE, keyInviteId(member));
+  const row = { role, expiresMs, inviter: author, usedBy: new Uint8Array(), revoked: false, key: member };
+  if (!table.has(key)) table.put(key, weaver.InviteRow.toBinary(row));
+}
+
+/** With `isByOwn`, the member joins the person of the author. */
+export function faultOfAdmit(admit: weaver.Admit, role: Role, { isByOwn = false } = {}): VoidReason | "" {
+  if (!isByOwn && !mayAdminister(role)) return VoidReason.admitByNonAdmin;
   if (admit.role > role || admit.role < Role.READER) return VoidReason.admitAboveOwnRole;
   if (!isIdentityKey(admit.member)) return VoidReason.admitBadKey;
   return tooLong(admit.name) ? VoidReason.nameTooLong : "";
 }
 
-/** Records a redemption that counts. */
-export function applyRedeem(table: Rows, { id, author }: SystemOpAt, redeem: weaver.Redeem): void {
+/** Records a redemption. One that does not count only gets its member witnessed. */
+export function applyRedeem(
+  table: Rows,
+  { id, author }: SystemOpAt,
+  { counts, ...redeem }: weaver.Redeem & { readonly counts: boolean },
+): void {
   const key = concatBytes(MEMBER, redeem.member);
   const grants = [{ id, role: Role.READER, by: author }];
   if (!table.has(key))
     table.put(key, weaver.MemberRow.toBinary({ grants, name: tooLong(redeem.name) ? "" : redeem.name }));
-  markUsed(table, redeem);
+  if (counts) markUsed(table, redeem);
 }
 
 function markUsed(table: Rows, admit: weaver.Admit | weaver.Redeem): void {
@@ -188,6 +215,16 @@ function applySetMemberName(table: Rows, at: SystemOpAt, { name }: weaver.SetMem
   if (stored === undefined) return VoidReason.nameByNonMember;
   if (tooLong(name)) return VoidReason.nameTooLong;
   table.put(key, weaver.MemberRow.toBinary({ ...parse(weaver.MemberRow, stored), name }));
+  return "";
+}
+
+function applySetPersonName(
+  table: Rows,
+  person: Uint8Array,
+  { name }: weaver.SetMemberName,
+): VoidReason | "" {
+  if (tooLong(name)) return VoidReason.nameTooLong;
+  table.put(concatBytes(PERSON_NAME, person), utf8(name));
   return "";
 }
 

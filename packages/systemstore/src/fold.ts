@@ -24,18 +24,31 @@ import {
   compareBytes,
   concatBytes,
   equalBytes,
+  isIdentityKey,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { damagedState, type StateReader, type StateTable, type StateTx } from "@lattice/store";
+import { isPeopleRaise } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
 import { applyOp, applyRedeem, type Authority, type SystemOpAt } from "./apply-op.ts";
-import { Role, type RoleSource } from "./roles.ts";
-import { CUT, LEVEL_OPS_KEY, MEMBER, parse, prefixRange, SCHEMA_KEY, STANDING, type Rows } from "./rows.ts";
+import { Affiliations } from "./people/affiliations.ts";
+import { mayWrite, Role, type RoleSource } from "./roles.ts";
+import {
+  CUT,
+  LEVEL_OPS_KEY,
+  MEMBER,
+  parse,
+  PEOPLE_KEY,
+  prefixRange,
+  SCHEMA_KEY,
+  STANDING,
+  type Rows,
+} from "./rows.ts";
 import { settleCuts } from "./settle-cuts.ts";
-import { settleMembers, type Creator } from "./settle-members.ts";
-import { roleOfSystemOp, withCuts, type Standing } from "./standing.ts";
+import { settleMembers, type Creator, type SettledMembers } from "./settle-members.ts";
+import { leadingTerm, roleOfSystemOp, withCuts, type Standing } from "./standing.ts";
 
 export interface GenesisAt extends Creator {
   readonly schema: number;
@@ -56,6 +69,8 @@ export interface Folded {
   readonly refolded: boolean;
 }
 
+type Settled = Pick<SettledMembers, "verdicts"> & Partial<Pick<SettledMembers, "affiliationOf">>;
+
 const NOTHING = new Uint8Array(0);
 /** The authority of an op that had an effect when a snapshot replaced it. */
 const COVERED: Authority = { granted: Role.OWNER, role: Role.OWNER, isInRoot: false };
@@ -72,7 +87,8 @@ function putGenesis(table: Rows, genesis: GenesisAt): void {
   table.put(SCHEMA_KEY, weaver.SchemaRow.toBinary({ raises }));
   if (!genesis.root) return;
   const grants = [{ id: genesis.id, role: Role.OWNER, by: genesis.author }];
-  table.put(concatBytes(MEMBER, genesis.author), weaver.MemberRow.toBinary({ grants, name: "" }));
+  const row = { grants, name: "", ...(genesis.kind && { kind: genesis.kind }) };
+  table.put(concatBytes(MEMBER, genesis.author), weaver.MemberRow.toBinary(row));
 }
 
 export function foldSystemOp(tx: StateTx, at: SystemOpAt, context: FoldContext): Folded {
@@ -89,7 +105,7 @@ export function foldSystemOp(tx: StateTx, at: SystemOpAt, context: FoldContext):
 
 /** Whether the op can change the result of ops that are already folded. */
 export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id" | "op">): boolean {
-  if (isLevelOp(op) || (op.op.oneofKind === "admit" && read.table("system").has(LEVEL_OPS_KEY))) return true;
+  if (mustSettle(op) || (op.op.oneofKind === "admit" && read.table("system").has(LEVEL_OPS_KEY))) return true;
   return [...read.table("system-ops").range({ gt: id, limit: 1 })].length > 0;
 }
 
@@ -98,7 +114,7 @@ export function foldLateSystemOps(tx: StateTx, late: readonly SystemOpAt[], cont
   const ops = tx.table("system-ops");
   for (const { id, author, op } of late) ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));
   const table = tx.table("system");
-  const mayHaveLevelOps = table.has(LEVEL_OPS_KEY) || late.some(({ op }) => isLevelOp(op));
+  const mayHaveLevelOps = table.has(LEVEL_OPS_KEY) || late.some(({ op }) => mustSettle(op));
   foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });
 }
 
@@ -119,7 +135,7 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
   const ops = tx.table("system-ops");
   const draft = new Draft();
   putGenesis(draft, options.genesis);
-  const verdicts = options.mayHaveLevelOps ? settle(ops, draft, options) : undefined;
+  const settled = options.mayHaveLevelOps ? settle(ops, draft, options) : undefined;
   // Rows are read one at a time, because any writer can store large ops that have no effect.
   const changed: (readonly [key: Uint8Array, reason: string])[] = [];
   for (const [key, value] of ops.range()) {
@@ -128,8 +144,12 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
       if (at.void === "") applyOp(draft, at, COVERED);
       continue;
     }
-    const reason = verdicts?.get(bytesKey(key)) ?? applyOp(draft, at, authorityOf(draft, at, options));
-    if (reason === "" && at.op.op.oneofKind === "redeem") applyRedeem(draft, at, at.op.op.redeem);
+    const affiliation = settled?.affiliationOf?.(at.id);
+    const reason =
+      settled?.verdicts.get(bytesKey(key)) ??
+      applyOp(draft, at, { ...authorityOf(draft, at, options), affiliation });
+    if (at.op.op.oneofKind === "redeem" && (reason === "" || admitsWitness(draft, at, at.op.op.redeem)))
+      applyRedeem(draft, at, { ...at.op.op.redeem, counts: reason === "" });
     if (reason !== at.void) changed.push([key, reason]);
   }
   for (const [key, reason] of changed) {
@@ -139,29 +159,40 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
   draft.writeTo(tx.table("system"));
 }
 
-/** Writes the standings of a root store or the cuts of a child store. Returns the verdict on each op that it has judged. */
+/** With people, the intentions of readers are witnessed, and a revocation must not undo that. */
+function admitsWitness(draft: Draft, { id, author }: SystemOpAt, { member }: weaver.Redeem): boolean {
+  return draft.has(PEOPLE_KEY) && isIdentityKey(member) && mayWrite(grantedBefore(draft, author, id));
+}
+
+/** Writes the standings of a root store or the cuts of a child store. Returns the verdicts on the ops that it has judged. */
 function settle(
   ops: StateTable,
   draft: Draft,
   { genesis, roles, ancestry }: FoldContext & { genesis: GenesisAt },
-): ReadonlyMap<string, string> | undefined {
+): Settled | undefined {
   const settling: SystemOpAt[] = [];
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
     if (isLevelOp(at.op)) draft.put(LEVEL_OPS_KEY, NOTHING);
     if (at.void !== "" && ancestry.isCovered?.(at.id) === true) continue;
-    if (GRANTING_KINDS.has(at.op.op.oneofKind) || SETTLED_KINDS.has(at.op.op.oneofKind)) settling.push(at);
+    if (GRANTING_KINDS.has(at.op.op.oneofKind) || mustSettle(at.op)) settling.push(at);
+  }
+  const hasRaise = roles === undefined && settling.some(({ op }) => isPeopleRaise(op));
+  const people = hasRaise ? new Affiliations(genesis, settling) : undefined;
+  if (people?.sinceId !== undefined) {
+    draft.put(PEOPLE_KEY, people.sinceId);
+    draft.put(LEVEL_OPS_KEY, NOTHING);
   }
   if (!draft.has(LEVEL_OPS_KEY)) return undefined;
   if (roles !== undefined) {
     const { cuts, verdicts } = settleCuts(settling, roles, ancestry);
     for (const [name, cut] of cuts)
       draft.put(concatBytes(CUT, bytesFromKey(name)), weaver.CutRow.toBinary(cut));
-    return verdicts;
+    return { verdicts };
   }
-  const settled = settleMembers(genesis, settling, ancestry);
+  const settled = settleMembers(genesis, settling, { ancestry, people });
   draft.standingOf = (member) => settled.standingOf(member);
-  return settled.verdicts;
+  return settled;
 }
 
 function authorityOf(table: Rows, { id, author }: SystemOpAt, { roles, ancestry }: FoldContext): Authority {
@@ -169,7 +200,10 @@ function authorityOf(table: Rows, { id, author }: SystemOpAt, { roles, ancestry 
   const standing =
     roles === undefined ? standingInRoot(table, author) : standingInChild(table, author, roles);
   const role = standing === undefined ? granted : roleOfSystemOp(standing, ancestry.positionOf(id));
-  return { granted, role, isInRoot: roles === undefined };
+  const sinceId = table.get(PEOPLE_KEY);
+  const hasPeople = sinceId !== undefined && compareBytes(id, sinceId) > 0;
+  const person = hasPeople ? ((standing && leadingTerm(standing)?.person) ?? author) : undefined;
+  return { granted, role, isInRoot: roles === undefined, person };
 }
 
 function grantedBefore(table: Rows, author: PubKey, at: IntentionId): Role {
@@ -196,10 +230,19 @@ function readRow<Row>(table: Rows, key: Uint8Array, type: Parameters<typeof pars
 function readGenesis(table: StateTable): GenesisAt {
   const first = readRow(table, SCHEMA_KEY, weaver.SchemaRow)?.raises[0];
   for (const [, value] of table.range(prefixRange(MEMBER))) {
-    const grant = parse(weaver.MemberRow, value).grants[0];
+    const {
+      grants: [grant],
+      kind,
+    } = parse(weaver.MemberRow, value);
     if (grant === undefined) throw damagedState("a member has no role");
     if (first !== undefined && equalBytes(grant.id, first.id))
-      return { id: first.id as IntentionId, schema: first.schema, author: grant.by as PubKey, root: true };
+      return {
+        id: first.id as IntentionId,
+        schema: first.schema,
+        author: grant.by as PubKey,
+        kind,
+        root: true,
+      };
   }
   if (first === undefined) throw damagedState("the schema is missing");
   return {
@@ -218,6 +261,10 @@ export function toOp(key: Uint8Array, value: Uint8Array): SystemOpAt & { readonl
 
 export function isLevelOp({ op }: weaver.SystemOp): boolean {
   return op.oneofKind === "setStatus" || SETTLED_KINDS.has(op.oneofKind);
+}
+
+function mustSettle(op: weaver.SystemOp): boolean {
+  return isLevelOp(op) || isPeopleRaise(op);
 }
 
 /** The next system table, in memory. Most of its rows equal the stored ones, and need no write. */

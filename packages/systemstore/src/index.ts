@@ -1,5 +1,5 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
-export { agreedAt, isLevel, LEVEL_BASE, STORE_LEVEL } from "./agreed.ts";
+export { agreedAt, isLevel, LEVEL_BASE, PEOPLE_LEVEL, REVOCATION_LEVEL, STORE_LEVEL } from "./agreed.ts";
 export type { Ancestry } from "./ancestry.ts";
 export type { SystemOpAt } from "./apply-op.ts";
 export {
@@ -14,7 +14,15 @@ export {
   type GenesisAt,
 } from "./fold.ts";
 export { hasSkippedOps } from "./compat/skipped-ops.ts";
-export { inviteKey, proveInvite, verifyInviteProof } from "./invite-proof.ts";
+export {
+  inviteId,
+  inviteKey,
+  inviteSigner,
+  keyInviteId,
+  proveInvite,
+  verifyInviteProof,
+} from "./invite-proof.ts";
+export { KeyKind, signConsent, verifyConsent } from "./people/consent.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";
@@ -31,7 +39,10 @@ export {
 export { SYSTEM_LAYOUT, SYSTEM_TABLES } from "./rows.ts";
 export {
   compareRanks,
+  isOfDevice,
+  leadingTerm,
   rankOf,
+  remainingRole,
   RevocationKind,
   roleOfSystemOp,
   roleOfWrite,

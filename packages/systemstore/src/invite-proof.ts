@@ -8,6 +8,7 @@
 import {
   concatBytes,
   isIdentityKey,
+  sha256,
   sha256Parts,
   SIGNATURE_BYTES,
   signerFromSeed,
@@ -27,11 +28,21 @@ export interface Redemption {
 }
 
 export function inviteKey(secret: Uint8Array): PubKey {
-  return signerOf(secret).publicKey;
+  return inviteSigner(secret).publicKey;
+}
+
+/** The id of the invite that a token belongs to. */
+export function inviteId({ secret, isKey }: { secret: Uint8Array; isKey?: boolean }): Hash {
+  return isKey === true ? keyInviteId(inviteKey(secret)) : sha256(secret);
+}
+
+/** Any member can make an invite that is a key, so it must not choose the id. */
+export function keyInviteId(key: Uint8Array): Hash {
+  return sha256(key);
 }
 
 export function proveInvite(secret: Uint8Array, redemption: Redemption): Uint8Array {
-  return signerOf(secret).sign(provenBytes(redemption));
+  return inviteSigner(secret).sign(provenBytes(redemption));
 }
 
 export function verifyInviteProof(key: Uint8Array, proof: Uint8Array, redemption: Redemption): boolean {
@@ -43,7 +54,7 @@ export function verifyInviteProof(key: Uint8Array, proof: Uint8Array, redemption
 }
 
 /** The seed must differ from the hash of the secret, which all members know. */
-function signerOf(secret: Uint8Array): Signer {
+export function inviteSigner(secret: Uint8Array): Signer {
   return signerFromSeed(sha256Parts(CONTEXT, secret));
 }
 

@@ -26,6 +26,8 @@ export interface InviteToken {
   readonly helpers?: readonly InviteHelper[];
   /** Whether writers can admit too, with a proof instead of the secret. */
   readonly membersAdmit?: boolean;
+  /** Whether the invite is a key with which the newcomer admits itself (people.md §3). */
+  readonly isKey?: boolean;
 }
 
 export interface InviteHelper {
@@ -62,6 +64,7 @@ function encodeToken(token: InviteToken, addresses: string[], helpers: readonly 
     admins: entries.filter(({ admits }) => admits),
     relays: entries.filter(({ admits }) => !admits),
     ...(token.membersAdmit === true && { membersAdmit: true }),
+    ...(token.isKey === true && { isKey: true }),
   });
   return tokenText(HEAD, message);
 }
@@ -101,5 +104,6 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
     expiresMs,
     ...(helpers.length > 0 && { helpers }),
     ...(token.membersAdmit === true && { membersAdmit: true }),
+    ...(token.isKey === true && { isKey: true }),
   };
 }

@@ -14,3 +14,8 @@ export const TOKEN_HELPERS_CHARS_MAX = 2048;
 export const NONCE_BYTES = 16;
 /** The branches of a forked member that one cut can keep. Each takes one of an intention's 64 conditions. */
 export const CUT_TIPS_MAX = 32;
+/** The devices of one person that get sessions. Each member dials every device. */
+export const DEVICES_MAX = 32;
+export const DEVICE_INVITE_MS = 10 * 60 * 1000;
+/** How many verdicts on consents a process remembers. */
+export const CONSENT_VERDICTS_MAX = 1 << 16;

@@ -14,18 +14,22 @@ export interface RoleSource {
   highestRole?(author: PubKey): Role;
   /** Decides what effect the ops of `author` have. Undefined if it was never admitted, or the root is closed. */
   standingOf?(author: PubKey): weaver.Standing | undefined;
-  /** Includes former members. */
+  /** Counts devices, former ones too. */
   memberCount?(): number;
   /** Whether there are ops that release 0.1 does not know, such as revocations. */
   hasLevelOps?(): boolean;
+  /** Whether members can have several keys. */
+  hasPeople?(): boolean;
 }
 
 /**
  * Whether the author's intentions enter the log. Revocations do not matter here: other members may have built on a
- * removed member's writes, and their own writes would float without them.
+ * removed member's writes, and their own writes would float without them. A root store with people also takes those of
+ * readers, which add and remove their devices.
  */
-export function mayBeWitnessed(roles: RoleSource, author: PubKey): boolean {
-  return mayWrite(roles.highestRole?.(author) ?? roles.roleNow(author));
+export function mayBeWitnessed(roles: RoleSource, author: PubKey, { isInRoot = false } = {}): boolean {
+  const role = roles.highestRole?.(author) ?? roles.roleNow(author);
+  return mayWrite(role) || (role === Role.READER && isInRoot && roles.hasPeople?.() === true);
 }
 
 const ROLE_NAMES = ["", "reader", "writer", "admin", "owner"] as const;

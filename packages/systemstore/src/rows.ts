@@ -11,6 +11,10 @@ export const NAME_KEY = utf8("name");
 export const SCHEMA_KEY = utf8("schema");
 /** Exists if there is an op that release 0.1 does not know. Without it, the table is exactly what that release writes. */
 export const LEVEL_OPS_KEY = utf8("level-ops");
+/** Exists if a root store has people. Its value is the id from which their rules hold. */
+export const PEOPLE_KEY = utf8("people");
+/** Followed by the first key of a person. */
+export const PERSON_NAME = utf8("person/");
 /** Followed by a member's key. */
 export const MEMBER = utf8("member/");
 export const STANDING = utf8("standing/");

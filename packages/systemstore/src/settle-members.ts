@@ -10,6 +10,8 @@
  *
  * Bob's ops are judged before Cy's, so his revocation counts. Cy's lies beyond Bob's cut, and has no effect on any node.
  *
+ * With people, writers and readers admit and revoke too, but only the later keys of their own person (people.md §2).
+ *
  * Invariants
  *  1. A grant ranks below the one that it was made under, because its role is not higher and its id is greater.
  *  2. A revocation ends only what ranks below the grant that it was made under. With 1, everything that can end a grant is
@@ -28,11 +30,12 @@ import {
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { isSoundCut, type Ancestry } from "./ancestry.ts";
-import { faultOfAdmit, type SystemOpAt } from "./apply-op.ts";
+import { faultOfAdmit, type Authority, type SystemOpAt } from "./apply-op.ts";
 import { verifyInviteProof } from "./invite-proof.ts";
 import { NONCE_BYTES } from "./limits.ts";
+import type { Affiliations } from "./people/affiliations.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
-import { mayWrite, Role } from "./roles.ts";
+import { mayAdminister, mayWrite, Role } from "./roles.ts";
 import {
   compareRanks,
   holds,
@@ -48,10 +51,18 @@ export interface Creator {
   /** The id of the genesis. */
   readonly id: IntentionId;
   readonly author: PubKey;
+  /** Absent for a device. */
+  readonly kind?: weaver.KeyKind | undefined;
+}
+
+interface SettleContext {
+  readonly ancestry: Ancestry;
+  readonly people?: Affiliations | undefined;
 }
 
 export interface SettledMembers {
   standingOf(member: Uint8Array): Standing;
+  affiliationOf(id: IntentionId): Authority["affiliation"];
   /** By id, for each revocation, step down and redemption that its author was allowed to write: why it has no effect, or nothing. */
   readonly verdicts: ReadonlyMap<string, VoidReason | "">;
 }
@@ -60,12 +71,12 @@ export interface SettledMembers {
 export function settleMembers(
   creator: Creator,
   ops: readonly SystemOpAt[],
-  ancestry: Ancestry,
+  context: SettleContext,
 ): SettledMembers {
   const steps = ops.flatMap((at) => stepDownOf(at, creator) ?? []);
   const ignored = new Set<string>();
   for (;;) {
-    const settlement = new Settlement({ creator, ops, ancestry, steps, ignored });
+    const settlement = new Settlement({ ...context, creator, ops, steps, ignored });
     const lastOwner = settlement.ownerThatMustStay();
     if (lastOwner === undefined) return settlement;
     for (const { id } of lastOwner) ignored.add(bytesKey(id));
@@ -75,54 +86,74 @@ export function settleMembers(
 interface Grant extends weaver.Grant {
   readonly member: Uint8Array;
   readonly after: Uint8Array;
+  readonly person: Uint8Array;
+  readonly kind?: weaver.KeyKind | undefined;
 }
 
 /** A revocation before it is matched with the member's grants. */
 interface Ending extends Omit<weaver.Revocation, "top"> {
   readonly member: Uint8Array;
   readonly after: Uint8Array;
-  /** The rank of the grant that its author used; undefined for a step down. */
-  readonly rank: Rank | undefined;
+  /** The rank with which its author has written it as an admin. */
+  rank?: Rank;
+  /** The ranks of its author within people that the member belongs to: the earliest one for each person and role. */
+  readonly ownRanks: (Rank & { readonly person: Uint8Array })[];
 }
 
 const NOTHING = new Uint8Array(0);
 
 class Settlement implements SettledMembers {
   readonly #ancestry: Ancestry;
+  readonly #people: Affiliations | undefined;
   readonly #opsByAuthor: ReadonlyMap<string, readonly SystemOpAt[]>;
   readonly #grants = new Map<string, Grant>();
   readonly #grantsByMember = new Map<string, Grant[]>();
+  readonly #endings = new Map<string, Ending>();
   readonly #endingsByMember = new Map<string, Ending[]>();
   /** The invites that any writer can redeem, by the hash of their secret. */
   readonly #invites = new Map<string, { id: IntentionId; key: Uint8Array }>();
   readonly verdicts = new Map<string, VoidReason | "">();
 
-  constructor(options: {
-    creator: Creator;
-    ops: readonly SystemOpAt[];
-    ancestry: Ancestry;
-    steps: readonly Ending[];
-    ignored: ReadonlySet<string>;
-  }) {
+  constructor(
+    options: SettleContext & {
+      creator: Creator;
+      ops: readonly SystemOpAt[];
+      steps: readonly Ending[];
+      ignored: ReadonlySet<string>;
+    },
+  ) {
     const { creator, ops, steps, ignored } = options;
     this.#ancestry = options.ancestry;
+    this.#people = options.people;
     this.#opsByAuthor = Map.groupBy(ops, ({ author }) => bytesKey(author));
     for (const step of steps) {
       if (ignored.has(bytesKey(step.id))) this.verdicts.set(bytesKey(step.id), VoidReason.lastOwner);
       else this.#addEnding(step);
     }
-    const { id, author } = creator;
-    this.#addGrant({ id, role: Role.OWNER, by: author, member: author, after: NOTHING });
+    const { id, author, kind } = creator;
+    this.#addGrant({
+      id,
+      role: Role.OWNER,
+      by: author,
+      member: author,
+      after: NOTHING,
+      person: author,
+      kind,
+    });
     const ids = [creator, ...ops].map((each) => bytesKey(each.id));
-    for (const role of [Role.OWNER, Role.ADMIN]) {
-      for (const key of ids) {
+    for (const role of [Role.OWNER, Role.ADMIN, Role.WRITER, Role.READER]) {
+      if (role === Role.READER) for (const at of ops) this.#judgeRedemption(at, creator);
+      for (const key of mayAdminister(role) || this.#people !== undefined ? ids : []) {
         const grant = this.#grants.get(key);
         if (grant !== undefined && grant.role >= role) this.#judgeOpsUnder(grant, role);
       }
     }
-    for (const at of ops) this.#judgeRedemption(at, creator);
-    for (const endings of this.#endingsByMember.values())
-      for (const each of endings) this.#noteOutranked(each);
+    for (const ending of this.#endings.values()) this.#noteOutranked(ending);
+  }
+
+  affiliationOf(id: IntentionId): Authority["affiliation"] {
+    const consent = this.#people?.consentIn(id);
+    return consent && { kind: consent.kind, counts: this.#grants.has(bytesKey(id)) };
   }
 
   standingOf(member: Uint8Array): Standing {
@@ -148,40 +179,71 @@ class Settlement implements SettledMembers {
   }
 
   #judgeOpsUnder(grant: Grant, role: Role): void {
+    const ops = this.#opsByAuthor.get(bytesKey(grant.member));
+    if (ops === undefined) return;
     const term = this.#termOf(grant);
-    for (const at of this.#opsByAuthor.get(bytesKey(grant.member)) ?? []) {
-      const {
-        id,
-        author,
-        op: { op },
-      } = at;
-      const isSettled = this.#grants.has(bytesKey(id)) || this.verdicts.has(bytesKey(id));
-      if (isSettled || compareBytes(id, grant.id) < 0 || !holds(term, role, this.#ancestry.positionOf(id)))
-        continue;
-      if (op.oneofKind === "admit" && faultOfAdmit(op.admit, role) === "") {
-        const { member, after = NOTHING } = op.admit;
-        this.#addGrant({ id, role: op.admit.role, by: author, member, after });
-      } else if (op.oneofKind === "invite" && op.invite.key !== undefined && op.invite.role <= Role.WRITER) {
-        const hash = bytesKey(op.invite.secretHash);
-        if (!this.#invites.has(hash)) this.#invites.set(hash, { id, key: op.invite.key });
-      } else if (op.oneofKind === "revoke" && this.#isSound(at, op.revoke)) {
-        const { member, nonce, tips, after } = op.revoke;
-        this.#addEnding({
-          kind: RevocationKind.UNSPECIFIED,
-          name: revocationName(author, nonce),
-          id,
-          by: author,
-          role: op.revoke.role,
-          cut: { tips, by: [] },
-          member,
-          after,
-          rank: { role, id: grant.id },
-        });
-      }
+    const under = { ...grant, role };
+    for (const at of ops) {
+      const { op } = at.op;
+      if (this.#grants.has(bytesKey(at.id)) || !holds(term, role, this.#ancestry.positionOf(at.id))) continue;
+      if (op.oneofKind === "revoke") this.#judgeRevocation(at, op.revoke, under);
+      else if (compareBytes(at.id, grant.id) < 0) continue;
+      else if (op.oneofKind === "admit") this.#judgeAdmission(at, op.admit, under);
+      else if (op.oneofKind === "invite" && mayAdminister(role)) this.#noteInvite(at, op.invite);
     }
   }
 
-  /** Redemptions are judged last. They only make readers, who cannot grant or revoke anything. */
+  #judgeAdmission({ id, author }: SystemOpAt, admit: weaver.Admit, under: Grant): void {
+    const { member } = admit;
+    const { person = member, kind } = this.#people?.consentIn(id) ?? {};
+    const isByOwn = kind !== undefined && equalBytes(person, under.person);
+    if (!isByOwn && faultOfAdmit(admit, under.role) !== "") return;
+    // Only admins lift revocations.
+    const after = (mayAdminister(under.role) && admit.after) || NOTHING;
+    this.#addGrant({ id, role: Math.min(admit.role, under.role), by: author, member, after, person, kind });
+  }
+
+  #noteInvite({ id }: SystemOpAt, { key, role, secretHash }: weaver.Invite): void {
+    const hash = bytesKey(secretHash);
+    if (key !== undefined && role <= Role.WRITER && !this.#invites.has(hash))
+      this.#invites.set(hash, { id, key });
+  }
+
+  /** Within a person, it also counts under a later grant. Otherwise a promotion would bring back a removed device. */
+  #judgeRevocation(at: SystemOpAt, revoke: weaver.Revoke, under: Grant): void {
+    const isByAdmin = mayAdminister(under.role) && compareBytes(at.id, under.id) > 0;
+    const isByOwn = this.#people?.applyTo(at.id) === true && this.#people.has(revoke.member, under.person);
+    const ending = isByAdmin || isByOwn ? this.#endingOf(at, revoke) : undefined;
+    if (ending === undefined) return;
+    if (isByAdmin) ending.rank ??= under;
+    const isKnown = ending.ownRanks.some(
+      ({ role, person }) => role === under.role && equalBytes(person, under.person),
+    );
+    if (isByOwn && !isKnown) ending.ownRanks.push(under);
+  }
+
+  /** Undefined if the revocation is malformed. */
+  #endingOf(at: SystemOpAt, revoke: weaver.Revoke): Ending | undefined {
+    const { id, author } = at;
+    if (!this.#endings.has(bytesKey(id)) && this.#isSound(at, revoke)) {
+      const { member, role, nonce, tips, after } = revoke;
+      const [kind, name] = [RevocationKind.UNSPECIFIED, revocationName(author, nonce)];
+      this.#addEnding({
+        kind,
+        name,
+        id,
+        by: author,
+        role,
+        cut: { tips, by: [] },
+        member,
+        after,
+        ownRanks: [],
+      });
+    }
+    return this.#endings.get(bytesKey(id));
+  }
+
+  /** Writers redeem, and make readers. So these are judged between the two. */
   #judgeRedemption({ id, author, op: { op } }: SystemOpAt, creator: Creator): void {
     if (op.oneofKind !== "redeem") return;
     const { member, secretHash, proof } = op.redeem;
@@ -190,7 +252,7 @@ class Settlement implements SettledMembers {
     if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.positionOf(id)))) return;
     if (!verifyInviteProof(invite.key, proof, { genesisHash: idHash(creator.id), member })) return;
     this.verdicts.set(bytesKey(id), "");
-    this.#addGrant({ id, role: Role.READER, by: author, member, after: NOTHING });
+    this.#addGrant({ id, role: Role.READER, by: author, member, after: NOTHING, person: member });
   }
 
   #isSound({ id, author }: SystemOpAt, revoke: weaver.Revoke): boolean {
@@ -209,7 +271,9 @@ class Settlement implements SettledMembers {
         revocations.push({ kind, name, id, by, role, top, ...(cut && { cut }) });
     }
     revocations.sort((a, b) => compareBytes(a.id, b.id));
-    return { id: grant.id, role: grant.role, by: grant.by, isReturn: grant.after.length > 0, revocations };
+    const { id, role, by, after, member, person, kind } = grant;
+    const term = { id, role, by, isReturn: after.length > 0, revocations };
+    return { ...term, ...(!equalBytes(person, member) && { person }), ...(kind && { kind }) };
   }
 
   #noteOutranked(ending: Ending): void {
@@ -227,18 +291,29 @@ class Settlement implements SettledMembers {
   }
 
   #addEnding(ending: Ending): void {
+    this.#endings.set(bytesKey(ending.id), ending);
     this.verdicts.set(bytesKey(ending.id), "");
     append(this.#endingsByMember, ending);
   }
 }
 
 /** The highest role of a grant that a revocation ends; undefined if the grant outranks it. */
-function topOf(
+function topOf(ending: Ending, grant: Grant, earlier: readonly weaver.Revocation[]): Role | undefined {
+  if (ending.kind !== RevocationKind.UNSPECIFIED) return grant.role;
+  const senior = ending.ownRanks.find(
+    ({ id, person }) => equalBytes(person, grant.person) && compareBytes(id, grant.id) < 0,
+  );
+  const top = topByRank(ending, grant, earlier);
+  return senior === undefined ? top : Math.max(Math.min(senior.role, grant.role), top ?? Role.UNSPECIFIED);
+}
+
+function topByRank(
   { rank, after }: Ending,
   grant: Grant,
   earlier: readonly weaver.Revocation[],
 ): Role | undefined {
-  if (rank === undefined || compareRanks(rank, grant) > 0) return grant.role;
+  if (rank === undefined) return undefined;
+  if (compareRanks(rank, grant) > 0) return grant.role;
   // The grant may have lost rank through earlier revocations. Only those that the revoker had seen count, or an admin
   // could plant a revocation for the day that an owner steps down.
   const revocations = earlier.filter(({ name }) => isNamedIn(after, name));
@@ -260,7 +335,7 @@ function stepDownOf({ id, author, op: { op } }: SystemOpAt, creator: Creator): E
     role,
     member,
     after: NOTHING,
-    rank: undefined,
+    ownRanks: [],
   };
 }
 

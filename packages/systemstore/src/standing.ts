@@ -11,7 +11,7 @@
  * A grant includes all lower roles, and each of them can end on its own: an admin can be lowered to a writer and removed
  * later. An op has the highest role that any grant still gives it. The stored form of a grant is `weaver.Term`.
  */
-import { compareBytes, type IntentionId } from "@lattice/model";
+import { compareBytes, equalBytes, type IntentionId } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { Role } from "./roles.ts";
 
@@ -58,6 +58,12 @@ export function rankOf({ terms }: Standing): Rank {
   return best;
 }
 
+/** The grant that gives the member its rank, or its last one. Undefined if none counts. */
+export function leadingTerm(standing: Standing): weaver.Term | undefined {
+  const { id } = rankOf(standing);
+  return standing.terms.find((term) => equalBytes(term.id, id)) ?? standing.terms.at(-1);
+}
+
 export function remainingRole({ role, revocations }: Pick<weaver.Term, "role" | "revocations">): Role {
   let left = role;
   while (left > Role.UNSPECIFIED && revocations.some((each) => ends(each, left))) left -= 1;
@@ -79,23 +85,32 @@ export function holds(term: weaver.Term, role: Role, position: ChainPosition): b
   );
 }
 
-/** Returns the standing in a child store, where each revocation has a cut of its own, or none yet. */
+/**
+ * Returns the standing in a child store, where each revocation has a cut of its own, or none yet. Only devices have a role
+ * there, so that closing an invite needs no cuts.
+ */
 export function withCuts(
   standing: Standing,
   cutOf: (name: Uint8Array) => weaver.CutRow | undefined,
 ): Standing {
-  if (standing.revocations.length === 0) return standing;
+  if (standing.revocations.length === 0 && standing.terms.every(isOfDevice)) return standing;
   const recut = ({ cut: inRoot, ...revocation }: weaver.Revocation): weaver.Revocation => {
     const cut = inRoot && cutOf(revocation.name);
     return cut === undefined ? revocation : { ...revocation, cut };
   };
-  const terms = standing.terms.map((term) => ({ ...term, revocations: term.revocations.map(recut) }));
+  const terms = standing.terms
+    .filter(isOfDevice)
+    .map((term) => ({ ...term, revocations: term.revocations.map(recut) }));
   return { ...standing, terms };
 }
 
 /** The standing of a member in a store without revocations. */
 export function plainStanding(grants: readonly weaver.Grant[]): Standing {
   return { terms: grants.map((grant) => ({ ...grant, isReturn: false, revocations: [] })), revocations: [] };
+}
+
+export function isOfDevice({ kind }: weaver.Term): boolean {
+  return kind === undefined;
 }
 
 function roleUnder(term: weaver.Term, position: ChainPosition): Role {

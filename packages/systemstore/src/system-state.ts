@@ -13,6 +13,8 @@ import { weaver } from "@lattice/proto";
 import type { StateReader } from "@lattice/store";
 import { agreedNow, LEVEL_BASE } from "./agreed.ts";
 import type { SystemOpAt } from "./apply-op.ts";
+import { KeyKind } from "./people/consent.ts";
+import { People, type KnownKey } from "./people/people.ts";
 import { Role, type RoleSource } from "./roles.ts";
 import {
   CHILD,
@@ -22,13 +24,15 @@ import {
   MEMBER,
   NAME_KEY,
   parse,
+  PEOPLE_KEY,
+  PERSON_NAME,
   prefixRange,
   SCHEMA_KEY,
   STANDING,
   STATUS,
   type RowType,
 } from "./rows.ts";
-import { plainStanding, rankOf, type Standing } from "./standing.ts";
+import { leadingTerm, plainStanding, rankOf, type Standing } from "./standing.ts";
 
 export interface Member {
   readonly key: PubKey;
@@ -57,21 +61,18 @@ export interface FirstCut extends weaver.Cut {
   readonly by: PubKey;
 }
 
-interface Known extends weaver.MemberRow {
-  readonly standing: Standing;
-  readonly role: Role;
-}
-
-/** It also provides the roles of a root store. */
+/** It also provides the roles of a root store. A *member* is a device: recovery keys and invites have roles, but are not listed. */
 export class SystemState implements RoleSource {
   readonly #read: StateReader;
   /** Rows that every write or every session reads. Only members are cached, so strangers cannot fill the memory. */
   readonly #cache: () => {
-    readonly members: Map<string, Known>;
+    readonly members: Map<string, KnownKey>;
     allKeys?: readonly PubKey[];
     keys?: readonly PubKey[];
     raises?: readonly weaver.SchemaRaise[];
     hasLevelOps?: boolean;
+    people?: People | false;
+    invites?: readonly InviteState[];
     firstCuts?: readonly FirstCut[];
   };
 
@@ -109,6 +110,38 @@ export class SystemState implements RoleSource {
     return (this.#cache().hasLevelOps ??= this.#table.has(LEVEL_OPS_KEY));
   }
 
+  hasPeople(): boolean {
+    return this.#people !== undefined;
+  }
+
+  /** The first key of the person that a key belongs to. */
+  personOf(key: PubKey): PubKey {
+    return this.#people?.personOf(key) ?? key;
+  }
+
+  kindOf(key: PubKey): KeyKind {
+    return this.#people?.kindOf(key) ?? KeyKind.UNSPECIFIED;
+  }
+
+  /** Every key that the key's person has ever had, oldest first. */
+  keysOf(key: PubKey): readonly PubKey[] {
+    return this.#people?.keysOf(key) ?? [key];
+  }
+
+  /** The members that belong to the key's person, oldest first. */
+  devicesOf(key: PubKey): readonly PubKey[] {
+    return this.#people?.devicesOf(key) ?? (this.roleNow(key) === Role.UNSPECIFIED ? [] : [key]);
+  }
+
+  recoveryKeyOf(key: PubKey): PubKey | undefined {
+    return this.#people?.recoveryKeyOf(key);
+  }
+
+  /** Whether the key is among `members`. */
+  isMember(key: PubKey): boolean {
+    return this.devicesOf(key).some((each) => equalBytes(each, key));
+  }
+
   /** Whether the key was admitted once, but has no role now. */
   isFormerMember(key: PubKey): boolean {
     return this.#member(key)?.role === Role.UNSPECIFIED;
@@ -119,14 +152,22 @@ export class SystemState implements RoleSource {
   }
 
   formerMembers(): Member[] {
-    const keys = this.hasLevelOps() ? this.#allKeys() : [];
+    const keys = this.hasLevelOps() ? this.#deviceKeys() : [];
     return keys.filter((key) => this.isFormerMember(key)).map((key) => this.#describe(key));
   }
 
   /** Much cheaper than `members` in a store without revocations, because it decodes no rows. */
   memberKeys(): readonly PubKey[] {
-    if (!this.hasLevelOps()) return this.#allKeys();
-    return (this.#cache().keys ??= this.#allKeys().filter((key) => !this.isFormerMember(key)));
+    if (!this.hasLevelOps()) return this.allKeys();
+    return (this.#cache().keys ??= this.allKeys().filter((key) => this.isMember(key)));
+  }
+
+  /** Every key that was ever admitted, of any kind. */
+  allKeys(): readonly PubKey[] {
+    return (this.#cache().allKeys ??= Array.from(
+      this.#table.range(prefixRange(MEMBER)),
+      ([key]) => key.slice(MEMBER.length) as PubKey,
+    ));
   }
 
   /** The intention that first admitted a member. */
@@ -139,18 +180,26 @@ export class SystemState implements RoleSource {
     const known = this.#member(member);
     if (known === undefined) return undefined;
     const { standing, grants } = known;
-    if (standing.terms.length === 0) return toChange(grants[0]!, "cut");
-    const rank = rankOf(standing);
-    const term = standing.terms.find(({ id }) => equalBytes(id, rank.id)) ?? standing.terms.at(-1)!;
-    const revocation = term.revocations.find(({ role }) => role === rank.role);
+    const term = leadingTerm(standing);
+    if (term === undefined) return toChange(grants[0]!, "cut");
+    const revocation = term.revocations.find(({ role }) => role === known.role);
     return revocation === undefined ? toChange(term, "grant") : toChange(revocation, "revocation");
   }
 
   memberCount(): number {
-    return this.#allKeys().length;
+    return this.#deviceKeys().length;
   }
 
+  /** Such as "Ben", or "Ben (phone)" if he has had several devices. */
   memberName(key: PubKey): string {
+    return this.#people?.memberName(key) ?? this.deviceName(key);
+  }
+
+  personName(key: PubKey): string {
+    return this.#people?.personName(key) ?? this.deviceName(key);
+  }
+
+  deviceName(key: PubKey): string {
     return this.#member(key)?.name ?? "";
   }
 
@@ -174,14 +223,15 @@ export class SystemState implements RoleSource {
   }
 
   invites(): InviteState[] {
-    return this.#rows(INVITE, weaver.InviteRow).map(({ suffix, row }) => ({
-      ...row,
+    return (this.#cache().invites ??= this.#rows(INVITE, weaver.InviteRow).map(({ suffix, row }) => ({
+      ...this.#withClosing(row),
       secretHash: suffix as Hash,
-    }));
+    }))).slice();
   }
 
   invite(secretHash: Hash): weaver.InviteRow | undefined {
-    return this.#row(concatBytes(INVITE, secretHash), weaver.InviteRow);
+    const row = this.#row(concatBytes(INVITE, secretHash), weaver.InviteRow);
+    return row && this.#withClosing(row);
   }
 
   /** Searches the ops, because an invite's row must stay as release 0.1 writes it. */
@@ -205,8 +255,7 @@ export class SystemState implements RoleSource {
   }
 
   name(): string {
-    const stored = this.#table.get(NAME_KEY);
-    return stored === undefined ? "" : new TextDecoder().decode(stored);
+    return this.#text(NAME_KEY) ?? "";
   }
 
   /** The schema of the store type that the members have agreed on. */
@@ -246,19 +295,40 @@ export class SystemState implements RoleSource {
     return this.#read.table("system");
   }
 
-  #allKeys(): readonly PubKey[] {
-    return (this.#cache().allKeys ??= Array.from(
-      this.#table.range(prefixRange(MEMBER)),
-      ([key]) => key.slice(MEMBER.length) as PubKey,
-    ));
+  get #people(): People | undefined {
+    const cache = this.#cache();
+    cache.people ??=
+      this.#table.has(PEOPLE_KEY) &&
+      new People({
+        keys: this.allKeys().map((key) => this.#member(key)!),
+        nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
+      });
+    return cache.people || undefined;
+  }
+
+  #deviceKeys(): readonly PubKey[] {
+    const keys = this.allKeys();
+    return this.hasPeople() ? keys.filter((key) => this.kindOf(key) === KeyKind.UNSPECIFIED) : keys;
+  }
+
+  /** An invite that is a key ends with its role, or with the membership of its inviter. */
+  #withClosing(row: weaver.InviteRow): weaver.InviteRow {
+    const { key, inviter, usedBy } = row;
+    if (key === undefined || usedBy.length > 0) return row;
+    const isOver = [key, inviter].some((each) => this.roleNow(each as PubKey) < row.role);
+    return isOver ? { ...row, revoked: true } : row;
+  }
+
+  #text(key: Uint8Array): string | undefined {
+    const stored = this.#table.get(key);
+    return stored && new TextDecoder().decode(stored);
   }
 
   #describe(key: PubKey): Member {
-    const { role, name } = this.#member(key)!;
-    return { key, role, name };
+    return { key, role: this.roleNow(key), name: this.memberName(key) };
   }
 
-  #member(key: PubKey): Known | undefined {
+  #member(key: PubKey): KnownKey | undefined {
     const { members } = this.#cache();
     const name = bytesKey(key);
     const cached = members.get(name);
@@ -267,7 +337,7 @@ export class SystemState implements RoleSource {
     if (row === undefined) return undefined;
     const settled = this.hasLevelOps() ? this.#row(concatBytes(STANDING, key), weaver.Standing) : undefined;
     const standing = settled ?? plainStanding(row.grants);
-    const known = { ...row, standing, role: rankOf(standing).role };
+    const known = { ...row, key, standing, role: rankOf(standing).role };
     members.set(name, known);
     return known;
   }
@@ -280,8 +350,8 @@ export class SystemState implements RoleSource {
 
   #rows<Row extends object>(prefix: Uint8Array, type: RowType<Row>) {
     return Array.from(this.#table.range(prefixRange(prefix)), ([key, value]) => ({
-      suffix: key.subarray(prefix.length),
-      row: parse(type, value),
+      suffix: key.slice(prefix.length),
+      row: parse(type, value.slice()),
     }));
   }
 }

@@ -15,7 +15,7 @@ import {
 import type { Node } from "@lattice/node";
 import { binaryExcess, type weaver } from "@lattice/proto";
 import type { Effect } from "@lattice/store";
-import { isLevel, roleName, VoidReason } from "@lattice/systemstore";
+import { isLevel, keyInviteId, KeyKind, roleName, VoidReason } from "@lattice/systemstore";
 import { memberLabel } from "../members/find-member.ts";
 
 export interface Description {
@@ -107,9 +107,10 @@ function describeSystemOp(
   const checkpoint = checkpointIn(system);
   if (checkpoint?.isErasure === true && store.roster.can(author, "admin"))
     return sentence("store", "erased", `the past of ${storeText(node, store, checkpoint.store)}`);
+  const members = node.membersOf(store);
   const nameOf = (member: Uint8Array, given = ""): string => {
     const key = member as PubKey;
-    return memberLabel({ key, name: node.membersOf(store).memberName(key) || given });
+    return memberLabel({ key, name: members.memberName(key) || given });
   };
   switch (op.oneofKind) {
     case "invite":
@@ -117,7 +118,13 @@ function describeSystemOp(
     case "uninvite":
       return sentence("members", "withdrew", "an invite");
     case "admit": {
-      const { member, name, role, secretHash } = op.admit;
+      const { member, name, role, secretHash, consent } = op.admit;
+      const kind = members.kindOf(member as PubKey);
+      const isOwn = consent !== undefined && equalBytes(consent.person, members.personOf(author));
+      if (kind === KeyKind.RECOVERY) return undefined;
+      if (kind === KeyKind.INVITE)
+        return sentence("members", "invited", isOwn ? "a new device" : `a new ${roleName(role)}`);
+      if (isOwn && name !== "") return sentence("members", "added", `the device "${name}"`);
       return secretHash.length > 0
         ? sentence("members", "admitted", `${nameOf(member, name)} as ${roleName(role)}`)
         : sentence("members", "gave", `${nameOf(member, name)} the role ${roleName(role)}`);
@@ -125,10 +132,15 @@ function describeSystemOp(
     case "redeem":
       return sentence("members", "admitted", `${nameOf(op.redeem.member, op.redeem.name)} as reader`);
     case "revoke":
+      if (members.kindOf(op.revoke.member as PubKey) !== KeyKind.UNSPECIFIED)
+        return op.revoke.tips.length === 0 && members.invite(keyInviteId(op.revoke.member))
+          ? sentence("members", "withdrew", "an invite")
+          : undefined;
       return op.revoke.role > 0
         ? sentence("members", "lowered", `${nameOf(op.revoke.member)} to ${roleName(op.revoke.role)}`)
         : sentence("members", "removed", nameOf(op.revoke.member));
     case "stepDown":
+      if (members.kindOf(author) === KeyKind.INVITE) return undefined;
       if (!equalBytes(op.stepDown.member, author))
         return sentence("members", "noted", `that ${nameOf(op.stepDown.member)} has left`);
       return op.stepDown.role > 0

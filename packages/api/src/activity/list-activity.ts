@@ -6,11 +6,19 @@
  */
 import type { Store } from "@lattice/kernel";
 import type { HistoryStep } from "@lattice/kernel/internal";
-import { bytesKey, compareBytes, equalBytes, hlcToMs, LatticeError, type Intention } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  hlcToMs,
+  LatticeError,
+  type Intention,
+  type PubKey,
+} from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { ACTIVITY } from "../limits.ts";
-import { findMember } from "../members/find-member.ts";
+import { findDevices, namedIn, type Named } from "../members/find-member.ts";
 import { decodeBookmark, encodeBookmark, Use, type Place } from "./bookmark.ts";
 import { describeWrite, effectText, isCut, isPartOfCreation, subjectBytes } from "./describe-write.ts";
 
@@ -32,12 +40,12 @@ export async function listActivity(
   signal: AbortSignal,
 ): Promise<daemon.ActivityReply> {
   const stores = await storesOf(node, request, signal);
-  const author = authorOf(node, stores, request.member);
+  const authors = authorsOf(node, stores, request.member);
   const since = sinceOf(request, stores);
   const places =
     request.cursor.length > 0 ? decodeBookmark(request.cursor, "cursor").places : firstPlaces(stores, since);
   const sources = await openSources(node, { places, stores, since, signal });
-  const changes = await readChanges(node, [...sources.values()], { request, author, signal });
+  const changes = await readChanges(node, [...sources.values()], { request, authors, signal });
   // Other work has run meanwhile.
   for (const source of sources.values()) assertReadable(source);
   const rest = places.map((place) => {
@@ -71,14 +79,23 @@ function actionOf(hasSince: boolean): "read" | "stale-read" {
   return hasSince ? "read" : "stale-read";
 }
 
-function authorOf(node: Node, stores: readonly Store[], word: string): Uint8Array | undefined {
+/** By `bytesKey`. The name of a person means all its keys. */
+function authorsOf(node: Node, stores: readonly Store[], word: string): ReadonlySet<string> | undefined {
   if (word === "") return undefined;
-  const systems = new Set(stores.map((store) => node.membersOf(store)));
-  const members = [...systems].flatMap((system) => [...system.members(), ...system.formerMembers()]);
-  const distinct = new Map(members.map((member) => [bytesKey(member.key), member]));
-  // A member can have another name in each store.
-  for (const member of members) if (member.name === word) distinct.set(bytesKey(member.key), member);
-  return findMember(word, [...distinct.values()], "list the changes by").key;
+  const systems = [...new Set(stores.map((store) => node.membersOf(store)))];
+  const lists = systems.map((system) => namedIn(system, [...system.members(), ...system.formerMembers()]));
+  // A device has another person in each store, and can have another name.
+  const people = new Map<string, PubKey>();
+  for (const list of lists)
+    for (const devices of Map.groupBy(list, ({ person }) => bytesKey(person)).values()) {
+      const person = devices.map(({ key }) => people.get(bytesKey(key))).find(Boolean) ?? devices[0]!.person;
+      for (const { key } of devices) people.set(bytesKey(key), person);
+    }
+  const members = lists.flat().map((member) => ({ ...member, person: people.get(bytesKey(member.key))! }));
+  const found = findDevices(word, members, "list the changes by");
+  const keysOf = ({ key, personName }: Named): readonly PubKey[] =>
+    personName === word ? systems.flatMap((system) => system.keysOf(key)) : [key];
+  return new Set(found.flatMap(keysOf).map(bytesKey));
 }
 
 /** The places of the request's position, by store. */
@@ -155,9 +172,9 @@ function staleCursor(): LatticeError {
 async function readChanges(
   node: Node,
   sources: readonly Source[],
-  options: { request: daemon.ActivityRequest; author: Uint8Array | undefined; signal: AbortSignal },
+  options: { request: daemon.ActivityRequest; authors: ReadonlySet<string> | undefined; signal: AbortSignal },
 ): Promise<daemon.Change[]> {
-  const { request, author, signal } = options;
+  const { request, authors, signal } = options;
   const isByArrival = request.since.length > 0;
   const pacer = sources[0]?.store.pacer(signal);
   const changes: daemon.Change[] = [];
@@ -169,7 +186,7 @@ async function readChanges(
     await pacer!.pause();
     const { intention, next, isLater } = source.step!;
     const isTooOld = hlcToMs(intention.timestamp) < request.sinceMs;
-    if (!isLater && !isTooOld && (author === undefined || equalBytes(author, intention.author))) {
+    if (!isLater && !isTooOld && authors?.has(bytesKey(intention.author)) !== false) {
       const found = changesOf(node, source, { intention, prefix: request.prefix });
       changes.push(...found);
       if (found.length > 0) writesLeft--;

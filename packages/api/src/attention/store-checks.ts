@@ -5,6 +5,7 @@ import { bytesKey, equalBytes, hlcToMs, idTimestamp, say } from "@lattice/model"
 import type { Node } from "@lattice/node";
 import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
 import { roleName, type Member } from "@lattice/systemstore";
+import { personOf } from "../members/devices.ts";
 import { conflictsOf } from "./conflict-count.ts";
 import { longHistory } from "./long-history.ts";
 
@@ -48,6 +49,7 @@ export class StoreChecks {
         name,
         self,
         role: roleName(role),
+        person: personOf(node, store, key),
         route: "",
         live: self || live.has(bytesKey(key)),
         forkCount: forks.get(bytesKey(key))?.length ?? 0,

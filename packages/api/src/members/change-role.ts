@@ -1,10 +1,10 @@
 /** Changes the role of a member that a request names. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
-import type { Node, RoleOutcome } from "@lattice/node";
+import { hasGoneAlone, type Node, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import { Role } from "@lattice/systemstore";
-import { findMember } from "./find-member.ts";
+import { Role, type SystemState } from "@lattice/systemstore";
+import { findDevices, memberLabel, namedIn, type Named } from "./find-member.ts";
 
 export interface RoleChange {
   readonly store: Store;
@@ -24,29 +24,57 @@ export async function changeRole(
     ...request,
     purpose: role === Role.UNSPECIFIED ? "revoke" : "change the role of",
   });
-  if (role !== Role.UNSPECIFIED && node.membersOf(store).isFormerMember(member))
+  if (role !== Role.UNSPECIFIED && isGone(node.membersOf(store), member))
     throw new LatticeError(
       "failed-precondition",
       reason`${request.member} is no longer a member: ${advice("readmit", "readmit it")}`,
     );
-  const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force } = request;
-  const roleRequest = { member, sinceMs: Number(request.sinceMs) || undefined, keepsAdmitted, isDryRun };
+  const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force, phrase } = request;
+  const roleRequest = {
+    member,
+    sinceMs: Number(request.sinceMs) || undefined,
+    keepsAdmitted,
+    isDryRun,
+    phrase,
+  };
   const outcome = await (role === Role.UNSPECIFIED
     ? node.roles.remove(store, { ...roleRequest, force, signal })
     : node.roles.change(store, { ...roleRequest, role }));
   return { store, member, outcome };
 }
 
-/** A name means a former member only if no present one has it, and the other way round for a readmission. */
+function isGone(system: SystemState, member: PubKey): boolean {
+  return system.isFormerMember(member) && system.devicesOf(member).length === 0;
+}
+
+/**
+ * Returns a key of the named person. A name means a former member only if no present one has it, and the other way round for a
+ * readmission.
+ */
 export function keyOf(
   node: Node,
   store: Store,
   { member, purpose }: { member: string; purpose: string },
 ): PubKey {
   const system = node.membersOf(store);
-  const [present, former] = [system.members(), system.formerMembers()];
+  const [present, former] = [namedIn(system, system.members()), namedIn(system, system.formerMembers())];
   const [first, second] = purpose === "readmit" ? [former, present] : [present, former];
-  const isTaken = first.some(({ name }) => name === member);
-  return findMember(member, [...first, ...second.filter(({ name }) => !isTaken || name !== member)], purpose)
-    .key;
+  const hasName = ({ name, personName }: Named): boolean => name === member || personName === member;
+  const isTaken = first.some(hasName);
+  const found = findDevices(
+    member,
+    [...first, ...second.filter((each) => !isTaken || !hasName(each))],
+    purpose,
+  );
+  // The name of a person must not bring back a device that was removed alone.
+  const whole = found.find(({ key }) => !hasGoneAlone(system, key));
+  const isOfPerson = found.length > 1 || (found[0].name !== member && found[0].personName === member);
+  if (whole !== undefined || !isOfPerson) return (whole ?? found[0]).key;
+  const [device] = system.devicesOf(found[0].key);
+  if (device !== undefined || purpose !== "readmit") return device ?? found[0].key;
+  const names = found.map(memberLabel).join(", ");
+  throw new LatticeError(
+    "ambiguous",
+    `the devices of ${member} have gone one by one; name one of them: ${names}`,
+  );
 }

@@ -1,24 +1,84 @@
-import { advice, didYouMean, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
-import type { Member } from "@lattice/systemstore";
+/** Finds the member, person or device that a request names. */
+import {
+  advice,
+  bytesKey,
+  didYouMean,
+  equalBytes,
+  LatticeError,
+  reason,
+  toHex,
+  type PubKey,
+} from "@lattice/model";
+import type { Member, SystemState } from "@lattice/systemstore";
 
 const KEY_DIGITS_MIN = 4;
 
-/** Members choose their own names, so a name must not take precedence over the key of another member. */
-export function findMember(word: string, members: readonly Member[], purpose: string): Member {
-  const isKeyOf = (key: PubKey): boolean =>
-    word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
-  const found = members.filter(({ name, key }) => (name !== "" && name === word) || isKeyOf(key));
-  if (found.length === 1) return found[0]!;
-  if (found.length > 1) {
-    const keys = found.map(({ key }) => toHex(key).slice(0, 16)).join(", ");
-    throw new LatticeError("ambiguous", `several members match "${word}"; use one of their keys: ${keys}`);
+/** A device, and the person that it belongs to. */
+export interface Named extends Pick<Member, "key" | "name"> {
+  readonly person: PubKey;
+  readonly personName: string;
+}
+
+export function namedIn(system: SystemState, members: readonly Member[]): Named[] {
+  return members.map(({ key, name }) => ({
+    key,
+    name,
+    person: system.personOf(key),
+    personName: system.personName(key),
+  }));
+}
+
+/**
+ * Returns the devices that a word means: one, or all those of a person. Members choose their own names, so a name must not take
+ * precedence over the key of another member.
+ */
+export function findDevices(word: string, members: readonly Named[], purpose: string): [Named, ...Named[]] {
+  const found = members.filter(
+    ({ name, personName, key }) => (word !== "" && [name, personName].includes(word)) || isKeyOf(word, key),
+  );
+  const [first, ...others] = found;
+  if (first === undefined) {
+    const labels = members.flatMap((member) =>
+      [memberLabel(member), member.personName].filter((name) => name !== ""),
+    );
+    const hint = didYouMean(word, labels) || reason`; ${advice("list-members", "see the list of members")}`;
+    throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such member${hint}`);
   }
-  const hint =
-    didYouMean(word, members.map(memberLabel)) ||
-    reason`; ${advice("list-members", "see the list of members")}`;
-  throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such member${hint}`);
+  if (others.some(({ person }) => !equalBytes(person, first.person))) throw ambiguous(word, found);
+  return [first, ...others];
+}
+
+/** The bare name of a device means one of this node's own person. Present devices come before former ones. */
+export function findDevice(
+  word: string,
+  system: SystemState,
+  { self, purpose }: { self: PubKey; purpose: string },
+): PubKey {
+  const own = new Set(system.keysOf(self).map(bytesKey));
+  const isOwn = ({ key }: Member): boolean => own.has(bytesKey(key)) && system.deviceName(key) === word;
+  const groups = [system.members(), system.formerMembers()];
+  const byKey = groups.flat().filter(({ key }) => isKeyOf(word, key));
+  const byName = groups.flatMap((group) => [group.filter(isOwn), group.filter(({ name }) => name === word)]);
+  const found = [...new Set([...byKey, ...((word !== "" && byName.find(({ length }) => length > 0)) || [])])];
+  if (found.length > 1) throw ambiguous(word, found);
+  if (found[0] !== undefined) return found[0].key;
+  const labels = [
+    ...system.devicesOf(self).map((key) => system.deviceName(key)),
+    ...groups[0]!.map(memberLabel),
+  ];
+  const hint = didYouMean(word, labels) || reason`; ${advice("list-devices", "see the list of devices")}`;
+  throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such device${hint}`);
 }
 
 export function memberLabel({ name, key }: Pick<Member, "name" | "key">): string {
   return name || toHex(key).slice(0, 8);
+}
+
+function isKeyOf(word: string, key: PubKey): boolean {
+  return word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
+}
+
+function ambiguous(word: string, found: readonly Pick<Member, "key">[]): LatticeError {
+  const keys = found.map(({ key }) => toHex(key).slice(0, 16)).join(", ");
+  return new LatticeError("ambiguous", `several members match "${word}"; use one of their keys: ${keys}`);
 }

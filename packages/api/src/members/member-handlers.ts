@@ -2,20 +2,24 @@
 import { parseRole } from "@lattice/kernel";
 import { riskText, type Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
 import { roleName } from "@lattice/systemstore";
 import { changeRole, keyOf, type RoleChange } from "./change-role.ts";
+import { handOver, revokeDevice } from "./devices.ts";
+import { memberLabel } from "./find-member.ts";
 import { toReadiness } from "../stores/upgrade-store.ts";
 
+type Reply = WithReasons<daemon.RoleReply>;
+
 export interface MemberHandlers {
-  readonly setRole: (
-    request: daemon.RoleRequest,
+  readonly setRole: (request: daemon.RoleRequest, options: { signal: AbortSignal }) => Promise<Reply>;
+  readonly revoke: (request: daemon.RevokeRequest, options: { signal: AbortSignal }) => Promise<Reply>;
+  readonly revokeDevice: (
+    request: daemon.RevokeDeviceRequest,
     options: { signal: AbortSignal },
-  ) => Promise<daemon.RoleReply>;
-  readonly revoke: (
-    request: daemon.RevokeRequest,
-    options: { signal: AbortSignal },
-  ) => Promise<daemon.RoleReply>;
-  readonly readmit: (request: daemon.ReadmitRequest) => Promise<daemon.RoleReply>;
+  ) => Promise<Reply>;
+  readonly handOver: (request: daemon.HandOverRequest) => Promise<Reply>;
+  readonly readmit: (request: daemon.ReadmitRequest) => Promise<Reply>;
 }
 
 export function memberHandlers(node: Node): MemberHandlers {
@@ -27,6 +31,9 @@ export function memberHandlers(node: Node): MemberHandlers {
       ),
     revoke: async (request, { signal }) =>
       toReply(node, await changeRole(node, request, { role: undefined, signal })),
+    revokeDevice: async (request, { signal }) =>
+      toReply(node, await revokeDevice(node, request, signal), { isOfDevice: true }),
+    handOver: async (request) => toReply(node, await handOver(node, request)),
     readmit: async ({ store, member, role }) => {
       const opened = node.open(store);
       const key = keyOf(node, opened, { member, purpose: "readmit" });
@@ -36,12 +43,12 @@ export function memberHandlers(node: Node): MemberHandlers {
   };
 }
 
-function toReply(node: Node, { store, member, outcome }: RoleChange): daemon.RoleReply {
-  const { from, to, cut, raisesFence, outdated, atRisk = [] } = outcome;
+function toReply(node: Node, { store, member, outcome }: RoleChange, { isOfDevice = false } = {}): Reply {
+  const { from, to, cut, raisesFence, outdated, atRisk = [], devices, warnings = [] } = outcome;
   const members = node.membersOf(store);
   return {
     peer: member,
-    name: members.memberName(member),
+    name: isOfDevice ? members.memberName(member) : members.personName(member),
     roleFrom: roleName(from),
     roleTo: roleName(to),
     cuts: (cut?.stores ?? []).map((each) => ({
@@ -61,6 +68,10 @@ function toReply(node: Node, { store, member, outcome }: RoleChange): daemon.Rol
     })),
     openInviteCount: cut?.openInviteCount ?? 0,
     raisesFence,
+    devices: members.hasPeople()
+      ? devices.map((key) => memberLabel({ key, name: members.memberName(key) }))
+      : [],
+    warnings: [...warnings],
     atRisk: atRisk.map(riskText),
     outdated: outdated.map((each) => toReadiness(members, each)),
   };

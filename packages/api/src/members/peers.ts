@@ -14,9 +14,10 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import { roleName, type Member, type SystemState } from "@lattice/systemstore";
+import { keyInviteId, roleName, type Member, type SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
-import { findMember } from "./find-member.ts";
+import { personOf } from "./devices.ts";
+import { findDevices, namedIn } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
 import { toMemberReceipt } from "./receipts-reply.ts";
 
@@ -36,8 +37,11 @@ export function listPeers(node: Node, store: Store, paging: PageOptions): WithRe
       ...grantOf(members, key),
       software: node.softwareOf(key),
       ...(node.isOutdated(key) && { outdated: true }),
+      ...personField(node, store, key),
       self,
-      outranked: store.roster.can(node.self, "admin") && store.roster.outranks(node.self, key),
+      outranked:
+        store.roster.can(node.self, "admin") &&
+        members.keysOf(key).every((each) => store.roster.outranks(node.self, each)),
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
       seenMs: BigInt(node.seenMs(key)),
@@ -48,7 +52,19 @@ export function listPeers(node: Node, store: Store, paging: PageOptions): WithRe
     };
   });
   const former = paging.cursor.length > 0 ? [] : members.formerMembers();
-  return { peers, next, former: former.map((member) => toFormer(members, member)) };
+  return {
+    peers,
+    next,
+    former: former.map((member) => ({
+      ...toFormer(members, member),
+      ...personField(node, store, member.key),
+    })),
+  };
+}
+
+function personField(node: Node, store: Store, key: PubKey): Pick<daemon.Peer, "person"> {
+  const person = personOf(node, store, key);
+  return person === undefined ? {} : { person };
 }
 
 /** By `bytesKey`. A child that is still opening counts as unconfirmed. */
@@ -75,7 +91,9 @@ function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMem
 }
 
 function grantOf(members: SystemState, member: PubKey): Pick<daemon.Peer, "sinceMs" | "by"> {
-  const { id, by } = members.lastChangeOf(member)!;
+  const { id, by: key } = members.lastChangeOf(member)!;
+  // People think of the inviter, and not of the invite.
+  const by = (members.invite(keyInviteId(key))?.inviter as PubKey | undefined) ?? key;
   return {
     sinceMs: BigInt(hlcToMs(idTimestamp(id))),
     by: equalBytes(by, member) ? "" : members.memberName(by) || toHex(by).slice(0, 8),
@@ -106,7 +124,8 @@ export async function why(
   const store = node.open(request.store);
   const all = node.membersOf(store).members();
   assertNotFormer(node.membersOf(store), request.member);
-  const chosen = request.member === "" ? all : [findMember(request.member, all, "check")];
+  const chosen =
+    request.member === "" ? all : findDevices(request.member, namedIn(node.membersOf(store), all), "check");
   const members = chosen
     .filter(({ key }) => !equalBytes(key, node.self))
     .map(async ({ key, name }) => ({
@@ -118,7 +137,8 @@ export async function why(
 }
 
 function assertNotFormer(members: SystemState, name: string): void {
-  const hasName = (member: Member): boolean => name !== "" && member.name === name;
+  const hasName = (member: Member): boolean =>
+    name !== "" && [member.name, members.personName(member.key)].includes(name);
   if (!members.members().some(hasName) && members.formerMembers().some(hasName))
     throw new LatticeError(
       "failed-precondition",

@@ -1,13 +1,22 @@
 /** Implements `StoreService.Wait`. */
-import { advice, bytesKey, counted, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  counted,
+  equalBytes,
+  LatticeError,
+  reason,
+  toHex,
+  type PubKey,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node, OpenPart, Waited } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import type { Member } from "@lattice/systemstore";
+import type { Member, SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "../files/content-handlers.ts";
-import { findMember, memberLabel } from "./find-member.ts";
+import { findDevices, memberLabel, namedIn } from "./find-member.ts";
 import { toMemberReceipt } from "./receipts-reply.ts";
 
 /** Longer numbers are the start of a key. */
@@ -18,8 +27,8 @@ const EXPLAINED_COUNT_MAX = 3;
 interface Quorum {
   /** Includes this node and the named members. */
   readonly count: number;
-  /** By `bytesKey`. Includes this node. */
-  readonly named: ReadonlySet<string>;
+  /** One device of each set must hold it, by `bytesKey`. The first set is this node. */
+  readonly named: readonly ReadonlySet<string>[];
 }
 
 export async function waitForMembers(
@@ -28,7 +37,7 @@ export async function waitForMembers(
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.WaitReply>> {
   const store = node.open(request.store);
-  const quorum = parseQuorum(request.members, node.membersOf(store).members(), node.self);
+  const quorum = parseQuorum(request.members, node.membersOf(store), node.self);
   const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
   if (timeoutMs > WAIT_MS_MAX)
     throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
@@ -57,7 +66,9 @@ export async function waitForMembers(
       ...parts.slice(1).flatMap(({ path, store: part }) =>
         node.holdings
           .of(part)
-          .members.filter(({ key, isAbsent }) => isAbsent && quorum.named.has(bytesKey(key)))
+          .members.filter(
+            ({ key, isAbsent }) => isAbsent && quorum.named.some((keys) => keys.has(bytesKey(key))),
+          )
           .map(
             (member) =>
               `${memberLabel(member)} does not keep "${path}", in which this node has no writes to wait for`,
@@ -101,15 +112,27 @@ function failureOf(
   });
 }
 
-function parseQuorum(words: readonly string[], members: readonly Member[], self: PubKey): Quorum {
-  const named = new Set([bytesKey(self)]);
+/** The name of a person means any of its devices; that of this node's own person, any other one. */
+function parseQuorum(words: readonly string[], system: SystemState, self: PubKey): Quorum {
+  const members = system.members();
+  const named = new Map<string, Set<string>>();
+  const add = (keys: readonly PubKey[]): unknown =>
+    named.set(keys.map(toHex).join(), new Set(keys.map(bytesKey)));
   let count = 1;
+  add([self]);
   for (const word of words.length === 0 ? ["all"] : words) {
-    if (word === "all") for (const { key } of members) named.add(bytesKey(key));
+    if (word === "all") for (const { key } of members) add([key]);
     else if (COUNT.test(word)) count = Math.max(count, checkedCount(Number(word), members));
-    else named.add(bytesKey(findMember(word, members, "wait for").key));
+    else {
+      const keys = findDevices(word, namedIn(system, members), "wait for").map(({ key }) => key);
+      add(keys.length === 1 ? keys : keys.filter((key) => !equalBytes(key, self)));
+    }
   }
-  return { count: Math.max(count, named.size), named };
+  const all = [...named.values()];
+  const sets = all.filter(
+    (keys) => keys.size === 1 || !all.some((other) => other !== keys && other.isSubsetOf(keys)),
+  );
+  return { count: Math.max(count, sets.length), named: sets };
 }
 
 function checkedCount(count: number, members: readonly Member[]): number {
@@ -127,8 +150,9 @@ function checkedCount(count: number, members: readonly Member[]): number {
 
 /** Other members cannot take the place of a named one. */
 function heldCount({ count, named }: Quorum, holders: readonly PubKey[]): number {
-  const namedCount = holders.filter((key) => named.has(bytesKey(key))).length;
-  return namedCount + Math.min(holders.length - namedCount, count - named.size);
+  const held = new Set(holders.map(bytesKey));
+  const namedCount = named.filter((keys) => !keys.isDisjointFrom(held)).length;
+  return namedCount + Math.min(holders.length - namedCount, count - named.length);
 }
 
 function explain(

@@ -14,9 +14,9 @@ import {
 } from "@lattice/model";
 import { assertEffect, parseRole, type Fork, type Store } from "@lattice/kernel";
 import { blockReason, stateOf, assertAdmin, type HistoryRecord } from "@lattice/kernel/internal";
-import { conditionOf, renameStore, type Node } from "@lattice/node";
+import { isForDevice, type MadeInvite, conditionOf, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
-import { Role, roleName } from "@lattice/systemstore";
+import { describeVoid, Role, roleName, VoidReason } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { listActivity } from "../activity/list-activity.ts";
 import { listHolders } from "../activity/list-holders.ts";
@@ -185,19 +185,15 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
       const invited = role === "" ? Role.WRITER : parseRole(role);
-      const made = await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) });
-      return {
-        token: made.token,
-        expiresMs: BigInt(made.expiresMs),
-        invite: made.secretHash,
-        local: made.scope === "private",
-        ...(made.scope && { reach: REACH_NAMES[made.scope] }),
-      };
+      return toInviteReply(
+        await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) }),
+      );
     },
+    addDevice: async ({ store }) => toInviteReply(await node.people.addDevice(node.open(store))),
     link: async ({ store }) => ({ link: node.link(node.open(store)) }),
     resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
     listInvites: async ({ store, ...paging }) => listInvites(node.open(store), paging),
-    uninvite: async ({ store, invite }) => uninvite(node.open(store), invite),
+    uninvite: async ({ store, invite }) => uninvite(node, node.open(store), invite),
   });
 }
 
@@ -313,6 +309,16 @@ async function findIntention(
   throw new LatticeError("not-found", `no intention starts with ${text}`);
 }
 
+function toInviteReply({ token, expiresMs, secretHash, scope }: MadeInvite): daemon.InviteReply {
+  return {
+    token,
+    expiresMs: BigInt(expiresMs),
+    invite: secretHash,
+    local: scope === "private",
+    ...(scope && { reach: REACH_NAMES[scope] }),
+  };
+}
+
 function listInvites(store: Store, paging: PageOptions): daemon.ListInvitesReply {
   const { items, next } = pageOf(store.system.invites(), ({ secretHash }) => secretHash, paging);
   return {
@@ -324,11 +330,12 @@ function listInvites(store: Store, paging: PageOptions): daemon.ListInvitesReply
       state: conditionOf(invite, Date.now()),
       inviter: invite.inviter as PubKey,
       usedBy: invite.usedBy,
+      ...(isForDevice(store.system, invite) && { forDevice: true }),
     })),
   };
 }
 
-async function uninvite(store: Store, text: string): Promise<daemon.UninviteReply> {
+async function uninvite(node: Node, store: Store, text: string): Promise<daemon.UninviteReply> {
   const prefix = text.trim().toLowerCase();
   const found = store.system
     .invites()
@@ -342,7 +349,10 @@ async function uninvite(store: Store, text: string): Promise<daemon.UninviteRepl
     const names = found.slice(0, CANDIDATES_MAX).map(({ secretHash }) => toHex(secretHash).slice(0, 16));
     throw new LatticeError("ambiguous", `"${text}" could be ${names.join(", ")}`);
   }
-  const { secretHash, inviter } = found[0]!;
+  const { secretHash, inviter, key, usedBy } = found[0]!;
+  if (key !== undefined && usedBy.length > 0)
+    throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
+  if (key !== undefined) return await node.people.withdrawInvite(store, key as PubKey).then(() => ({}));
   if (!equalBytes(inviter, store.author)) assertAdmin(store, "withdraw the invite of another member");
   assertEffect(store, await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
   return {};

@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import type { MemberReadiness, Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
-import type { SystemState } from "@lattice/systemstore";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL, type SystemState } from "@lattice/systemstore";
 
 const { MemberReadiness_Readiness: Readiness } = daemon;
 
@@ -11,6 +11,13 @@ const READINESS: Readonly<Record<MemberReadiness["readiness"], daemon.MemberRead
   waiting: Readiness.WAITING,
   unknown: Readiness.UNSPECIFIED,
 };
+
+const GAINS = [
+  [REVOCATION_LEVEL, "members can be removed, and stores archived"],
+  [PEOPLE_LEVEL, "a member can add and remove its own devices, without an admin"],
+  [PEOPLE_LEVEL, "any member lets an invited newcomer in, with its full role"],
+  [PEOPLE_LEVEL, "those who join from then on can return with a recovery phrase"],
+] as const;
 
 export async function upgradeStore(
   node: Node,
@@ -24,6 +31,7 @@ export async function upgradeStore(
     schemaTo: schema.to,
     levelFrom: level.from,
     levelTo: level.to,
+    gains: GAINS.filter(([at]) => level.from < at && at <= level.to).map(([, text]) => text),
     members: members.map((member) => toReadiness(names, member)),
   };
 }

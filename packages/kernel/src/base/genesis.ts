@@ -33,6 +33,8 @@ export interface NewGenesis {
   readonly parent?: Hash | undefined;
   /** How long a child store keeps its writes before a checkpoint may replace them. Default: for ever. */
   readonly windowMs?: number | undefined;
+  /** Whether the signer is a recovery key, which must then admit a device. */
+  readonly isByRecoveryKey?: boolean;
 }
 
 /** Creates and signs the genesis of a new store. */
@@ -43,12 +45,14 @@ export function createGenesis({
   random,
   parent,
   windowMs,
+  isByRecoveryKey,
 }: NewGenesis): Offered & { hash: Hash } {
   const genesis = {
     storeType: joinTypeName(type, windowMs),
     schema: type.firstSchema ?? type.schema,
     nonce: random.bytes(NONCE_BYTES),
     parent: parent ?? new Uint8Array(0),
+    ...(isByRecoveryKey && { isByRecoveryKey }),
   };
   const intention = encodeIntention({
     storeId: ZERO_STORE_ID,

@@ -48,12 +48,12 @@ import type { Replaced } from "../log/replace-in-log.ts";
 import type { Tip } from "../base/tips.ts";
 import { Withheld, type Redating } from "../unsent/withheld.ts";
 import { ReplicaOf02 } from "../compat/replica-of-0-2.ts";
-import { Gate } from "../gate/gate.ts";
+import { Gate, type Action } from "../gate/gate.ts";
 import { withCitations } from "../log/citations.ts";
 import { asksSeen, cite } from "./cite.ts";
 import { notWriter } from "./not-writer.ts";
 import { OwnChain } from "./own-chain.ts";
-import { Roster } from "./roster.ts";
+import { changesMembers, Roster } from "./roster.ts";
 
 export interface ReplicaOptions {
   readonly log: Storage;
@@ -142,6 +142,10 @@ export class Replica extends ReplicaOf02 {
     return this.#options.roles ?? this.system;
   }
 
+  get isRoot(): boolean {
+    return this.genesis.parent.length === 0;
+  }
+
   /** The log as other nodes may see it. */
   get offered(): OfferedLog {
     return this.withheld.offered;
@@ -162,8 +166,7 @@ export class Replica extends ReplicaOf02 {
   ): { intention: Intention; outcome: Outcome } {
     const bytes = encodeMessage(weaver.Ops, ops);
     assertFits(bytes);
-    // The fence of a level has the form of a write, but belongs to the system.
-    this.gate.assert(ops.op.oneofKind === "app" && !isLevel(ops.op.app.schema) ? "write" : "system-write");
+    this.gate.assert(this.#actionOf(ops));
     const written: Intention[] = [];
     let prev = this.ownChain.tip();
     let others = this.log.heads().filter((head) => !equalBytes(head, prev.id));
@@ -200,6 +203,16 @@ export class Replica extends ReplicaOf02 {
     const report = this.#matchFloating(written);
     report.witnessed.unshift(...written);
     return { intention, outcome: this.#settled(report) };
+  }
+
+  #actionOf({ op }: weaver.Ops): Action {
+    // The fence of a level has the form of a write, but belongs to the system.
+    if (op.oneofKind === "app" && !isLevel(op.app.schema)) return "write";
+    const isAboutKeys =
+      op.oneofKind === "system" && (changesMembers(op.system) || op.system.op.oneofKind === "setMemberName");
+    return isAboutKeys && this.system.hasPeople() && this.roster.can(this.self, "read")
+      ? "device-write"
+      : "system-write";
   }
 
   /** Redates intentions that were written with a clock that was ahead; see `Withheld.redate`. */
@@ -344,6 +357,7 @@ export class Replica extends ReplicaOf02 {
       storeId: this.storeId,
       floating: this.floating,
       roles: this.roles,
+      isInRoot: this.isRoot,
       nowMs: this.#options.clock.now(),
       self: this.self,
       writers: new Map<string, boolean>(),
@@ -376,7 +390,9 @@ export class Replica extends ReplicaOf02 {
     if (this.floating.count === 0) return [];
     const table = (name: string) => this.#options.log.table(name);
     const due = this.floating.due(table, latestAccepted(this.#options.clock.now()));
-    const welcome = this.floating.strangers(table).filter((author) => mayBeWitnessed(this.roles, author));
+    const welcome = this.floating
+      .strangers(table)
+      .filter((author) => mayBeWitnessed(this.roles, author, { isInRoot: this.isRoot }));
     return [...due, ...welcome.flatMap((author) => this.floating.waitingForMember(table, author))];
   }
 

@@ -4,11 +4,12 @@
  * Roles are ordered: reader, writer, admin, owner. Other code asks for a right instead of comparing them. A child store has no
  * members of its own, so its roster answers from its root. While the root is closed, nobody has a right.
  */
-import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
   compareRanks,
   rankOf,
+  remainingRole,
   Role,
   roleName,
   SystemState,
@@ -93,8 +94,32 @@ export class Roster {
     return compareRanks(rank(member), rank(other)) > 0;
   }
 
-  isLastOwner(member: PubKey): boolean {
-    const isOther = ({ key, role }: Member): boolean => role === Role.OWNER && !equalBytes(key, member);
+  /** Whether a revocation by `member` would end every grant of `other`: by rank, or as an older key of the same person. */
+  mayRevoke(member: PubKey, other: PubKey): boolean {
+    if (equalBytes(member, other) || !this.can(member, "read")) return false;
+    if (this.can(member, "admin") && this.outranks(member, other)) return true;
+    const table = this.#table;
+    const own = table.hasPeople() ? table.standingOf(member)!.terms : [];
+    const isEnded = (term: weaver.Term): boolean =>
+      own.some(
+        (mine) =>
+          equalBytes(mine.person ?? member, term.person ?? other) &&
+          compareBytes(mine.id, term.id) < 0 &&
+          remainingRole(mine) >= Math.max(Role.READER, remainingRole(term)),
+      );
+    return own.length > 0 && (table.standingOf(other)?.terms.every(isEnded) ?? false);
+  }
+
+  /** Whether an op of this key can admit or revoke anybody. */
+  mayChangeMembers(key: PubKey): boolean {
+    return this.can(key, this.#table.hasPeople() ? "read" : "admin");
+  }
+
+  /** Whether no other device is an owner. With `isPerson`, no device of another person. */
+  isLastOwner(member: PubKey, { isPerson = false } = {}): boolean {
+    const ownerOf = (key: PubKey): PubKey => (isPerson ? this.#table.personOf(key) : key);
+    const isOther = ({ key, role }: Member): boolean =>
+      role === Role.OWNER && !equalBytes(ownerOf(key), ownerOf(member));
     return this.can(member, "own") && !this.members().some(isOther);
   }
 

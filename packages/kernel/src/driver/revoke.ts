@@ -13,8 +13,16 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
 import type { Submitted } from "@lattice/store";
-import { CUT_TIPS_MAX, describeVoid, NONCE_BYTES, Role, roleName, STORE_LEVEL } from "@lattice/systemstore";
+import {
+  CUT_TIPS_MAX,
+  describeVoid,
+  NONCE_BYTES,
+  REVOCATION_LEVEL,
+  Role,
+  roleName,
+} from "@lattice/systemstore";
 import type { Tip } from "../base/tips.ts";
 import { parseRole, type RoleName } from "../embed/admit.ts";
 import type { Witnessed } from "../log/records.ts";
@@ -40,7 +48,7 @@ export async function revoke(
   if (store.system.standingOf(member) === undefined)
     throw new LatticeError("not-found", "the author is not a member of the store");
   assertOutranks(store, member);
-  if (store.system.levelNow() < STORE_LEVEL) await store.raise({ level: STORE_LEVEL });
+  if (store.system.levelNow() < REVOCATION_LEVEL) await store.raise({ level: REVOCATION_LEVEL });
   await writeRevocation(store, { member, role: left, nonce: systemRandom.bytes(NONCE_BYTES), children: [] });
 }
 
@@ -70,11 +78,19 @@ export interface NewRevocation {
 }
 
 /** The op is in the log when this returns, and on disk when it resolves. */
-export async function writeRevocation(root: Store, { sinceMs, ...revocation }: NewRevocation): Promise<void> {
-  const tips = cutTips(root, revocation.member, sinceMs).map(({ intention }) => intention.id);
+export async function writeRevocation(root: Store, revocation: NewRevocation): Promise<void> {
+  const tips = cutTips(root, revocation.member, revocation.sinceMs).map(({ intention }) => intention.id);
+  assertEffect(root, await root.submitSystem(revocationOp(root, revocation, tips), { cites: tips }));
+}
+
+/** Its intention must cite the tips. */
+export function revocationOp(
+  root: Store,
+  { sinceMs, ...revocation }: NewRevocation & { readonly isOfDevice?: boolean },
+  tips: IntentionId[],
+): weaver.SystemOp["op"] {
   const after = root.system.revocationsOf(revocation.member) ?? new Uint8Array(0);
-  const op = { ...revocation, tips, after, sinceMs: BigInt(sinceMs ?? 0) };
-  assertEffect(root, await root.submitSystem({ oneofKind: "revoke", revoke: op }, { cites: tips }));
+  return { oneofKind: "revoke", revoke: { ...revocation, tips, after, sinceMs: BigInt(sinceMs ?? 0) } };
 }
 
 export function writeCut(
@@ -118,7 +134,7 @@ export function isWithinCut({ replica }: Store, id: IntentionId, tips: readonly 
 }
 
 /** Nodes write system ops before they judge them, so that all judge alike. This reports a rejection to the caller. */
-export function assertEffect({ system }: Store, { id }: Submitted): void {
+export function assertEffect({ system }: Store, { id }: Pick<Submitted, "id">): void {
   const reason = system.voidReason(id) ?? "";
   if (reason !== "") throw new LatticeError("failed-precondition", describeVoid(reason));
 }

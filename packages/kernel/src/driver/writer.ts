@@ -52,11 +52,12 @@ export class Writer {
 
   /**
    * The raise is dated slightly ahead, so that it sorts after concurrent writes of others. Otherwise release 0.1 would
-   * rebuild its state.
+   * rebuild its state. A new store has no such writes, nor has one with a single member.
    */
   async raise(agreement: Agreement): Promise<void> {
-    const { hlc, clock } = this.#options;
-    hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
+    const { hlc, clock, replica } = this.#options;
+    if (replica.log.head.wseq > 1 && !replica.roster.isSoleAdmin)
+      hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
     await Promise.all(agreementOps(agreement).map((op) => this.write({ op })));
   }
 

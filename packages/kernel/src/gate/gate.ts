@@ -21,6 +21,8 @@ const STOPPED_BY = {
   write: ["returning", "not-writer", "leaving", "missing-own-writes"],
   /** A node that leaves must still write its step down. */
   "system-write": ["returning", "not-writer", "missing-own-writes"],
+  /** A system write about the node's own person, for which a reader's role is enough. */
+  "device-write": ["returning", "missing-own-writes"],
   /** A system write that no user has asked for. Its writer checks this first, and tries again later. */
   "automatic-write": ["returning", "not-writer", "missing-own-writes", "restored"],
 } as const satisfies Record<string, readonly Block["kind"][]>;

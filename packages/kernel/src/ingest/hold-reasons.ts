@@ -18,11 +18,17 @@ interface Holder {
   readonly self: PubKey;
   readonly roles: RoleSource;
   readonly log: WitnessLog;
+  readonly isRoot: boolean;
 }
 
 /** Returns why an intention is in the floating buffer. */
-export function holdReason({ roles, self, log }: Holder, intention: Intention, nowMs: number): string {
-  if (!mayBeWitnessed(roles, intention.author)) return "its author may not write to this store";
+export function holdReason(
+  { roles, self, log, isRoot }: Holder,
+  intention: Intention,
+  nowMs: number,
+): string {
+  if (!mayBeWitnessed(roles, intention.author, { isInRoot: isRoot }))
+    return "its author may not write to this store";
   const aheadMs = hlcToMs(intention.timestamp) - nowMs;
   if (aheadMs > FUTURE_MS_MAX && !equalBytes(intention.author, self)) {
     const wait = durationText(aheadMs - FUTURE_MS_MAX);

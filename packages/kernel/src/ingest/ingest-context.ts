@@ -13,6 +13,7 @@ export interface IngestContext {
   readonly storeId: StoreId;
   readonly floating: FloatingBuffer;
   readonly roles: RoleSource;
+  readonly isInRoot?: boolean;
   /**
    * This node's key. Its own intentions are accepted even if they are dated ahead: others have accepted them,
    * so this node's clock was set back, and without them the node would reuse their sequence numbers. The same

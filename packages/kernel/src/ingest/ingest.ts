@@ -321,12 +321,12 @@ function wasHereBefore({ self, citedByOwn }: IngestContext, { author, id }: Inte
 
 /** Looks up each author once per step, since memberships do not change within a step. */
 function isWriter(
-  { roles, writers }: IngestContext,
+  { roles, writers, isInRoot = false }: IngestContext,
   { intention: { author }, authorKey: key }: Candidate,
 ): boolean {
   let known = writers.get(key);
   if (known === undefined) {
-    known = mayBeWitnessed(roles, author);
+    known = mayBeWitnessed(roles, author, { isInRoot });
     writers.set(key, known);
   }
   return known;

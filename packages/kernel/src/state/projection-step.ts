@@ -13,6 +13,7 @@ import {
   foldLateSystemOps,
   foldSystemOp,
   isLevel,
+  KeyKind,
   LEVEL_BASE,
   needsRefold,
   STORE_LEVEL,
@@ -222,6 +223,15 @@ export class ProjectionStep {
   }
 }
 
-export function genesisAt({ id, author }: Intention, { schema, parent }: weaver.Genesis): GenesisAt {
-  return { id, author, schema, root: parent.length === 0 };
+export function genesisAt(
+  { id, author }: Intention,
+  { schema, parent, isByRecoveryKey }: weaver.Genesis,
+): GenesisAt {
+  return {
+    id,
+    author,
+    schema,
+    root: parent.length === 0,
+    ...(isByRecoveryKey && { kind: KeyKind.RECOVERY }),
+  };
 }

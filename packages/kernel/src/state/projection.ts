@@ -29,6 +29,7 @@ import { allTables, type StateReader, type StoreType } from "@lattice/store";
 import {
   isLevel,
   LEVEL_BASE,
+  PEOPLE_LEVEL,
   STORE_LEVEL,
   hasSkippedOps,
   SystemState,
@@ -228,10 +229,14 @@ export class Projection {
     this.#corrections.adoptCode();
   }
 
-  /** Folds the ops that release 0.1 has skipped. Returns false if it has kept one that this code cannot decode. */
+  /** Folds the ops that an older release has skipped. Returns false if it has kept one that this code cannot decode. */
   #foldSkippedOps(): boolean {
     try {
-      if (!this.system.hasLevelOps() && hasSkippedOps(this.#storage)) this.#refold({ fromGenesis: true });
+      const { system } = this;
+      const lacksPeople =
+        this.#context.roles === undefined && system.levelNow() >= PEOPLE_LEVEL && !system.hasPeople();
+      if (lacksPeople || (!system.hasLevelOps() && hasSkippedOps(this.#storage)))
+        this.#refold({ fromGenesis: true });
       return true;
     } catch (error) {
       if (LatticeError.from(error).code === "corrupt") return false;

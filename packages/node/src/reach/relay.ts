@@ -94,7 +94,7 @@ export class Relay {
       return (
         invite !== undefined &&
         conditionOf({ ...invite, secretHash }, this.#options.clock.now()) === "open" &&
-        roster.can(target, "admin")
+        roster.can(target, invite.key === undefined ? "admin" : "read")
       );
     });
   }

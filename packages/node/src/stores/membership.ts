@@ -4,7 +4,7 @@
  */
 import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { SystemState } from "@lattice/systemstore";
+import { KeyKind, type SystemState } from "@lattice/systemstore";
 import { REVOCATION_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -43,9 +43,16 @@ export class Membership {
 
   /** Anybody can make a link, so being named in one is not enough. */
   mayRead(store: Store, peer: PubKey): boolean {
-    if (store.roster.can(peer, "read")) return !this.#isBeingRevoked(store, peer);
+    if (store.roster.can(peer, "read"))
+      return this.#getsSessions(store, peer) && !this.#isBeingRevoked(store, peer);
     if (store.roster.wasAdmitted(peer)) return false;
     return rememberedIn(this.#catalog.rootOf(store)?.row).some((member) => equalBytes(member, peer));
+  }
+
+  /** Invites and recovery keys do not, nor the devices of a person beyond the limit. */
+  #getsSessions(store: Store, peer: PubKey): boolean {
+    const members = this.of(store);
+    return !members.hasPeople() || members.isMember(peer);
   }
 
   /**
@@ -91,6 +98,8 @@ export class Membership {
     if (change === undefined) return "";
     if (equalBytes(change.by, peer)) return "this node has left the store";
     const by = this.labelOf(store, change.by);
+    if (change.kind === "cut" && this.of(store).kindOf(change.by) === KeyKind.INVITE)
+      return "this node has joined with an invite that was used or closed";
     return change.kind === "cut"
       ? `${by} admitted this node after its own role was revoked`
       : `${by} has removed this node from the store`;

@@ -20,6 +20,7 @@ import { createGenesis, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import { describeVoid } from "@lattice/systemstore";
 import type { ClockRepair } from "../features/clocks/clock-repair.ts";
+import { foundWithPhrase, type Newcomer } from "../features/people/enrolment.ts";
 import type { Adoption } from "./adoption.ts";
 import { derivedGenesis } from "./derived-genesis.ts";
 import type { Drafts, MarkDraft } from "./drafts.ts";
@@ -44,6 +45,7 @@ export interface StoreFactoryOptions {
   readonly listings: Listings;
   readonly upgrades: Upgrades;
   readonly name: NodeName;
+  readonly people: { readonly newcomer: Newcomer };
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
 }
@@ -129,7 +131,13 @@ export class StoreFactory {
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
     const hlc = this.#clockOfGenesis(parent);
-    const genesis = createGenesis({ type, signer, hlc, random, parent: parent?.genesisHash, windowMs });
+    const wanted = { type, hlc, random, parent: parent?.genesisHash, windowMs };
+    const { phraseKey, ...founder } = this.#options.people.newcomer;
+    const founding =
+      parent === undefined && phraseKey
+        ? await foundWithPhrase(wanted, { ...founder, phraseKey })
+        : undefined;
+    const genesis = founding?.genesis ?? createGenesis({ ...wanted, signer });
     const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
     // Other members must not see a draft, so a parent that they have lists it only when it is complete.
     const isListedLater = mark !== undefined && parent !== undefined && !catalog.isDraft(parent.id);
@@ -153,6 +161,7 @@ export class StoreFactory {
             reason`the store is created, but not open here yet: ${reasonOf(error)}`,
           );
     });
+    if (founding !== undefined) await founding.admit(entry.store!);
     if (parent === undefined && name !== "") {
       await entry.store!.submitSystem({ oneofKind: "setName", setName: { name } });
     }

@@ -67,7 +67,7 @@ describe("a writer", () => {
     const store = await createRoot(owner);
     await put(store, "k", "v");
     const copy = await join2(owner, store, writer);
-    if (isFenced) await owner.upgrade(store);
+    if (isFenced) await store.raise({ level: 1 });
     const { token } = await owner.invite(store, { role, expiresInMs: 0 });
     await owner.sync(store);
     await owner.close();

@@ -1,11 +1,10 @@
 import type { KvStoreClient } from "@lattice/kvstore";
 import { kvstore } from "@lattice/kvstore";
 import { STORE_LEVEL } from "@lattice/kernel";
-import { sha256 } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { Role } from "@lattice/systemstore";
+import { inviteId, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { createRoot, eventually, get, join2, Mesh, put, until } from "../mesh.ts";
 
@@ -49,8 +48,8 @@ describe("an upgrade", () => {
     expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: STORE_LEVEL }, 0]);
     await ann.upgrade(store);
     const { store: later } = await ann.createStore({ name: "later", type: "", parent: child });
-    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([1, 1, 1]);
-    expect((await ann.upgrade(store)).level).toEqual({ from: 1, to: 1 });
+    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([3, 3, 3]);
+    expect((await ann.upgrade(store)).level).toEqual({ from: 3, to: 3 });
     // Another admin has upgraded, and only the change to the root has arrived yet.
     const other = await createRoot(ann, "other");
     const { store: below } = await ann.createStore({ name: "below", type: "", parent: other });
@@ -96,7 +95,7 @@ describe("a new member whose software is too old", () => {
         message: "this store needs a newer Lattice: update, then join again",
       },
     });
-    const invite = store.system.invite(sha256(secret))!;
+    const invite = store.system.invite(inviteId({ secret, isKey: true }))!;
     expect(invite.usedBy).toHaveLength(0);
     await channel.close();
   });

@@ -1,5 +1,5 @@
 /** Traces calls: their duration and outcome. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError } from "@lattice/model/errors";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { callStream, callUnary, type AnyServiceHandlers } from "./handlers.ts";
 import type { LatticeHandlers } from "../client/in-process-client.ts";

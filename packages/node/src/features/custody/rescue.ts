@@ -42,7 +42,8 @@ export interface Rescued {
 }
 
 interface RescueRequest {
-  readonly member: PubKey;
+  /** The devices that go. */
+  readonly members: readonly PubKey[];
   readonly signal: AbortSignal;
 }
 
@@ -101,7 +102,7 @@ export class Rescue {
   /** Goes down level by level, because only a child knows its own children. */
   async #fetchStores(root: Store, request: RescueRequest, borrowed: Entry[]): Promise<void> {
     const { catalog, adoption, holdings, connector, clock } = this.#options;
-    const { member, signal } = request;
+    const { members, signal } = request;
     const tried = new Set<string>();
     const isNew = (hash: Uint8Array): boolean => tried.size < tried.add(bytesKey(hash)).size;
     const borrow = async ({ parent, genesisHash }: AbsentPart): Promise<void> => {
@@ -114,14 +115,14 @@ export class Rescue {
     };
     const sync = async (store: Store): Promise<void> => {
       const online = connector.sessions(root).map(({ peer }) => peer);
-      const peers = online.filter((peer) => holdings.isBehind(store) || equalBytes(peer, member));
+      const peers = online.filter((peer) => holdings.isBehind(store) || isAmong(members, peer));
       if (store !== root) connector.retrySoon(store);
       await Promise.all(peers.map((peer) => syncWithPeer(store, peer, { clock, connector, signal })));
     };
     // This node may have started a moment ago.
-    connector.redial(member, { hasNewRoute: false });
+    for (const member of members) connector.redial(member, { hasNewRoute: false });
     await withTimeout({ clock, timeoutMs: CONFIRM_MS, signal }, (over) =>
-      connector.attempt(root, member, over),
+      Promise.all(members.map((member) => connector.attempt(root, member, over))),
     );
     for (let count = -1; count < tried.size; signal.throwIfAborted()) {
       count = tried.size;
@@ -155,7 +156,7 @@ export class Rescue {
     risks.push(...filesRisk(path, left));
   }
 
-  #storesAtRisk(root: Store, { member }: RescueRequest): Risk[] {
+  #storesAtRisk(root: Store, { members }: RescueRequest): Risk[] {
     const { open, closed, absent } = familyOf(this.#options.catalog, root);
     const { empty = [], begun = [] } = Object.groupBy(open, ({ store }) =>
       this.#options.holdings.isBehind(store) ? "empty" : "begun",
@@ -163,7 +164,7 @@ export class Rescue {
     return [
       ...[...absent, ...closed, ...empty].map(({ path }): Risk => ({ path, kind: "store" })),
       ...begun
-        .filter(({ store }) => this.#holdsAlone(store, member))
+        .filter(({ store }) => this.#holdsAlone(store, members))
         .map(({ path }): Risk => ({ path, kind: "writes" })),
     ];
   }
@@ -172,15 +173,15 @@ export class Rescue {
    * Whether the member's receipt names writes of others that no other member is known to have. Its own writes do not
    * count, because the revocation cuts them anyway.
    */
-  #holdsAlone(store: Store, member: PubKey): boolean {
+  #holdsAlone(store: Store, members: readonly PubKey[]): boolean {
     const { membership, receipts } = this.#options;
-    const lacked = (receipts.of(store, member)?.tips ?? []).filter(
-      (tip) => !equalBytes(tip.author, member) && !store.history.holds(tip),
-    );
+    const lacked = members
+      .flatMap((member) => receipts.of(store, member)?.tips ?? [])
+      .filter((tip) => !isAmong(members, tip.author) && !store.history.holds(tip));
     if (lacked.length === 0) return false;
     const others = membership
       .peersOf(store)
-      .filter((peer) => !equalBytes(peer, member) && !receipts.isAbsent(store, peer));
+      .filter((peer) => !isAmong(members, peer) && !receipts.isAbsent(store, peer));
     const isHeldBy = (peer: PubKey, { author, seq }: Tip): boolean =>
       equalBytes(peer, author) ||
       receipts.of(store, peer)?.tips.some((tip) => equalBytes(tip.author, author) && tip.seq >= seq) === true;
@@ -190,24 +191,31 @@ export class Rescue {
   /** The files that are not here, that the member does not deny, and that no other member confirms now. */
   async #filesAtRisk(
     store: Store,
-    { member, signal }: RescueRequest,
+    { members, signal }: RescueRequest,
     { attest }: { attest: boolean },
   ): Promise<Reference[]> {
     const { files: all, connector, receipts } = this.#options;
-    if (all === undefined || store.type.files === undefined || receipts.hasNothingLeft(store, member))
-      return [];
+    const holders = members.filter((member) => !receipts.hasNothingLeft(store, member));
+    if (all === undefined || store.type.files === undefined || holders.length === 0) return [];
     await store.state?.rebuilt();
     const files = await all.of(store);
     const { copies } = files;
     const references = files.references();
     const here = new Set((await copies.here()).map(({ hash }) => bytesKey(hash)));
     const absent = references.map(({ file }) => file).filter(({ hash }) => !here.has(bytesKey(hash)));
-    const isAsked = absent.length > 0 && connector.session(store, member)?.isLive === true;
-    const denied = new Set(isAsked ? (await copies.ask(member, absent)).lacked : []);
-    const held = absent.filter((file) => !denied.has(file));
-    const atRisk = new Set(await copies.unconfirmed(held, { attest, except: member, signal }));
+    const denialsOf = async (member: PubKey): Promise<ReadonlySet<Reference["file"]>> => {
+      const isAsked = absent.length > 0 && connector.session(store, member)?.isLive === true;
+      return new Set(isAsked ? (await copies.ask(member, absent)).lacked : []);
+    };
+    const denials = await Promise.all(holders.map(denialsOf));
+    const held = absent.filter((file) => !denials.every((denied) => denied.has(file)));
+    const atRisk = new Set(await copies.unconfirmed(held, { attest, except: members, signal }));
     return references.filter(({ file }) => atRisk.has(file));
   }
+}
+
+function isAmong(members: readonly PubKey[], key: PubKey): boolean {
+  return members.some((member) => equalBytes(member, key));
 }
 
 function filesRisk(path: string, files: readonly Reference[]): Risk[] {

@@ -14,8 +14,9 @@ import { JOIN_PROTOCOL, type JoinGrant } from "@lattice/sync";
 import { sessionCode } from "#session-code";
 import { encodeStoreLink } from "@lattice/systemstore";
 import type { NodeEvents } from "../../events.ts";
+import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
-import { createInvite, grantJoin, secondUses, type MadeInvite, type NewInvite } from "./invites.ts";
+import { createInvite, secondUses, type MadeInvite, type NewInvite } from "./invites.ts";
 import type { Membership } from "../../stores/membership.ts";
 import { sourceOf } from "../../reach/address-book.ts";
 import type { Named } from "../../reach/dialler.ts";
@@ -135,6 +136,7 @@ export class Admissions implements NodeFeature {
       limiter: this.#limiter,
       peers: () => reach.addressList(store!),
     });
+    if (grant.enrol !== undefined) return grant;
     await this.#options.features.emit("onAdmitted", store!, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
     if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());

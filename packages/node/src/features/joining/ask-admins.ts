@@ -6,16 +6,15 @@ import {
   LatticeError,
   reason,
   reasonOf,
-  sha256,
   toHex,
   type Clock,
+  type Hash,
   type PubKey,
 } from "@lattice/model";
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
-import { JOIN_PROTOCOL, type JoinGrant } from "@lattice/sync";
+import { JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } from "@lattice/sync";
 import { sessionCode } from "#session-code";
-import type { sync } from "@lattice/proto";
-import { proveInvite, type InviteToken } from "@lattice/systemstore";
+import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../reach/limits.ts";
 
@@ -27,11 +26,23 @@ export interface AskOptions {
   readonly sparesInvite?: boolean | undefined;
   readonly addresses: readonly string[];
   readonly signal: AbortSignal | undefined;
+  /** Returns what to show to a member. */
+  readonly credentials: (member: { isAdmin: boolean }) => Credentials;
 }
+
+export type Credentials = Pick<JoinRequestOptions, "secret" | "proof" | "recoveryTag" | "enrol">;
+
+/** The members to ask. A relay lets a stranger through if it knows the invite. */
+export type Contacts = Pick<
+  InviteToken,
+  "genesisHash" | "inviter" | "addresses" | "helpers" | "membersAdmit"
+> & {
+  readonly inviteId?: Hash;
+};
 
 /** Resolves with the closed channel to the admin, and its answer. */
 export async function askAdmins(
-  token: InviteToken,
+  token: Contacts,
   options: AskOptions,
 ): Promise<{ channel: Channel; grant: JoinGrant }> {
   const over = new AbortController();
@@ -51,10 +62,10 @@ export async function askAdmins(
       dials.delete(admin);
       try {
         const channel = await dial;
-        const proof = isAdmin(token, admin) ? undefined : proofOf(token, options.self);
+        const credentials = options.credentials({ isAdmin: isAdmin(token, admin) });
         return {
           channel,
-          grant: await sessionCode().requestJoin(channel, { ...token, ...options, proof, signal }),
+          grant: await sessionCode().requestJoin(channel, { ...token, ...options, ...credentials, signal }),
         };
       } catch (error) {
         const failure = LatticeError.from(error);
@@ -74,12 +85,8 @@ export async function askAdmins(
   }
 }
 
-function isAdmin({ inviter, helpers = [] }: InviteToken, peer: PubKey): boolean {
+function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
   return peer === inviter || helpers.some((helper) => helper.peer === peer && helper.admits);
-}
-
-function proofOf({ secret, genesisHash }: InviteToken, member: PubKey): sync.InviteProof {
-  return { secretHash: sha256(secret), proof: proveInvite(secret, { genesisHash, member }) };
 }
 
 /** Another admin may not have received the invite yet, may run release 0.1, or may have a wrong clock. */
@@ -90,7 +97,7 @@ function isFinal({ code, details }: LatticeError, { isInviter }: { isInviter: bo
 }
 
 function dialAdmins(
-  token: InviteToken,
+  token: Contacts,
   { self, dialler, clock, signal }: AskOptions & { signal: AbortSignal },
 ): Map<PubKey, Promise<Channel>> {
   const inviter = { peer: token.inviter, addresses: token.addresses, nameScope: "machine" } as const;
@@ -100,7 +107,7 @@ function dialAdmins(
   const dial = async (admin: Named): Promise<Channel> =>
     await dialler.openInvited(admin, JOIN_PROTOCOL, {
       relays: relays.filter((relay) => relay !== admin),
-      secretHash: sha256(token.secret),
+      ...(token.inviteId && { secretHash: token.inviteId }),
       signal,
     });
   const first = dial(inviter);
@@ -123,7 +130,7 @@ function dialAdmins(
   return dials;
 }
 
-function nobodyAdmits(token: InviteToken, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
+function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
     return reason`${admin === token.inviter ? "inviter" : isAdmin(token, admin) ? "admin" : "member"} ${toHex(admin).slice(0, 8)}: ${why}`;
@@ -143,6 +150,6 @@ function nobodyAdmits(token: InviteToken, failures: ReadonlyMap<PubKey, LatticeE
   const remedy = reason`try again when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
   return new LatticeError(
     "unavailable",
-    reason`cannot join, because no admin is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`,
+    reason`cannot join, because no ${token.inviteId === undefined ? "member" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`,
   );
 }

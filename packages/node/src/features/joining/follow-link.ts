@@ -35,14 +35,7 @@ export async function followLink(
   link: StoreLink & { genesisHash: Hash },
   { self, dialler, clock, signal }: FollowOptions,
 ): Promise<Named> {
-  const members = link.members
-    .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
-    .filter(({ peer }) => !equalBytes(peer, self));
-  if (members.length === 0)
-    throw new LatticeError(
-      "failed-precondition",
-      reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`,
-    );
+  const members = otherMembers(link, self);
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     const relays = members.filter((other) => other !== member);
     for (;;) {
@@ -62,6 +55,19 @@ export async function followLink(
     signal?.throwIfAborted();
     throw error instanceof AggregateError ? nobodyKnows(self, members, error.errors) : error;
   }
+}
+
+/** Throws `failed-precondition` if there is none. */
+export function otherMembers(link: StoreLink, self: PubKey): Named[] {
+  const members = link.members
+    .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
+    .filter(({ peer }) => !equalBytes(peer, self));
+  if (members.length === 0)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`,
+    );
+  return members;
 }
 
 /** For a node that has the store. It sends no hello, which would replace a session that works. Never rejects. */

@@ -1,37 +1,31 @@
 /**
- * Creates and redeems invites (weaver.md §7).
+ * Creates invites (weaver.md §7).
  *
  * An invite is a random secret. The token carries the secret, and the log only its hash, so every admin can check a token
  * although none can make it again from the log. The admission of the newcomer names the hash and uses the invite up. Two
- * admins that are apart can still both accept one token; `secondUses` finds that afterwards.
+ * admins that are apart can still both accept one token; `secondUses` finds that afterwards. In a store with people, the secret is
+ * the seed of a key instead (people.md §3).
  */
 import {
-  advice,
   bytesKey,
-  type Clock,
-  compareBytes,
-  durationText,
   equalBytes,
-  type Hash,
-  hlcToMs,
   LatticeError,
+  toHex,
+  type Clock,
+  type Hash,
   type PubKey,
   type Random,
-  reason,
-  sha256,
-  toHex,
 } from "@lattice/model";
 import { scopeOf, SCOPES, type Scope } from "@lattice/net";
-import type { sync } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
-import { blockReason, assertAdmin } from "@lattice/kernel/internal";
-import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
+import { assertAdmin } from "@lattice/kernel/internal";
 import {
   decodeInviteToken,
   decodeStoreLink,
   encodeInviteToken,
   EXPIRES_MS_MAX,
   INVITE_DEFAULT_MS,
+  inviteId,
   inviteKey,
   type InviteState,
   type InviteToken,
@@ -39,14 +33,15 @@ import {
   roleName,
   SECRET_BYTES,
 } from "@lattice/systemstore";
-import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
-import { isProven, redeem } from "../members/redemptions.ts";
-import { WAIT_MS_MAX, NODE_NAME_CHARS_MAX } from "../../limits.ts";
+import { ownActor } from "../people/actor.ts";
+import { inviteStep } from "../people/key-invites.ts";
 
 export interface NewInvite {
   readonly role: Role;
   /** 0 means the default of seven days. */
   readonly expiresInMs: number;
+  /** The newcomer joins the inviter's own person. */
+  readonly isForDevice?: boolean;
 }
 
 export interface MadeInvite {
@@ -71,7 +66,7 @@ export async function createInvite(
     contacts: (invite: { membersAdmit: boolean }) => Promise<Pick<InviteToken, "addresses" | "helpers">>;
   },
 ): Promise<MadeInvite> {
-  assertMayInvite(store, invite.role);
+  if (invite.isForDevice !== true) assertMayInvite(store, invite.role);
   const expiresMs = ports.clock.now() + (invite.expiresInMs || INVITE_DEFAULT_MS);
   if (!Number.isSafeInteger(invite.expiresInMs) || invite.expiresInMs < 0 || expiresMs > EXPIRES_MS_MAX) {
     throw new LatticeError(
@@ -80,22 +75,25 @@ export async function createInvite(
     );
   }
   const secret = ports.random.bytes(SECRET_BYTES);
-  const secretHash = sha256(secret);
+  const isKey = store.system.hasPeople();
+  const secretHash = inviteId({ secret, isKey });
   // Release 0.1 would not know the members that writers admit.
-  const membersAdmit = store.system.levelNow() > 0 && !store.roster.gives(invite.role, "admin");
+  const membersAdmit = isKey || (store.system.levelNow() > 0 && !store.roster.gives(invite.role, "admin"));
   const row = {
     secretHash,
     role: invite.role,
     expiresMs: BigInt(expiresMs),
     ...(membersAdmit && { key: inviteKey(secret) }),
   };
-  await store.submitSystem({ oneofKind: "invite", invite: row });
+  if (isKey) await ownActor(store).write([inviteStep(store, { ...invite, secret, expiresMs })]);
+  else await store.submitSystem({ oneofKind: "invite", invite: row });
   const contacts = await ports.contacts({ membersAdmit });
   const token = encodeInviteToken({
     genesisHash: store.genesisHash,
     inviter: store.author,
     ...contacts,
     membersAdmit,
+    isKey,
     secret,
     role: invite.role,
     expiresMs,
@@ -103,7 +101,7 @@ export async function createInvite(
   const helpers = (decodeInviteToken(token).helpers ?? []).map(({ peer, addresses, admits }) => ({
     peer,
     addresses,
-    canAdmit: admits || (membersAdmit && store.roster.can(peer, "write")),
+    canAdmit: admits || isKey || (membersAdmit && store.roster.can(peer, "write")),
   }));
   const scopes = [contacts, ...helpers].flatMap(({ addresses }) => addresses.map(scopeOf));
   const scope = SCOPES.find((each) => scopes.includes(each));
@@ -160,7 +158,7 @@ export function secondUses({ system }: Store): { member: PubKey; invite: InviteS
 export function whyInviteAdmitsNobody({ system, roster, author }: Store, tokenText: string): string {
   const role = roster.roleOf(author);
   if (decodeStoreLink(tokenText) !== undefined || !roster.can(author, "read")) return "";
-  const secretHash = sha256(decodeInviteToken(tokenText).secret);
+  const secretHash = inviteId(decodeInviteToken(tokenText));
   const first = firstInviteOf(system, author);
   if (first !== undefined && equalBytes(first, secretHash)) return "";
   const isUsed = system
@@ -182,107 +180,4 @@ function firstInviteOf(system: Store["system"], member: PubKey): Uint8Array | un
     : op?.oneofKind === "redeem"
       ? op.redeem.secretHash
       : undefined;
-}
-
-/**
- * Admits a peer that has the secret of any admin's invite, or proves that. Otherwise throws the reason, which the peer is told. The
- * peer can repeat the request.
- */
-export async function grantJoin(
-  store: Store | undefined,
-  request: sync.JoinRequest,
-  ports: { peer: PubKey; clock: Clock; limiter: InviteRateLimiter; peers: () => sync.PeerAddresses[] },
-): Promise<JoinGrant> {
-  const { peer, clock, limiter } = ports;
-  limiter.assertAllowed(peer);
-  const { proof } = request;
-  const secretHash = (proof?.secretHash ?? sha256(request.secret)) as Hash;
-  const invite = store?.system.invites().find((candidate) => equalBytes(candidate.secretHash, secretHash));
-  if (store === undefined || invite === undefined || (proof !== undefined && !isProven(store, proof, peer))) {
-    limiter.noteWrong(peer);
-    throw new LatticeError("invite-invalid", "the admin does not know this invite: ask for a new one");
-  }
-  const isOwn = equalBytes(invite.inviter, store.author);
-  const admins = [invite.inviter as PubKey, ...(proof === undefined ? [store.author] : [])];
-  if ((!isOwn || proof !== undefined) && !admins.every((admin) => store.roster.canGrant(admin, invite.role)))
-    throw new LatticeError(
-      "invite-invalid",
-      "this member cannot admit you: try again when the inviter is online",
-    );
-  // This does not use up the invite, which remains valid after the update. Release 0.1 prints this text.
-  if (request.level < store.system.levelNow())
-    throw new LatticeError("permission-denied", "this store needs a newer Lattice: update, then join again");
-  assertBegun(store, request.timeMs);
-  const condition = conditionOf(invite, clock.now());
-  const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
-  const wasMember = store.system.admissionOf(peer) !== undefined;
-  const block = store.gate.check("use");
-  if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
-  if (!isRetry) assertAllowed(condition);
-  const isStale = isRevokedSince(store, { secretHash, member: peer });
-  const after = isStale ? undefined : store.system.revocationsOf(peer);
-  if (store.system.isFormerMember(peer) && (isRetry || isStale))
-    throw new LatticeError(
-      "permission-denied",
-      "this node was removed after the invite was made: ask for a new one",
-    );
-  const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
-  const isSpared = request.sparesInvite === true && store.roster.can(peer, "read");
-  const isDone = isRetry || isSpared;
-  if (!isDone && store.gate.find("restored")) store.gate.assert("automatic-write");
-  if (!isDone && store.roster.canGrant(store.author, invite.role)) {
-    const admit = {
-      member: peer,
-      role: invite.role,
-      secretHash,
-      name,
-      ...(after && { after }),
-    };
-    await store.submitSystem({ oneofKind: "admit", admit });
-  } else if (!isDone && proof !== undefined) {
-    if (store.system.isFormerMember(peer))
-      throw new LatticeError("invite-invalid", "only an admin can let a former member back in");
-    await redeem(store, proof, { member: peer, name });
-  }
-  if (!store.roster.can(peer, "read")) {
-    throw new LatticeError(
-      "permission-denied",
-      "the inviter is no longer allowed to invite: ask an admin for an invite",
-    );
-  }
-  const { intention, signature } = store.history.genesis;
-  return { genesis: { body: intention.body, signature }, peers: ports.peers(), wasMember };
-}
-
-/** An invite must not lift such a revocation, or a removed member could return with a token that it has kept. */
-function isRevokedSince(
-  { system }: Store,
-  { secretHash, member }: { secretHash: Hash; member: PubKey },
-): boolean {
-  const ids = system.standingOf(member)?.terms.flatMap((term) => term.revocations.map(({ id }) => id)) ?? [];
-  if (ids.length === 0) return false;
-  const invite = system.inviteOp(secretHash)!;
-  return ids.some((id) => compareBytes(id, invite.id) > 0);
-}
-
-/**
- * Rejects a peer if the store was created more than a day ahead of the peer's clock. The store would stay
- * empty there until that time. If the peer's clock is behind, correcting it helps. If the creator's clock was
- * ahead, only a copy of the store helps.
- */
-function assertBegun(store: Store, newcomerMs: number | undefined): void {
-  const aheadMs = hlcToMs(store.history.genesis.intention.timestamp) - (newcomerMs ?? Infinity);
-  if (aheadMs <= WAIT_MS_MAX) return;
-  throw new LatticeError(
-    "permission-denied",
-    reason`by the clock of its creator the store begins ${durationText(aheadMs)} after your time: correct your clock if it is wrong; if not, ask for ${advice("invite-to-copy", "an invite to a copy")}`,
-  );
-}
-
-function assertAllowed(condition: InviteCondition): void {
-  if (condition === "used")
-    throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
-  if (condition === "revoked") throw new LatticeError("invite-invalid", INVITE_WITHDRAWN);
-  if (condition === "expired")
-    throw new LatticeError("invite-expired", "the invite has expired: ask for a new one");
 }

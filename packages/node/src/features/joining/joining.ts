@@ -20,10 +20,18 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { JoinGrant } from "@lattice/sync";
-import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
-import { askAdmins } from "./ask-admins.ts";
+import {
+  decodeInviteToken,
+  decodeStoreLink,
+  inviteId,
+  type InviteToken,
+  type StoreLink,
+} from "@lattice/systemstore";
+import { askAdmins, type AskOptions, type Contacts } from "./ask-admins.ts";
+import { ofInvite, ofPhrase } from "./credentials.ts";
+import type { People } from "../people/people.ts";
 import type { Connector } from "../../sessions/connector.ts";
-import { followLink } from "./follow-link.ts";
+import { followLink, otherMembers } from "./follow-link.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
@@ -51,6 +59,8 @@ export interface JoinChoices {
   readonly name?: string | undefined;
   /** If this node is a member already, the invite is left for somebody else, and does not raise its role. */
   readonly sparesInvite?: boolean;
+  /** With a link: a recovery phrase, which makes this node a device of its person. */
+  readonly phrase?: string | undefined;
 }
 
 export interface JoinParts {
@@ -64,11 +74,13 @@ export interface JoinParts {
   readonly membership: Membership;
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
+  readonly people: People;
 }
 
 interface JoinOptions extends JoinParts {
   readonly nodeName: string;
   readonly sparesInvite: boolean | undefined;
+  readonly phrase: string | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -79,8 +91,13 @@ interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAhea
 
 /** See `Node.join`. */
 export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
-  const { self, clock, catalog, clocks, connector, signal } = options;
+  const { self, clock, catalog, clocks, connector, signal, phrase } = options;
   const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
+  if ("secret" in token && phrase !== undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`,
+    );
   yield { stage: "connecting", intentionCount: 0 };
   const consent = await ("secret" in token ? byInvite(token, options) : byLink(token, options));
   const { contact, inviterAheadMs } = consent;
@@ -88,7 +105,7 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   const store = await begin(consent, options);
   const entry = catalog.entryOf(store)!;
   if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
-  if ("secret" in token) yield { stage: "admitted", entry, intentionCount: 1 };
+  if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
   connector.retryNow(store);
   const work = syncWithPeer(store, contact, { clock, connector, signal });
   const now = () => ({
@@ -99,14 +116,49 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];
+  if (phrase !== undefined) await options.people.adopt(store, phrase);
+  const isUncovered = options.people.hasPhrase && store.system.recoveryKeyOf(self) === undefined;
+  if (isUncovered && "secret" in token)
+    caveats.push(
+      "the recovery phrase does not cover this store: only an invite for a new person at level 3 brings that",
+    );
   const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== "");
   yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
 }
 
-async function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
+function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
+  const credentials = ofInvite(token, { ...options.people.newcomer, name: options.nodeName });
+  return askMembers({ ...token, inviteId: inviteId(token) }, credentials, options);
+}
+
+async function byPhrase(
+  link: StoreLink & { genesisHash: Hash },
+  phrase: string,
+  options: JoinOptions,
+): Promise<Consent> {
+  const { genesisHash } = link;
+  const credentials = await ofPhrase(phrase, genesisHash, {
+    ...options.people.newcomer,
+    name: options.nodeName,
+  });
+  const [first, ...others] = otherMembers(link, options.self);
+  const helpers = others.map((member) => ({ ...member, admits: true }));
+  return await askMembers(
+    { genesisHash, inviter: first!.peer, addresses: first!.addresses, helpers },
+    credentials,
+    options,
+  );
+}
+
+async function askMembers(
+  token: Contacts,
+  credentials: AskOptions["credentials"],
+  options: JoinOptions,
+): Promise<Consent> {
   const { dialler, own, book } = options.reach;
   const { channel, grant } = await askAdmins(token, {
     ...options,
+    credentials,
     dialler,
     addresses: own.list(),
   });
@@ -124,6 +176,7 @@ async function byLink(link: StoreLink & { genesisHash: Hash }, options: JoinOpti
       "invite-invalid",
       reason`the link does not lead to a root store: ask any member to ${advice("make-link", "make a link")}`,
     );
+  if (options.phrase !== undefined) return await byPhrase(link, options.phrase, options);
   const contact = await followLink(link, { ...options, dialler });
   for (const { peer, addresses } of members)
     book.learn(peer, addresses, { reporter: options.self, scope: "machine" });

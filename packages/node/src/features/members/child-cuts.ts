@@ -3,9 +3,9 @@
  * revoker may not hold a child, and children are created later too. Service.
  */
 import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
-import { STORE_LEVEL, writeCut, type Store } from "@lattice/kernel";
+import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
-import { CUT_TIPS_MAX, type SystemState } from "@lattice/systemstore";
+import { CUT_TIPS_MAX, isOfDevice, type SystemState } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
@@ -61,10 +61,10 @@ export class ChildCuts {
       const root = catalog.rootOf(store)?.store;
       if (root?.system.hasLevelOps() !== true || !root.roster.can(root.author, "admin")) return;
       const revoked = this.#revokedIn(root.system);
-      if (revoked.length === 0 || store.gate.check("automatic-write")) return;
+      if ((revoked.length === 0 && !root.system.hasPeople()) || store.gate.check("automatic-write")) return;
       const due = store !== root && this.canWrite(store) ? revoked : [];
       await Promise.all([
-        upgrades.raiseLevel(store, STORE_LEVEL),
+        upgrades.raiseLevel(store, upgrades.fenceOf(root)),
         ...due.map((each) => this.#complete(store, each)),
       ]);
     } catch {
@@ -126,10 +126,9 @@ export class ChildCuts {
 
 function readRevoked(members: SystemState): Revoked[] {
   const found = new Map<string, Revoked>();
-  for (const { key: member } of [...members.members(), ...members.formerMembers()]) {
-    for (const { id, name, by, cut } of members
-      .standingOf(member)!
-      .terms.flatMap(({ revocations }) => revocations)) {
+  for (const member of members.allKeys()) {
+    const terms = members.standingOf(member)!.terms.filter(isOfDevice);
+    for (const { id, name, by, cut } of terms.flatMap(({ revocations }) => revocations)) {
       const op = cut && members.op(id as IntentionId)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
       const { children } = op.revoke;

@@ -1,6 +1,7 @@
 /** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions if it is an admin. */
 import type { Store } from "@lattice/kernel";
 import { advice, counted, equalBytes, reason, toHex, type Clock, type Reason } from "@lattice/model";
+import { KeyKind } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../limits.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
@@ -54,6 +55,8 @@ export class CutWork implements NodeFeature {
       const { kind, by } = system.lastChangeOf(key)!;
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
       const [name, admin] = [this.#membership.labelOf(store, key), this.#membership.labelOf(store, by)];
+      if (system.kindOf(by) === KeyKind.INVITE)
+        return reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
       return reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
     });
   }

@@ -1,11 +1,11 @@
 /** Shows what a revocation would keep and cut. */
-import { bytesKey, equalBytes, toHex, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, toHex, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
-import type { Member } from "@lattice/systemstore";
-import { isWithinCut } from "@lattice/kernel/internal";
+import { KeyKind, type Member } from "@lattice/systemstore";
 import { conditionOf } from "../joining/invites.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
+import type { Dependent } from "./revocation-plan.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 
 export interface PreviewPorts {
@@ -42,35 +42,51 @@ export interface CutPreview {
 /** `stores` are those that get a cut, the root first. */
 export function previewCut(
   stores: readonly Store[],
-  { member, sinceMs }: { member: PubKey; sinceMs?: number | undefined },
+  {
+    targets,
+    sinceMs,
+    dependents,
+  }: { targets: readonly PubKey[]; sinceMs?: number | undefined; dependents: readonly Dependent[] },
   ports: PreviewPorts,
 ): CutPreview {
-  const root = stores[0]!;
-  const { system, roster } = root;
-  const tips = cutTips(root, member, sinceMs).map(({ intention }) => intention.id);
-  const admitted = roster.members().flatMap((each) => {
-    const terms = roster.grantsOf(each.key);
-    if (equalBytes(each.key, member) || !terms.every(({ by }) => equalBytes(by, member))) return [];
-    const isCut = !terms.some(({ id }) => isWithinCut(root, id as IntentionId, tips));
-    return { ...each, isCut };
-  });
+  const { system } = stores[0]!;
+  const devices = targets.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
+  const isOwn = (key: Uint8Array): boolean =>
+    targets.some((each) => equalBytes(system.personOf(each), system.personOf(key as PubKey)));
+  const admitted = dependents
+    .filter(({ key }) => system.isMember(key) && !isOwn(key))
+    .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: system.memberName(key), isCut }));
   const nowMs = ports.clock.now();
   const invites = system
     .invites()
-    .filter((invite) => conditionOf(invite, nowMs) === "open" && !equalBytes(invite.inviter, member));
+    .filter((invite) => conditionOf(invite, nowMs) === "open" && !isOwn(invite.inviter));
+  const cutOf = (store: Store): StoreCut => {
+    const each = devices.map((member) => countWrites(store, { member, sinceMs, devices }, ports));
+    const sum = (count: keyof Counts): number => each.reduce((total, counts) => total + counts[count], 0);
+    return {
+      store,
+      name: ports.catalog.nameOf(ports.catalog.entryOf(store)!),
+      keptCount: sum("keptCount"),
+      cutCount: sum("cutCount"),
+      elsewhereCount: sum("elsewhereCount"),
+      onlyMemberCount: sum("onlyMemberCount"),
+    };
+  };
   return {
-    stores: stores.map((store) => countWrites(store, { member, sinceMs }, ports)),
+    stores: stores.map(cutOf),
     uncutChildren: uncutChildren(stores, ports.catalog),
     admitted,
     openInviteCount: invites.length,
   };
 }
 
+type Counts = Omit<StoreCut, "store" | "name">;
+
 function countWrites(
   store: Store,
-  { member, sinceMs }: { member: PubKey; sinceMs: number | undefined },
-  { catalog, membership, receipts }: PreviewPorts,
-): StoreCut {
+  { member, sinceMs, devices }: { member: PubKey; sinceMs: number | undefined; devices: readonly PubKey[] },
+  { membership, receipts }: PreviewPorts,
+): Counts {
   const topOf = (tips: readonly { author: PubKey; seq: number }[]): number =>
     tips.reduce((top, { author, seq }) => (equalBytes(author, member) ? Math.max(top, seq) : top), 0);
   const heldBy = (peer: PubKey): number => topOf(receipts.of(store, peer)?.tips ?? []);
@@ -81,11 +97,9 @@ function countWrites(
     coveredCount,
     topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention)),
   );
-  const others = membership.peersOf(store).filter((peer) => !equalBytes(peer, member));
+  const others = membership.peersOf(store).filter((peer) => !devices.some((each) => equalBytes(each, peer)));
   const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
   return {
-    store,
-    name: catalog.nameOf(catalog.entryOf(store)!),
     keptCount,
     cutCount: here - keptCount,
     elsewhereCount: elsewhere - here,

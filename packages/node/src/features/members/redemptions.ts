@@ -10,16 +10,7 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { sync, weaver } from "@lattice/proto";
-import { Role, verifyInviteProof } from "@lattice/systemstore";
-
-export function isProven(
-  { system, genesisHash }: Store,
-  { secretHash, proof }: sync.InviteProof,
-  member: PubKey,
-): boolean {
-  const key = system.inviteOp(secretHash)?.key;
-  return key !== undefined && verifyInviteProof(key, proof, { genesisHash, member });
-}
+import { Role } from "@lattice/systemstore";
 
 /** The caller has checked the proof, and that the invite is open. */
 export async function redeem(

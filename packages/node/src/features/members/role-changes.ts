@@ -1,39 +1,23 @@
 /**
- * Raises, lowers and revokes the roles of members, for an admin or for the member itself (weaver.md §7). Service.
+ * Raises, lowers and revokes the roles of people and their devices (weaver.md §7, people.md §5). Service.
  *
- * Raising a role is a grant, and lowering one's own is a step down. Lowering another member's role is a revocation, which needs
- * more: the member may still write while it has not heard of it. So a revocation names a cut, the member's last writes that
- * count with the old role, in the root and in each child store.
+ * Raising a role is a grant, and lowering one's own is a step down. Lowering that of another key is a revocation; see `Revoker`.
  */
-import {
-  advice,
-  equalBytes,
-  LatticeError,
-  reason,
-  type Clock,
-  type PubKey,
-  type Random,
-} from "@lattice/model";
-import {
-  assertEffect,
-  assertOutranks,
-  STORE_LEVEL,
-  writeCut,
-  writeRevocation,
-  writeStepDown,
-  type Store,
-} from "@lattice/kernel";
-import { cutTipIds } from "@lattice/kernel/internal";
-import { NONCE_BYTES, revocationName, Role } from "@lattice/systemstore";
+import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
+import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
+import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Rescue } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
 import { oneOf } from "../joining/invites.ts";
-import type { StoreCatalog } from "../../stores/store-catalog.ts";
-import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
-import type { ChildCuts } from "./child-cuts.ts";
-import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
+import { actorOf, type Actor } from "../people/actor.ts";
+import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
+import { systemStep } from "../people/key-chain.ts";
+import type { CutPreview } from "./preview-cut.ts";
+import { deviceAndOffspring } from "./revocation-plan.ts";
+import { Revoker, type Revoked, type RevokerOptions } from "./revoker.ts";
 
 export interface RoleRequest {
+  /** Any key of the person. */
   readonly member: PubKey;
   /** None removes the member. */
   readonly role: Role;
@@ -42,59 +26,51 @@ export interface RoleRequest {
   /** Admits again those that the member has admitted since then. */
   readonly keepsAdmitted?: boolean;
   readonly isDryRun?: boolean;
+  /** Acts with the recovery key of this node's person. */
+  readonly phrase?: string | undefined;
+  /** Removes only this device and those that it has added, except `keep` and this node. */
+  readonly device?: { readonly keep: readonly PubKey[] } | undefined;
 }
 
-export interface RoleOutcome {
+export interface RoleOutcome extends Omit<Revoked, "cut"> {
   readonly from: Role;
   readonly to: Role;
-  /** Only if an admin takes a role away. */
+  /** Only if a role is taken from another key. */
   readonly cut?: CutPreview;
-  /** Whether the level of the store rises, which cannot be undone. */
-  readonly raisesFence: boolean;
-  /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
-  readonly outdated: readonly MemberReadiness[];
+  /** The devices whose role changes. */
+  readonly devices: readonly PubKey[];
+  readonly warnings?: readonly Reason[];
   /** Only from `remove`: what no other member was known to hold. Unless it was a dry run, this node holds it now. */
   readonly atRisk?: readonly Risk[];
 }
 
-export interface RoleChangesOptions extends PreviewPorts {
-  readonly random: Random;
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly upgrades: Upgrades;
-  readonly childCuts: ChildCuts;
+export interface RoleChangesOptions extends RevokerOptions {
   readonly rescue: Rescue;
 }
 
-const NOTHING = new Uint8Array(0);
+type Acting = RoleRequest & { readonly actor: Actor };
+
+const NO_REVOCATION = { raisesFence: false, outdated: [] };
 
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
+  readonly #revoker: Revoker;
 
   constructor(options: RoleChangesOptions) {
     this.#options = options;
+    this.#revoker = new Revoker(options);
   }
 
   /** Changes the role in the root of `store`. Resolves when that is on disk. */
   async change(store: Store, request: RoleRequest): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
-    const { member, role, sinceMs } = request;
-    const from = root.roster.roleOf(member);
-    const change = root.roster.changeTo(member, role);
-    const isOwn = equalBytes(member, root.author);
-    // A member that has left or stepped down has only promised to stop. A revocation binds it.
-    const isRevocation =
-      !isOwn &&
-      (change === "lower" || role === Role.UNSPECIFIED || (change === "none" && sinceMs !== undefined));
-    if (isRevocation) return await this.#revoke(root, request);
-    if (sinceMs !== undefined)
-      throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
-    if (change === "raise") await this.#grant(root, request);
-    else if (change === "lower") await this.#stepDown(root, request);
-    return { from, to: role, raisesFence: false, outdated: [] };
+    return await this.#change(root, {
+      ...request,
+      actor: await actorOf(root, request.phrase, this.#options.clock),
+    });
   }
 
-  /** Removes a member. Unless `force` is set, first fetches what only that member holds, and throws if it cannot. */
+  /** Removes a person or a device. Unless `force` is set, first fetches what only that holds, and throws if it cannot. */
   async remove(
     store: Store,
     {
@@ -103,27 +79,27 @@ export class RoleChanges {
       ...rest
     }: Omit<RoleRequest, "role"> & { readonly force: boolean; readonly signal: AbortSignal },
   ): Promise<RoleOutcome> {
-    const { catalog, membership, rescue } = this.#options;
-    const [root, request] = [catalog.openRootOf(store), { ...rest, role: Role.UNSPECIFIED }];
-    const { member } = request;
-    let outcome = await this.change(root, { ...request, isDryRun: true });
-    const isHolder = outcome.from !== Role.UNSPECIFIED;
+    const { catalog, membership, rescue, clock } = this.#options;
+    const root = catalog.openRootOf(store);
+    const request = { ...rest, role: Role.UNSPECIFIED, actor: await actorOf(root, rest.phrase, clock) };
+    let outcome = await this.#change(root, { ...request, isDryRun: true });
+    const members = outcome.devices;
     if (request.isDryRun === true)
-      return { ...outcome, atRisk: isHolder ? await rescue.plan(root, { member, signal }) : [] };
-    if (force || !isHolder) return await this.change(root, request);
-    const { fetched, risks } = await rescue.run(root, { member, signal }, async () => {
-      outcome = await this.change(root, request);
+      return { ...outcome, atRisk: members.length > 0 ? await rescue.plan(root, { members, signal }) : [] };
+    if (force || members.length === 0) return await this.#change(root, request);
+    const { fetched, risks } = await rescue.run(root, { members, signal }, async () => {
+      outcome = await this.#change(root, request);
     });
     if (risks.length === 0) return { ...outcome, atRisk: fetched };
-    const name = membership.labelOf(root, member);
+    const names = members.map((member) => membership.labelOf(root, member)).join(" and ");
     throw new LatticeError(
       "failed-precondition",
-      reason`only ${name} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+      reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
     );
   }
 
   /** Gives a former member a role again; by default, the last one that it was granted. */
-  readmit(store: Store, member: PubKey, role: Role | undefined): Promise<RoleOutcome> {
+  async readmit(store: Store, member: PubKey, role: Role | undefined): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
     const { system, roster } = root;
     if (!system.isFormerMember(member))
@@ -132,94 +108,176 @@ export class RoleChanges {
         reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
       );
     // An admin can let a former owner back in, as an admin.
-    const last = roster.lastRoleOf(member);
-    const usual = roster.can(root.author, "admin") ? roster.capped(last) : last;
-    return this.change(root, { member, role: role ?? usual });
+    const last = roleOfPerson(root, member) || roster.lastRoleOf(member);
+    const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
+    const actor = await actorOf(root, undefined, this.#options.clock);
+    const devices = await this.#grant(root, keysToReadmit(system, member), { actor, role: to });
+    return { from: Role.UNSPECIFIED, to, devices, ...NO_REVOCATION };
   }
 
-  async #grant(root: Store, { member, role, isDryRun }: RoleRequest): Promise<void> {
-    const own = root.roster.roleOf(root.author);
-    if (!root.roster.canGrant(root.author, role)) {
+  /** Makes a person the only owner. All other owners become admins, so that it outranks them. */
+  async handOver(
+    store: Store,
+    request: Pick<RoleRequest, "member" | "phrase" | "isDryRun">,
+  ): Promise<RoleOutcome> {
+    const { catalog, clock } = this.#options;
+    const root = catalog.openRootOf(store);
+    const { system, roster } = root;
+    const { member, isDryRun } = request;
+    const actor = await actorOf(root, request.phrase, clock);
+    const from = roleOfPerson(root, member);
+    if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
+      throw new LatticeError(
+        "invalid-argument",
+        "first place can go only to another person that is a member",
+      );
+    const heirs = presentKeys(system, member);
+    const isRival = (key: PubKey): boolean =>
+      roster.can(key, "own") &&
+      system.kindOf(key) !== KeyKind.INVITE &&
+      ![actor.key, ...heirs].some((each) => equalBytes(each, key));
+    const lowering = { actor, targets: system.allKeys().filter(isRival), role: Role.ADMIN };
+    const granting = { actor, role: Role.OWNER };
+    const promoted = heirs.filter((key) => !roster.can(key, "own"));
+    await this.#grant(root, promoted, { ...granting, isDryRun: true });
+    const revoked = await this.#revoker.revoke(root, { ...lowering, isDryRun: true });
+    const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
+    const warnings = [
+      "the key that has created the store can never be removed: if it or its phrase leaks, copy the store",
+    ];
+    if (isDryRun !== true) {
+      await this.#grant(root, promoted, granting);
+      await this.#revoker.revoke(root, lowering);
+      await this.#stepDownAs(root, actor, Role.ADMIN);
+    }
+    return { ...revoked, from, to: Role.OWNER, devices, warnings };
+  }
+
+  async #change(root: Store, request: Acting): Promise<RoleOutcome> {
+    const { member, role, sinceMs, device } = request;
+    const { system, roster } = root;
+    if (device !== undefined) return await this.#removeDevice(root, request, device.keep);
+    const from = roleOfPerson(root, member);
+    const keys = presentKeys(system, member);
+    // A member that has left or stepped down has only promised to stop. A revocation binds it.
+    const isRevocation =
+      !isOwnPerson(root, member) &&
+      (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
+    if (isRevocation) {
+      const targets = role === Role.UNSPECIFIED ? lastingKeys(system, member) : keys;
+      const devices = devicesAmong(root, keys);
+      return { from, to: role, devices, ...(await this.#revoker.revoke(root, { ...request, targets })) };
+    }
+    if (sinceMs !== undefined)
+      throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
+    if (role < from) return { from, to: role, ...(await this.#stepDown(root, request)) };
+    const below = (from === Role.UNSPECIFIED ? keysToReadmit(system, member) : keys).filter(
+      (key) => !roster.hasRole(key, role),
+    );
+    const due = from === Role.UNSPECIFIED && below.length === 0 && role > from ? [member] : below;
+    return {
+      from,
+      to: role,
+      devices: due.length === 0 ? [] : await this.#grant(root, due, request),
+      ...NO_REVOCATION,
+    };
+  }
+
+  async #removeDevice(root: Store, request: Acting, keep: readonly PubKey[]): Promise<RoleOutcome> {
+    const { system, roster, author } = root;
+    const { member } = request;
+    if (equalBytes(member, author)) throw cannotRemoveItself();
+    const targets = deviceAndOffspring(system, member, [author, ...keep]);
+    const devices = devicesAmong(root, targets);
+    const isLast =
+      system.recoveryKeyOf(member) !== undefined && system.devicesOf(member).length === devices.length;
+    const warnings =
+      isLast && !isOwnPerson(root, member)
+        ? [
+            `${system.personName(member) || "the person"} has no device left, but can return with a recovery phrase`,
+          ]
+        : [];
+    const from = roster.roleOf(member);
+    const revoked = await this.#revoker.revoke(root, { ...request, targets, isOfDevice: system.hasPeople() });
+    return { from, to: Role.UNSPECIFIED, devices, warnings, ...revoked };
+  }
+
+  /** Returns the devices among the keys. */
+  async #grant(
+    root: Store,
+    keys: readonly PubKey[],
+    request: Pick<Acting, "actor" | "role" | "isDryRun">,
+  ): Promise<PubKey[]> {
+    const { system, roster } = root;
+    const { actor, role } = request;
+    if (!roster.canGrant(actor.key, role)) {
       const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
       throw new LatticeError(
         "permission-denied",
-        `${oneOf(own)} cannot make anybody ${oneOf(role)}: ask ${who}`,
+        `${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ask ${who}`,
       );
     }
-    if (isDryRun === true) return;
-    const after = root.system.revocationsOf(member);
-    const admit = { member, role, secretHash: NOTHING, name: "", ...(after && { after }) };
-    const submitted = await root.submitSystem({ oneofKind: "admit", admit });
-    if (!root.roster.hasRole(member, role)) assertEffect(root, submitted);
+    if (request.isDryRun !== true) {
+      const ids = await actor.write(keys.map((key) => grantStep(system, key, { role })));
+      for (const [at, key] of keys.entries())
+        if (!roster.hasRole(key, role)) assertEffect(root, { id: ids[at]! });
+    }
+    return keys.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
   }
 
-  async #stepDown(root: Store, { role, isDryRun }: RoleRequest): Promise<void> {
-    if (role === Role.UNSPECIFIED)
-      throw new LatticeError(
-        "invalid-argument",
-        reason`this node cannot revoke itself: ${advice("leave", "leave the store instead")}`,
-      );
-    assertNotLastOwner(root);
-    if (isDryRun !== true)
+  /** The other keys of this node's person are lowered first, while it still has its rank. */
+  async #stepDown(root: Store, request: Acting): Promise<Omit<RoleOutcome, "from" | "to">> {
+    const { system, roster, author } = root;
+    const { actor, role, isDryRun } = request;
+    if (role === Role.UNSPECIFIED) throw cannotRemoveItself();
+    assertNotLastOwner(root, { isPerson: true });
+    const above = presentKeys(system, author).filter((key) => roster.changeTo(key, role) === "lower");
+    const targets = above.filter((key) => !equalBytes(key, author) && !equalBytes(key, actor.key));
+    const devices = devicesAmong(root, above);
+    const revoked =
+      targets.length === 0 ? NO_REVOCATION : await this.#revoker.revoke(root, { ...request, targets });
+    if (isDryRun !== true) {
+      if (!equalBytes(actor.key, author)) await this.#stepDownAs(root, actor, role);
       await writeStepDown(root, { role, nonce: this.#options.random.bytes(NONCE_BYTES) });
+    }
+    return { devices, ...revoked };
   }
 
-  async #revoke(root: Store, request: RoleRequest): Promise<RoleOutcome> {
-    const { catalog, upgrades, childCuts, random, clock } = this.#options;
-    const { member, role, sinceMs } = request;
-    assertOutranks(root, member);
-    if (sinceMs !== undefined && sinceMs > clock.now())
-      throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
-    const ready = (): Store[] => catalog.below(root).filter((child) => childCuts.canWrite(child));
-    const { level, members } = upgrades.plan(root);
-    const outcome = {
-      from: root.roster.roleOf(member),
-      to: role,
-      cut: previewCut([root, ...ready()], request, this.#options),
-      raisesFence: level.from < STORE_LEVEL,
-      outdated: members
-        .filter(
-          ({ peer }) =>
-            upgrades.levelOf(peer) !== "ready" && (role !== Role.UNSPECIFIED || !equalBytes(peer, member)),
-        )
-        .map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer) })),
-    };
-    if (request.isDryRun === true) return outcome;
-    await upgrades.raiseFence(root);
-    const [nonce, children] = [random.bytes(NONCE_BYTES), ready()];
-    const name = revocationName(root.author, nonce);
-    const kept = request.keepsAdmitted === true ? outcome.cut.admitted.filter(({ isCut }) => isCut) : [];
-    // All are written in one turn, so that no later write of the member gets into a cut.
-    await Promise.all([
-      ...kept.map(({ key, role: granted }) => this.#confirm(root, key, granted)),
-      writeRevocation(root, { member, role, nonce, sinceMs, children: children.map(({ id }) => id) }),
-      // An error must reject and not throw, or nothing would wait for the writes before it.
-      ...children.map(async (child) =>
-        writeCut(child, {
-          revocation: name,
-          member,
-          tips: cutTipIds(child, member, sinceMs),
-        }),
-      ),
-    ]);
-    // If the revoked member wrote the fence, the cut may have cancelled it, so it is raised again.
-    await upgrades.raiseFence(root);
-    return outcome;
-  }
-
-  async #confirm(root: Store, member: PubKey, role: Role): Promise<unknown> {
-    const admit = { member, role: root.roster.capped(role), secretHash: NOTHING, name: "" };
-    return root.submitSystem({ oneofKind: "admit", admit });
+  async #stepDownAs(root: Store, actor: Actor, role: Role): Promise<void> {
+    const nonce = this.#options.random.bytes(NONCE_BYTES);
+    const stepDown = { member: actor.key, role, nonce, signature: new Uint8Array(0) };
+    for (const id of await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]))
+      assertEffect(root, { id });
   }
 }
 
-/** Throws `failed-precondition` if the store would have no owner without this node. */
-export function assertNotLastOwner(root: Store): void {
-  if (!root.roster.isLastOwner(root.author)) return;
-  const { system } = root;
+/** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
+export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
+  const { system, roster, author } = root;
+  if (!roster.isLastOwner(author, { isPerson })) return;
   const remedy =
-    system.memberKeys().length === 1
+    system.memberKeys().length === system.devicesOf(author).length
       ? advice("destroy", "destroy the store to end it")
       : advice("name-owner", "make another member an owner first");
   throw new LatticeError("failed-precondition", reason`this node is the only owner: ${remedy}`);
+}
+
+function cannotRemoveItself(): LatticeError {
+  return new LatticeError(
+    "invalid-argument",
+    reason`this node cannot revoke itself: ${advice("leave", "leave the store instead")}`,
+  );
+}
+
+/** The highest role of its keys. They differ only after changes at the same time. */
+function roleOfPerson({ system }: Store, member: PubKey): Role {
+  return Math.max(Role.UNSPECIFIED, ...presentKeys(system, member).map((key) => system.roleNow(key)));
+}
+
+function isOwnPerson({ system, author }: Store, member: PubKey): boolean {
+  return equalBytes(system.personOf(member), system.personOf(author));
+}
+
+function devicesAmong({ system }: Store, keys: readonly PubKey[]): PubKey[] {
+  return keys.filter((key) => system.isMember(key));
 }

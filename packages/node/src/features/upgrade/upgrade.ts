@@ -5,6 +5,7 @@
 import { reason, advice, equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import { assertMayUseSchema, STORE_LEVEL, type Store } from "@lattice/kernel";
 import { blockError, assertAdmin } from "@lattice/kernel/internal";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -144,22 +145,27 @@ export class Upgrades implements NodeFeature {
   }
 
   /** Raises only the level, of a root store and all below it, so that older software pauses instead of ignoring revocations. */
-  async raiseFence(root: Store): Promise<void> {
+  async raiseFence(root: Store, level = this.fenceOf(root)): Promise<void> {
     const stores = [root, ...this.#options.catalog.below(root)];
     // A child that cannot be written now follows later.
-    const [first] = await Promise.allSettled(stores.map((store) => this.raiseLevel(store, STORE_LEVEL)));
+    const [first] = await Promise.allSettled(stores.map((store) => this.raiseLevel(store, level)));
     if (first?.status === "rejected") throw LatticeError.from(first.reason);
   }
 
-  /** Whether a peer's software knows revocations, steps down and archives. */
-  levelOf(peer: PubKey): MemberReadiness["readiness"] {
+  /** Whether a peer's software knows a level; by default, that of revocations, steps down and archives. */
+  levelOf(peer: PubKey, needed: number = REVOCATION_LEVEL): MemberReadiness["readiness"] {
     const level = this.#options.inventory.software(peer)?.level;
-    return level === undefined ? "unknown" : level < STORE_LEVEL ? "waiting" : "ready";
+    return level === undefined ? "unknown" : level < needed ? "waiting" : "ready";
+  }
+
+  /** The level that a revocation in this store needs. */
+  fenceOf(store: Store): number {
+    return this.#options.membership.of(store).hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL;
   }
 
   /** Whether a peer's software is known to be too old for the store. */
   isOutdated(store: Store, peer: PubKey): boolean {
-    const level = this.#options.membership.of(store).hasLevelOps() ? STORE_LEVEL : 0;
+    const level = this.#options.membership.of(store).hasLevelOps() ? this.fenceOf(store) : 0;
     const needed = { schema: store.system.schemaNow(), level: Math.max(level, store.system.levelNow()) };
     return this.#readiness(store, peer, needed) === "waiting";
   }

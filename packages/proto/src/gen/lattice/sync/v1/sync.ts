@@ -850,11 +850,22 @@ export interface JoinRequest {
      */
     recoveryTag?: Uint8Array;
     /**
-     * After an `Enrol`: the intentions with which the key of the invite, or the recovery key, admits the sender.
+     * Follows an `Enrol`.
      *
-     * @generated from protobuf field: repeated lattice.sync.v1.SignedBody enrolment = 12
+     * @generated from protobuf field: lattice.sync.v1.Enrolment enrolment = 12
      */
-    enrolment: SignedBody[];
+    enrolment?: Enrolment;
+}
+/**
+ * The intentions with which the key of an invite, or a recovery key, admits a device.
+ *
+ * @generated from protobuf message lattice.sync.v1.Enrolment
+ */
+export interface Enrolment {
+    /**
+     * @generated from protobuf field: repeated lattice.sync.v1.SignedBody intentions = 1
+     */
+    intentions: SignedBody[];
 }
 /**
  * @generated from protobuf message lattice.sync.v1.SignedBody
@@ -3298,7 +3309,7 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 9, name: "proof", kind: "message", T: () => InviteProof },
             { no: 10, name: "spares_invite", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "recovery_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 12, name: "enrolment", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedBody }
+            { no: 12, name: "enrolment", kind: "message", T: () => Enrolment }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3309,7 +3320,6 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         message.nodeName = "";
         message.addresses = [];
         message.level = 0;
-        message.enrolment = [];
         if (value !== undefined)
             reflectionMergePartial<JoinRequest>(this, message, value);
         return message;
@@ -3349,8 +3359,8 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* optional bytes recovery_tag */ 11:
                     message.recoveryTag = reader.bytes();
                     break;
-                case /* repeated lattice.sync.v1.SignedBody enrolment */ 12:
-                    message.enrolment.push(SignedBody.internalBinaryRead(reader, reader.uint32(), options));
+                case /* lattice.sync.v1.Enrolment enrolment */ 12:
+                    message.enrolment = Enrolment.internalBinaryRead(reader, reader.uint32(), options, message.enrolment);
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -3394,9 +3404,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* optional bytes recovery_tag = 11; */
         if (message.recoveryTag !== undefined)
             writer.tag(11, WireType.LengthDelimited).bytes(message.recoveryTag);
-        /* repeated lattice.sync.v1.SignedBody enrolment = 12; */
-        for (let i = 0; i < message.enrolment.length; i++)
-            SignedBody.internalBinaryWrite(message.enrolment[i], writer.tag(12, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Enrolment enrolment = 12; */
+        if (message.enrolment)
+            Enrolment.internalBinaryWrite(message.enrolment, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3407,6 +3417,53 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
  * @generated MessageType for protobuf message lattice.sync.v1.JoinRequest
  */
 export const JoinRequest = /* @__PURE__ */ new JoinRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Enrolment$Type extends MessageType<Enrolment> {
+    constructor() {
+        super("lattice.sync.v1.Enrolment", [
+            { no: 1, name: "intentions", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SignedBody }
+        ]);
+    }
+    create(value?: PartialMessage<Enrolment>): Enrolment {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.intentions = [];
+        if (value !== undefined)
+            reflectionMergePartial<Enrolment>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Enrolment): Enrolment {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.sync.v1.SignedBody intentions */ 1:
+                    message.intentions.push(SignedBody.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Enrolment, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.sync.v1.SignedBody intentions = 1; */
+        for (let i = 0; i < message.intentions.length; i++)
+            SignedBody.internalBinaryWrite(message.intentions[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Enrolment
+ */
+export const Enrolment = /* @__PURE__ */ new Enrolment$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SignedBody$Type extends MessageType<SignedBody> {
     constructor() {

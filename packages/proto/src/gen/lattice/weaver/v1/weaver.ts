@@ -66,6 +66,12 @@ export interface Genesis {
      * @generated from protobuf field: bytes parent = 4
      */
     parent: Uint8Array;
+    /**
+     * Set if the author of a root store is a recovery key, and not a device.
+     *
+     * @generated from protobuf field: optional bool is_by_recovery_key = 5
+     */
+    isByRecoveryKey?: boolean;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.AppOp
@@ -263,7 +269,7 @@ export interface Admit {
      */
     consent?: Consent;
     /**
-     * For the key of an invite. `secret_hash` then names the invite that this makes.
+     * For the key of an invite. The id of that invite is the SHA-256 of the key.
      *
      * @generated from protobuf field: optional uint64 expires_ms = 7
      */
@@ -924,7 +930,8 @@ class Genesis$Type extends MessageType<Genesis> {
             { no: 1, name: "store_type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 3, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "parent", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "parent", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "is_by_recovery_key", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Genesis>): Genesis {
@@ -954,6 +961,9 @@ class Genesis$Type extends MessageType<Genesis> {
                 case /* bytes parent */ 4:
                     message.parent = reader.bytes();
                     break;
+                case /* optional bool is_by_recovery_key */ 5:
+                    message.isByRecoveryKey = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -978,6 +988,9 @@ class Genesis$Type extends MessageType<Genesis> {
         /* bytes parent = 4; */
         if (message.parent.length)
             writer.tag(4, WireType.LengthDelimited).bytes(message.parent);
+        /* optional bool is_by_recovery_key = 5; */
+        if (message.isByRecoveryKey !== undefined)
+            writer.tag(5, WireType.Varint).bool(message.isByRecoveryKey);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

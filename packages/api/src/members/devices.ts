@@ -1,0 +1,65 @@
+/** Implements the methods about people and their devices. Pages do that too; see `internal.ts`. */
+import type { Store } from "@lattice/kernel";
+import { equalBytes, type PubKey } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { keyOf, type RoleChange } from "./change-role.ts";
+import { findDevice } from "./find-member.ts";
+
+export async function revokeDevice(
+  node: Node,
+  request: daemon.RevokeDeviceRequest,
+  signal: AbortSignal,
+): Promise<RoleChange> {
+  await node.noticeClock();
+  const store = node.open(request.store);
+  const find = (word: string, purpose: string): PubKey =>
+    findDevice(word, node.membersOf(store), { self: node.self, purpose });
+  const member = find(request.device, "remove the device");
+  const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force, phrase } = request;
+  const device = { keep: request.keep.map((word) => find(word, "keep the device")) };
+  const sinceMs = Number(request.sinceMs) || undefined;
+  const outcome = await node.roles.remove(store, {
+    member,
+    device,
+    sinceMs,
+    keepsAdmitted,
+    isDryRun,
+    force,
+    phrase,
+    signal,
+  });
+  return { store, member, outcome };
+}
+
+export async function handOver(node: Node, request: daemon.HandOverRequest): Promise<RoleChange> {
+  await node.noticeClock();
+  const store = node.open(request.store);
+  const member = keyOf(node, store, { ...request, purpose: "hand over to" });
+  return {
+    store,
+    member,
+    outcome: await node.roles.handOver(store, { ...request, member, isDryRun: request.dryRun }),
+  };
+}
+
+/** Undefined if the store has no people. */
+export function personOf(node: Node, store: Store, key: PubKey): daemon.PeerPerson | undefined {
+  const system = node.membersOf(store);
+  if (!system.hasPeople()) return undefined;
+  const id = system.personOf(key);
+  return {
+    id,
+    name: system.personName(key),
+    device: system.deviceName(key),
+    own: equalBytes(id, system.personOf(node.self)),
+    hasPhrase: system.recoveryKeyOf(key) !== undefined,
+    removable: system.isMember(key) && node.people.mayRemove(store, key),
+  };
+}
+
+export function ownPerson(node: Node): daemon.Person {
+  const { name, hasPhrase } = node.people;
+  const uncovered = hasPhrase ? node.people.uncovered() : [];
+  return { name, hasPhrase, uncovered: uncovered.map((store) => node.storeName(node.entryOf(store))) };
+}

@@ -1,0 +1,241 @@
+/** Decides whether a newcomer may join, and admits it (weaver.md §7, people.md §3, §4). */
+import { decodeOps, type Store } from "@lattice/kernel";
+import { blockReason } from "@lattice/kernel/internal";
+import {
+  advice,
+  compareBytes,
+  decodeIntention,
+  durationText,
+  equalBytes,
+  hlcToMs,
+  LatticeError,
+  reason,
+  type Clock,
+  type PubKey,
+} from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
+import { inviteId, verifyInviteProof, type InviteState, type SystemState } from "@lattice/systemstore";
+import { ENROLMENT_STEPS_MAX, NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../limits.ts";
+import { redeem } from "../members/redemptions.ts";
+import { ownActor } from "../people/actor.ts";
+import { boxOf, recoveryKeyWith } from "../people/boxes.ts";
+import { grantStep, hasGoneAlone, keysToReadmit, presentKeys } from "../people/grants.ts";
+import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
+import { isForDevice } from "../people/key-invites.ts";
+import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
+import { conditionOf, type InviteCondition } from "./invites.ts";
+
+interface GrantPorts {
+  readonly peer: PubKey;
+  readonly clock: Clock;
+  readonly limiter: InviteRateLimiter;
+  readonly peers: () => sync.PeerAddresses[];
+}
+
+/** A request whose store is known. */
+interface Joining extends GrantPorts {
+  readonly store: Store;
+  readonly request: sync.JoinRequest;
+}
+
+const NOTHING = new Uint8Array(0);
+
+/**
+ * Admits a peer that has an invite or a recovery phrase, or tells it how to enrol. Otherwise throws the reason, which the peer is
+ * told. The peer can repeat the request.
+ */
+export async function grantJoin(
+  store: Store | undefined,
+  request: sync.JoinRequest,
+  ports: GrantPorts,
+): Promise<JoinGrant> {
+  const { peer, limiter } = ports;
+  limiter.assertAllowed(peer);
+  const { recoveryTag } = request;
+  const invite = store && !recoveryTag ? findInvite(store, request, peer) : undefined;
+  const recovery = store && recoveryTag && recoveryKeyWith(store.system, recoveryTag);
+  if (store === undefined || (invite ?? recovery) === undefined) {
+    limiter.noteWrong(peer);
+    throw new LatticeError(
+      "invite-invalid",
+      recoveryTag
+        ? "no present member of this store has this recovery phrase: check the link, or ask for an invite"
+        : "the admin does not know this invite: ask for a new one",
+    );
+  }
+  const joining = { ...ports, store, request };
+  const wasMember = store.system.admissionOf(peer) !== undefined;
+  const enrol = await (invite ? byInvite(joining, invite) : byPhrase(joining, recovery!));
+  const { intention, signature } = store.history.genesis;
+  const genesis = { body: intention.body, signature };
+  if (enrol !== undefined) return { genesis, peers: [], enrol };
+  if (store.system.isMember(peer)) return { genesis, peers: ports.peers(), wasMember };
+  throw new LatticeError(
+    "permission-denied",
+    store.roster.can(peer, "read")
+      ? "this person has too many devices: remove one first"
+      : "the inviter is no longer allowed to invite: ask an admin for an invite",
+  );
+}
+
+function findInvite(
+  { system, genesisHash }: Store,
+  request: sync.JoinRequest,
+  member: PubKey,
+): InviteState | undefined {
+  const { proof, secret } = request;
+  if (proof === undefined) {
+    // Older releases send the secret of any invite, and must hear that they are too old.
+    const [plain, ofKey] = [inviteId({ secret }), inviteId({ secret, isKey: true })];
+    return system.invites().find(({ secretHash, key }) => equalBytes(secretHash, key ? ofKey : plain));
+  }
+  const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, proof.secretHash));
+  const key = invite && (invite.key ?? system.inviteOp(invite.secretHash)?.key);
+  return key && verifyInviteProof(key, proof.proof, { genesisHash, member }) ? invite : undefined;
+}
+
+async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enrol | undefined> {
+  const { store, request, peer, clock } = joining;
+  const { system, roster } = store;
+  if (invite.key === undefined) assertMayRedeem(joining, invite);
+  assertJoinable(joining);
+  const condition = conditionOf(invite, clock.now());
+  const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
+  if (!isRetry) assertAllowed(condition);
+  if (system.isFormerMember(peer) && (isRetry || isRevokedSince(system, invite, peer)))
+    throw new LatticeError(
+      "permission-denied",
+      "this node was removed after the invite was made: ask for a new one",
+    );
+  if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
+  if (invite.key !== undefined && system.admissionOf(peer) === undefined)
+    return await enrol(joining, invite.key as PubKey);
+  if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
+  if (store.gate.find("restored")) store.gate.assert("automatic-write");
+  const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
+  if (roster.canGrant(store.author, invite.role)) await admitAsAdmin(joining, invite, name);
+  else if (request.proof !== undefined && system.isFormerMember(peer))
+    throw new LatticeError("invite-invalid", "only an admin can let a former member back in");
+  else if (request.proof !== undefined && invite.key === undefined)
+    await redeem(store, request.proof, { member: peer, name });
+  return undefined;
+}
+
+async function byPhrase(joining: Joining, recovery: PubKey): Promise<sync.Enrol | undefined> {
+  const { store, peer } = joining;
+  const { system, roster } = store;
+  assertJoinable(joining);
+  // Only admins lift revocations.
+  const isAdmittable = system.isFormerMember(peer)
+    ? roster.can(recovery, "admin") || system.revocationsOf(peer) === undefined
+    : system.admissionOf(peer) === undefined;
+  if (!isAdmittable) return assertSamePerson(joining, recovery);
+  const offer = await enrol(joining, recovery);
+  return (
+    offer && {
+      ...offer,
+      sealed: boxOf(system, recovery)!.sealed,
+      after: system.revocationsOf(peer) ?? NOTHING,
+    }
+  );
+}
+
+/** Takes the enrolment of the request. If it has none, returns what the newcomer needs to sign one with this key. */
+async function enrol({ store, request, clock }: Joining, key: PubKey): Promise<sync.Enrol | undefined> {
+  const { system } = store;
+  assertMayDateChain(store);
+  const { intentions } = request.enrolment ?? {};
+  if (intentions === undefined) {
+    const end = chainEndOf(store, key, clock.now());
+    return { person: system.personOf(key), role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING };
+  }
+  const isByKey = ({ body }: sync.SignedBody): boolean => {
+    const intention = decodeIntention(body);
+    return (
+      typeof intention !== "string" &&
+      equalBytes(intention.author, key) &&
+      decodeOps(intention)?.op.oneofKind === "system"
+    );
+  };
+  if (intentions.length > ENROLMENT_STEPS_MAX || !intentions.every(isByKey))
+    throw new LatticeError("invite-invalid", "the enrolment is invalid");
+  await ingestChain(store, intentions);
+  return undefined;
+}
+
+/** A known member gets the role with its whole person. A device that has gone alone comes back as a person of its own. */
+async function admitAsAdmin({ store, peer }: Joining, invite: InviteState, name: string): Promise<void> {
+  const { system, roster } = store;
+  const { role, secretHash } = invite;
+  const keys = system.isFormerMember(peer) ? keysToReadmit(system, peer) : presentKeys(system, peer);
+  const steps = (keys.length === 0 ? [peer] : keys).flatMap((key) => {
+    const isStale = isRevokedSince(system, invite, key);
+    if (!equalBytes(key, peer))
+      return isStale || roster.hasRole(key, role) ? [] : grantStep(system, key, { role });
+    const isAlone = hasGoneAlone(system, key);
+    return grantStep(system, key, { role, secretHash, name, isAlone, liftsNothing: isStale });
+  });
+  await ownActor(store).write(steps);
+}
+
+function assertSamePerson({ store: { system }, peer }: Joining, other: PubKey): undefined {
+  if (system.isMember(peer) && equalBytes(system.personOf(peer), system.personOf(other))) return undefined;
+  const state = system.isFormerMember(peer)
+    ? "was removed from this store"
+    : "is another member of this store";
+  throw new LatticeError(
+    "permission-denied",
+    `this node ${state}: join with a new identity, in an empty data directory`,
+  );
+}
+
+function assertMayRedeem({ store, request: { proof } }: Joining, invite: InviteState): void {
+  const isOwn = equalBytes(invite.inviter, store.author);
+  const admins = [invite.inviter as PubKey, ...(proof === undefined ? [store.author] : [])];
+  if ((!isOwn || proof !== undefined) && !admins.every((admin) => store.roster.canGrant(admin, invite.role)))
+    throw new LatticeError(
+      "invite-invalid",
+      "this member cannot admit you: try again when the inviter is online",
+    );
+}
+
+/** None of these uses up the invite. */
+function assertJoinable({ store, request }: Joining): void {
+  // Release 0.1 prints this text.
+  if (request.level < store.system.levelNow())
+    throw new LatticeError("permission-denied", "this store needs a newer Lattice: update, then join again");
+  assertBegun(store, request.timeMs);
+  const block = store.gate.check("use");
+  if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
+}
+
+/** An invite must not lift such a revocation, or a removed member could return with a token that it has kept. */
+function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
+  const ids = system.standingOf(member)?.terms.flatMap((term) => term.revocations.map(({ id }) => id)) ?? [];
+  if (ids.length === 0) return false;
+  const inviteId = key === undefined ? system.inviteOp(secretHash)!.id : system.admissionOf(key as PubKey)!;
+  return ids.some((id) => compareBytes(id, inviteId) > 0);
+}
+
+/**
+ * Rejects a peer if the store was created more than a day ahead of the peer's clock. The store would stay
+ * empty there until that time. If the peer's clock is behind, correcting it helps. If the creator's clock was
+ * ahead, only a copy of the store helps.
+ */
+function assertBegun(store: Store, newcomerMs: number | undefined): void {
+  const aheadMs = hlcToMs(store.history.genesis.intention.timestamp) - (newcomerMs ?? Infinity);
+  if (aheadMs <= WAIT_MS_MAX) return;
+  throw new LatticeError(
+    "permission-denied",
+    reason`by the clock of its creator the store begins ${durationText(aheadMs)} after your time: correct your clock if it is wrong; if not, ask for ${advice("invite-to-copy", "an invite to a copy")}`,
+  );
+}
+
+function assertAllowed(condition: InviteCondition): void {
+  if (condition === "used")
+    throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
+  if (condition === "revoked") throw new LatticeError("invite-invalid", INVITE_WITHDRAWN);
+  if (condition === "expired")
+    throw new LatticeError("invite-expired", "the invite has expired: ask for a new one");
+}

@@ -1,0 +1,149 @@
+/** Works out which keys a removal or a lower role concerns, and the ops for it (people.md §5). Without people, that is one key. */
+import { cutTips, type Store } from "@lattice/kernel";
+import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  type IntentionId,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, NONCE_BYTES, revocationName, Role, type SystemState } from "@lattice/systemstore";
+import { grantStep, lastingKeys } from "../people/grants.ts";
+import { systemStep, type Step } from "../people/key-chain.ts";
+import { closingsOf, closingStep } from "../people/key-invites.ts";
+
+export interface RevocationRequest {
+  /** The key that writes the revocations. */
+  readonly actor: PubKey;
+  readonly targets: readonly PubKey[];
+  /** None removes them. */
+  readonly role: Role;
+  /** Also cuts their writes from this time on. */
+  readonly sinceMs?: number | undefined;
+  /** Admits again the other people that they have admitted since then. */
+  readonly keepsAdmitted?: boolean | undefined;
+  /** The rest of their person stays. */
+  readonly isOfDevice?: boolean;
+}
+
+/** A present key that has its role from one of the targets. With `isCut`, it loses it. */
+export interface Dependent {
+  readonly key: PubKey;
+  readonly isCut: boolean;
+}
+
+/** A device, and all that it has added in turn. A thief could have dated those back, so their dates do not matter. */
+export function deviceAndOffspring(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
+  const found = new Set([bytesKey(device)]);
+  const spared = new Set(kept.map(bytesKey));
+  // An admission is later than that of its author.
+  for (const key of system.keysOf(device)) {
+    const by = system.standingOf(key)!.terms[0]?.by;
+    if (by !== undefined && found.has(bytesKey(by)) && !spared.has(bytesKey(key))) found.add(bytesKey(key));
+  }
+  const isDue = (key: PubKey): boolean => equalBytes(key, device) || !system.isFormerMember(key);
+  return lastingKeys(system, device).filter((key) => found.has(bytesKey(key)) && isDue(key));
+}
+
+export class RevocationPlan {
+  readonly #root: Store;
+  readonly #request: RevocationRequest;
+  /** By `bytesKey` of each target. */
+  readonly #tips: ReadonlyMap<string, IntentionId[]>;
+
+  constructor(root: Store, request: RevocationRequest) {
+    this.#root = root;
+    this.#request = request;
+    const tipsOf = (key: PubKey): IntentionId[] =>
+      cutTips(root, key, request.sinceMs).map(({ intention }) => intention.id);
+    this.#tips = new Map(request.targets.map((key) => [bytesKey(key), tipsOf(key)]));
+  }
+
+  /** Oldest first within each person. */
+  dependents(): Dependent[] {
+    const { system, roster } = this.#root;
+    const people = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
+    return [...people.values()]
+      .flatMap((key) => lastingKeys(system, key))
+      .filter((key) => roster.can(key, "read") && !this.#tips.has(bytesKey(key)))
+      .flatMap((key) => {
+        const sponsors = roster.grantsOf(key).map((term) => this.#sponsorOf(key, term));
+        if (!sponsors.every(({ by }) => this.#tips.has(bytesKey(by)))) return [];
+        return { key, isCut: sponsors.every((term) => this.#isCut(term)) };
+      });
+  }
+
+  /**
+   * `names` and `revocations` follow the order of the targets. `childrenOf` returns the ids of the child stores in which the
+   * caller writes a target's cut.
+   */
+  steps(
+    random: Random,
+    childrenOf: (target: PubKey) => Uint8Array[],
+  ): { confirmations: Step[]; revocations: Step[]; closings: Step[]; names: Uint8Array[] } {
+    const root = this.#root;
+    const { actor, targets, role, sinceMs, isOfDevice } = this.#request;
+    const nonces = targets.map(() => random.bytes(NONCE_BYTES));
+    const revocations = targets.map((member, at) => {
+      const tips = this.#tips.get(bytesKey(member))!;
+      const revocation = { member, role, sinceMs, nonce: nonces[at]!, children: childrenOf(member) };
+      return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
+    });
+    return {
+      confirmations: this.#confirmations(),
+      revocations,
+      closings: this.#invitesToClose().map((key) => closingStep(root, key, random)),
+      names: nonces.map((nonce) => revocationName(actor, nonce)),
+    };
+  }
+
+  /** Devices that stay in the targets' own person are always admitted again. */
+  #confirmations(): Step[] {
+    const { system } = this.#root;
+    const { actor, targets, keepsAdmitted } = this.#request;
+    const isKept = (key: PubKey): boolean =>
+      keepsAdmitted === true ||
+      (targets.length > 0 && equalBytes(system.personOf(key), system.personOf(targets[0]!)));
+    return this.dependents()
+      .filter(({ key, isCut }) => isCut && isKept(key))
+      .map(({ key }) =>
+        grantStep(system, key, {
+          role: Math.min(system.roleNow(key), system.roleNow(actor)),
+          liftsNothing: true,
+        }),
+      );
+  }
+
+  /** The targets know the seeds of the invites that they have made or used, and their own closings may be cut. */
+  #invitesToClose(): PubKey[] {
+    const { system, roster } = this.#root;
+    const { actor, targets, isOfDevice } = this.#request;
+    const own = new Set(
+      isOfDevice === true ? [] : targets.flatMap((key) => system.keysOf(key).map(bytesKey)),
+    );
+    return system.allKeys().filter((key) => {
+      const terms = system.kindOf(key) === KeyKind.INVITE ? system.standingOf(key)!.terms : [];
+      const closings = terms.length === 0 ? undefined : closingsOf(system, key);
+      if (closings === undefined || !closings.every((each) => this.#isCut(each))) return false;
+      const isKnown = own.has(bytesKey(key)) || terms.some(({ by }) => this.#tips.has(bytesKey(by)));
+      return (isKnown || closings.length > 0) && roster.mayRevoke(actor, key);
+    });
+  }
+
+  /** Follows a grant up through the keys of its own person, to the one that a target or another person has made. */
+  #sponsorOf(key: PubKey, term: weaver.Term): weaver.Term {
+    const { system } = this.#root;
+    const by = term.by as PubKey;
+    const isOwn = !equalBytes(by, key) && equalBytes(system.personOf(by), system.personOf(key));
+    const above = isOwn && !this.#tips.has(bytesKey(by)) ? system.standingOf(by)?.terms[0] : undefined;
+    return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sponsorOf(by, above);
+  }
+
+  #isCut({ id, by }: { readonly id: Uint8Array; readonly by: Uint8Array }): boolean {
+    const tips = this.#tips.get(bytesKey(by));
+    return tips !== undefined && !isWithinCut(this.#root, id as IntentionId, tips);
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Takes roles away from other keys (weaver.md §7). Service.
+ *
+ * A member may still write while it has not heard of its revocation. So a revocation names a cut, the member's last writes that
+ * count with the old role, in the root and in each child store.
+ */
+import { assertEffect, assertOutranks, writeCut, type Store } from "@lattice/kernel";
+import { cutTipIds } from "@lattice/kernel/internal";
+import {
+  advice,
+  equalBytes,
+  LatticeError,
+  reason,
+  type PubKey,
+  type Random,
+  type Reason,
+} from "@lattice/model";
+import { KeyKind, Role } from "@lattice/systemstore";
+import type { Connector } from "../../sessions/connector.ts";
+import type { Actor } from "../people/actor.ts";
+import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
+import type { ChildCuts } from "./child-cuts.ts";
+import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
+import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
+
+export interface RevokerOptions extends PreviewPorts {
+  readonly random: Random;
+  readonly connector: Connector;
+  readonly upgrades: Upgrades;
+  readonly childCuts: ChildCuts;
+}
+
+export interface Revoked {
+  readonly cut: CutPreview;
+  /** Whether the level of the store rises, which cannot be undone. */
+  readonly raisesFence: boolean;
+  /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
+  readonly outdated: readonly MemberReadiness[];
+}
+
+type Request = Omit<RevocationRequest, "actor"> & {
+  readonly actor: Actor;
+  readonly isDryRun?: boolean | undefined;
+};
+
+export class Revoker {
+  readonly #options: RevokerOptions;
+
+  constructor(options: RevokerOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the revocations are on disk. */
+  async revoke(root: Store, request: Request): Promise<Revoked> {
+    const { clock, connector } = this.#options;
+    const { actor, targets, sinceMs } = request;
+    for (const target of targets) this.#assertMayRevoke(root, { ...request, target });
+    if (sinceMs !== undefined && sinceMs > clock.now())
+      throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
+    const outcome = this.#preview(root, request);
+    if (request.isDryRun === true) return outcome;
+    await this.#raiseFence(root);
+    await this.#write(root, new RevocationPlan(root, { ...request, actor: actor.key }), request);
+    // If a revoked member wrote the fence, the cut may have cancelled it, so it is raised again.
+    await this.#raiseFence(root);
+    // A thief may have removed this node, which has just undone that.
+    if (!equalBytes(actor.key, root.author)) connector.retryNow(root);
+    return outcome;
+  }
+
+  #preview(root: Store, request: Request): Revoked {
+    const { upgrades } = this.#options;
+    const { actor, targets, role } = request;
+    const dependents = new RevocationPlan(root, { ...request, actor: actor.key }).dependents();
+    const fence = upgrades.fenceOf(root);
+    const stays = (peer: PubKey): boolean =>
+      role !== Role.UNSPECIFIED || !targets.some((key) => equalBytes(key, peer));
+    return {
+      cut: previewCut([root, ...this.#readyChildren(root)], { ...request, dependents }, this.#options),
+      raisesFence: root.system.levelNow() < fence,
+      outdated: upgrades
+        .plan(root)
+        .members.map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer, fence) }))
+        .filter(({ peer, readiness }) => readiness !== "ready" && stays(peer)),
+    };
+  }
+
+  /** All are written in one turn, so that no later write of a target gets into a cut. */
+  async #write(root: Store, plan: RevocationPlan, { actor, targets, sinceMs }: Request): Promise<void> {
+    const ready = this.#readyChildren(root);
+    // A member must not choose its own cut, and only devices write to children.
+    const childrenOf = (key: PubKey): Store[] =>
+      equalBytes(key, root.author) || root.system.kindOf(key) !== KeyKind.UNSPECIFIED ? [] : ready;
+    const steps = plan.steps(this.#options.random, (key) => childrenOf(key).map(({ id }) => id));
+    const { confirmations, revocations, closings, names } = steps;
+    const [ids] = await Promise.all([
+      actor.write([...confirmations, ...revocations, ...closings]),
+      ...targets.flatMap((member, at) =>
+        // An error must reject and not throw, or nothing would wait for the writes before it.
+        childrenOf(member).map(async (child) =>
+          writeCut(child, { revocation: names[at]!, member, tips: cutTipIds(child, member, sinceMs) }),
+        ),
+      ),
+    ]);
+    for (const id of ids.slice(confirmations.length).slice(0, revocations.length)) assertEffect(root, { id });
+  }
+
+  /** A member that is not an admin removes only its own devices, in a store that has its fence. */
+  async #raiseFence(root: Store): Promise<void> {
+    if (root.roster.can(root.author, "admin")) await this.#options.upgrades.raiseFence(root);
+  }
+
+  /** The children in which this node can write a cut now. */
+  #readyChildren(root: Store): Store[] {
+    const { catalog, childCuts } = this.#options;
+    return root.roster.can(root.author, "admin")
+      ? catalog.below(root).filter((child) => childCuts.canWrite(child))
+      : [];
+  }
+
+  #assertMayRevoke(root: Store, { actor, target }: Request & { target: PubKey }): void {
+    const { system, roster, author } = root;
+    if (roster.mayRevoke(actor.key, target)) return;
+    const name = this.#options.membership.labelOf(root, target);
+    const recovery = system.recoveryKeyOf(author);
+    const refuse = (why: Reason): LatticeError => new LatticeError("permission-denied", why);
+    if (!equalBytes(actor.key, author))
+      throw refuse(`the recovery phrase does not outrank ${name}: ask an owner that does`);
+    if (recovery !== undefined && (equalBytes(recovery, target) || roster.mayRevoke(recovery, target)))
+      throw refuse(
+        reason`this node does not outrank ${name}, but its recovery phrase does: ${advice("give-phrase", "give the phrase")}`,
+      );
+    if (!equalBytes(target, author) && equalBytes(system.personOf(target), system.personOf(author)))
+      throw refuse(`${name} is older than this node: use an older device, or ask an admin that outranks it`);
+    assertOutranks(root, target);
+  }
+}

@@ -1,0 +1,70 @@
+/** Gives a role to all keys of a person (people.md §5). */
+import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
+import { systemStep, type Step } from "./key-chain.ts";
+
+const NOTHING = new Uint8Array(0);
+
+/** The keys that a person's role applies to, oldest first. A promotion in this order keeps their ranks. */
+export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
+  return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
+}
+
+/** The present and former keys of a person, without invites. */
+export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
+  return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
+}
+
+/** A device that has gone alone, and may be stolen or sold, returns only if it is named. */
+export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
+  if (hasGoneAlone(system, member)) return [member];
+  return lastingKeys(system, member).filter(
+    (key) => system.isFormerMember(key) && !hasGoneAlone(system, key),
+  );
+}
+
+/** Whether the key has left, or was removed without its person. */
+export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
+  const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
+  const op = change?.kind === "revocation" ? system.op(change.id)?.op?.op : undefined;
+  return op !== undefined && (op.oneofKind !== "revoke" || op.revoke.isOfDevice === true);
+}
+
+interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
+  readonly role: Role;
+  /** The key becomes a person of its own. */
+  readonly isAlone?: boolean;
+  /** Its revocations apply to this grant too. */
+  readonly liftsNothing?: boolean;
+}
+
+export function grantStep(
+  system: SystemState,
+  member: PubKey,
+  { isAlone, liftsNothing, ...fields }: Granting,
+): Step {
+  const after = liftsNothing === true ? undefined : system.revocationsOf(member);
+  const consent = isAlone === true ? undefined : consentOf(system, member);
+  const admit = {
+    member,
+    secretHash: NOTHING,
+    name: "",
+    ...fields,
+    ...(after && { after }),
+    ...(consent && { consent }),
+  };
+  return systemStep({ oneofKind: "admit", admit });
+}
+
+function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined {
+  const standing = system.standingOf(key);
+  const { person = key, kind } = (standing && leadingTerm(standing)) ?? {};
+  if (kind === undefined && equalBytes(person, key)) return undefined;
+  for (const term of standing!.terms) {
+    const op = system.op(term.id as IntentionId)?.op?.op;
+    if (op?.oneofKind === "admit" && term.kind === kind && equalBytes(term.person ?? key, person))
+      return op.admit.consent;
+  }
+  return undefined;
+}

@@ -1,0 +1,86 @@
+/** One message in HPKE's base mode (RFC 9180), with X25519, HKDF-SHA256 and ChaCha20-Poly1305. */
+import { concatBytes, utf8 } from "@lattice/model";
+import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
+import { x25519 } from "@noble/curves/ed25519.js";
+import { expand, extract } from "@noble/hashes/hkdf.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+
+export interface KeyPair {
+  readonly secretKey: Uint8Array;
+  readonly publicKey: Uint8Array;
+}
+
+/** Both sides must give the same. */
+interface Binding {
+  readonly info: Uint8Array;
+  readonly aad?: Uint8Array;
+}
+
+const KEY_BYTES = 32;
+const NONCE_BYTES = 12;
+const NOTHING = new Uint8Array(0);
+const VERSION = utf8("HPKE-v1");
+const KEM = labeled(concatBytes(utf8("KEM"), Uint8Array.of(0, 0x20)));
+const SUITE = labeled(concatBytes(utf8("HPKE"), Uint8Array.of(0, 0x20, 0, 1, 0, 3)));
+
+export function deriveKeyPair(material: Uint8Array): KeyPair {
+  const secretKey = KEM.expand(KEM.extract(NOTHING, "dkp_prk", material), "sk", NOTHING)(KEY_BYTES);
+  return { secretKey, publicKey: x25519.getPublicKey(secretKey) };
+}
+
+/** Returns the encapsulated key, followed by the ciphertext. `entropy` must be 32 random bytes. */
+export function seal(
+  recipient: Uint8Array,
+  message: Uint8Array,
+  { entropy, ...binding }: Binding & { readonly entropy: Uint8Array },
+): Uint8Array {
+  const { secretKey, publicKey } = deriveKeyPair(entropy);
+  const shared = x25519.getSharedSecret(secretKey, recipient);
+  return concatBytes(
+    publicKey,
+    cipherOf(shared, concatBytes(publicKey, recipient), binding).encrypt(message),
+  );
+}
+
+/** Undefined if the message is for another key or binding, or was changed. */
+export function open(
+  { secretKey, publicKey }: KeyPair,
+  sealed: Uint8Array,
+  binding: Binding,
+): Uint8Array | undefined {
+  const sender = sealed.subarray(0, KEY_BYTES);
+  try {
+    const shared = x25519.getSharedSecret(secretKey, sender);
+    return cipherOf(shared, concatBytes(sender, publicKey), binding).decrypt(sealed.subarray(KEY_BYTES));
+  } catch {
+    // Both libraries throw for invalid input.
+    return undefined;
+  }
+}
+
+function cipherOf(
+  shared: Uint8Array,
+  keys: Uint8Array,
+  { info, aad }: Binding,
+): ReturnType<typeof chacha20poly1305> {
+  const agreed = KEM.expand(KEM.extract(NOTHING, "eae_prk", shared), "shared_secret", keys)(KEY_BYTES);
+  const hashes = [SUITE.extract(NOTHING, "psk_id_hash", NOTHING), SUITE.extract(NOTHING, "info_hash", info)];
+  const context = concatBytes(Uint8Array.of(0), ...hashes);
+  const secret = SUITE.extract(agreed, "secret", NOTHING);
+  const key = SUITE.expand(secret, "key", context)(KEY_BYTES);
+  return chacha20poly1305(key, SUITE.expand(secret, "base_nonce", context)(NONCE_BYTES), aad);
+}
+
+interface Labeled {
+  extract(salt: Uint8Array, label: string, material: Uint8Array): Uint8Array;
+  expand(key: Uint8Array, label: string, info: Uint8Array): (length: number) => Uint8Array;
+}
+
+function labeled(suite: Uint8Array): Labeled {
+  return {
+    extract: (salt, label, material) =>
+      extract(sha256, concatBytes(VERSION, suite, utf8(label), material), salt),
+    expand: (key, label, info) => (length) =>
+      expand(sha256, key, concatBytes(Uint8Array.of(0, length), VERSION, suite, utf8(label), info), length),
+  };
+}

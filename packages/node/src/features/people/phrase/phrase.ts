@@ -1,0 +1,84 @@
+/**
+ * Recovery phrases, and the boxes that they open (people.md §4). An error repeats no word that was typed.
+ */
+import {
+  concatBytes,
+  LatticeError,
+  nearest,
+  SEED_BYTES,
+  sha256Parts,
+  signerFromSeed,
+  utf8,
+  type Hash,
+  type Random,
+  type Signer,
+} from "@lattice/model";
+import { entropyToMnemonic, mnemonicToEntropy, validateMnemonic } from "@scure/bip39";
+import { wordlist } from "@scure/bip39/wordlists/english.js";
+import { deriveKeyPair, open, seal, type KeyPair } from "./hpke.ts";
+
+const ENTROPY_BYTES = 16;
+const WORD_COUNT = 12;
+/** No two words of the list begin with the same four letters. */
+const STEM_CHARS = 4;
+const KEY_CONTEXT = utf8("lattice/phrase/1");
+const BOX_CONTEXT = utf8("lattice/box/1");
+
+export function newPhrase(random: Random): string {
+  return entropyToMnemonic(random.bytes(ENTROPY_BYTES), wordlist);
+}
+
+/** Ignores case, numbering and punctuation. Throws `invalid-argument`. */
+export function keysOfPhrase(text: string): KeyPair {
+  const words =
+    text
+      .normalize("NFKC")
+      .toLowerCase()
+      .match(/\p{L}+/gu) ?? [];
+  if (words.length !== WORD_COUNT)
+    throw invalid(`a recovery phrase has ${WORD_COUNT} words, and this one has ${words.length}`);
+  const at = words.findIndex((word) => !wordlist.includes(word));
+  if (at >= 0) {
+    const guess = guessWord(words, at);
+    const hint = guess === undefined ? ": check its spelling" : `; did you mean "${guess}"?`;
+    throw invalid(`word ${at + 1} of the phrase is not in the list of words${hint}`);
+  }
+  if (!validateMnemonic(words.join(" "), wordlist))
+    throw invalid("the phrase is invalid: check each word, and their order");
+  return deriveKeyPair(sha256Parts(KEY_CONTEXT, mnemonicToEntropy(words.join(" "), wordlist)));
+}
+
+/** Makes a recovery key, and a function that seals its seed once the store has a genesis. */
+export function newRecoveryKey(
+  phraseKey: Uint8Array,
+  random: Random,
+): { signer: Signer; seal: (genesisHash: Hash) => Uint8Array } {
+  const seed = random.bytes(SEED_BYTES);
+  return {
+    signer: signerFromSeed(seed),
+    seal: (genesisHash) =>
+      seal(phraseKey, seed, {
+        info: concatBytes(BOX_CONTEXT, genesisHash),
+        entropy: random.bytes(SEED_BYTES),
+      }),
+  };
+}
+
+/** Undefined if the box belongs to another phrase or store. */
+export function openBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Signer | undefined {
+  const seed = open(keys, sealed, { info: concatBytes(BOX_CONTEXT, genesisHash) });
+  return seed?.length === SEED_BYTES ? signerFromSeed(seed) : undefined;
+}
+
+/** Prefers a word that gives the phrase a right checksum. */
+function guessWord(words: readonly string[], at: number): string | undefined {
+  const word = words[at]!;
+  const fitting = wordlist.filter((each) => validateMnemonic(words.with(at, each).join(" "), wordlist));
+  const byStem = (list: readonly string[]): string | undefined =>
+    list.find((each) => each.slice(0, STEM_CHARS) === word.slice(0, STEM_CHARS));
+  return byStem(fitting) ?? nearest(word, fitting) ?? byStem(wordlist) ?? nearest(word, wordlist);
+}
+
+function invalid(message: string): LatticeError {
+  return new LatticeError("invalid-argument", message);
+}

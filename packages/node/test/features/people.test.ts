@@ -1,0 +1,329 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { verifyStore } from "@lattice/kernel";
+import { adviceIn, reasonOf, say, systemClock, toHex } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import type { Node, RoleRequest } from "../../src/index.ts";
+import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
+
+const STORES = ["notes", "child"];
+const { signal } = new AbortController();
+
+async function device(mesh: Mesh, name: string, person?: string): Promise<Node & { phrase: string }> {
+  const node = await mesh.node(name);
+  await node.setName(name);
+  const phrase = person === undefined ? "" : await node.people.newPhrase();
+  if (person !== undefined) await node.people.create({ phrase, name: person });
+  return Object.assign(node, { phrase });
+}
+
+/** Ann owns the stores, and Ben has the role. Both have a phrase. */
+async function team(mesh: Mesh, role = Role.WRITER) {
+  const [ann, ben] = [await device(mesh, "laptop", "Ann"), await device(mesh, "desk", "Ben")];
+  const root = await createRoot(ann);
+  await ann.createStore({ name: "child", type: "", parent: root });
+  await join2(ann, root, ben, role);
+  await syncAll(ann, ben);
+  return { ann, ben };
+}
+
+async function addDevice(mesh: Mesh, by: Node, name: string): Promise<Node> {
+  const node = await device(mesh, name);
+  await redeem(node, (await by.people.addDevice(by.open("notes"))).token);
+  await syncAll(node, by, node);
+  return node;
+}
+
+async function recover(node: Node, via: Node, phrase: string): Promise<void> {
+  await Array.fromAsync(node.join(via.link(via.open("notes")), { phrase }));
+}
+
+async function syncAll(...nodes: Node[]) {
+  for (const node of nodes)
+    for (const name of STORES) {
+      await eventually(() => node.entries().some((entry) => node.storeName(entry) === name && entry.store));
+      await node.sync(node.open(name));
+    }
+}
+
+async function expectAgreement(...nodes: Node[]) {
+  await syncAll(...nodes, ...nodes);
+  for (const name of STORES) {
+    for (const node of nodes) expect((await verifyStore(node.open(name))).problems).toEqual([]);
+    expect(new Set(nodes.map((node) => toHex(node.open(name).digest()))).size).toBe(1);
+  }
+}
+
+function roles(at: Node): Record<string, string> {
+  const members = at.open("notes").system.members();
+  return Object.fromEntries(members.map(({ name, role }) => [name, Role[role].toLowerCase()]));
+}
+
+function remove(by: Node, member: Node, more: Partial<RoleRequest> = {}) {
+  return by.roles.remove(by.open("notes"), { member: member.self, force: true, signal, ...more });
+}
+
+function removeDevice(by: Node, member: Node, more: Partial<RoleRequest> = {}) {
+  return remove(by, member, { device: { keep: [] }, ...more });
+}
+
+function change(by: Node, member: Node, role: Role, more: Partial<RoleRequest> = {}) {
+  return by.roles.change(by.open("notes"), { member: member.self, role, ...more });
+}
+
+async function putAll(node: Node, key: string) {
+  for (const name of STORES) await put(node.open(name), key, "v");
+}
+
+async function has(node: Node, key: string): Promise<boolean[]> {
+  return Promise.all(STORES.map(async (name) => (await get(node.open(name), key)) !== undefined));
+}
+
+/** A time after all writes so far, and before all later ones. */
+async function nextMs(): Promise<number> {
+  const ms = systemClock.now() + 1;
+  await eventually(() => systemClock.now() > ms);
+  return ms;
+}
+
+describe("a device", () => {
+  it.each([Role.READER, Role.WRITER, Role.ADMIN])(
+    "joins the person of a member with role %i, without an admin",
+    async (role) => {
+      await using mesh = new Mesh();
+      const { ann, ben } = await team(mesh, role);
+      await ann.close();
+      const phone = await addDevice(mesh, ben, "phone");
+      const name = Role[role].toLowerCase();
+      expect(roles(phone)).toEqual({ Ann: "owner", "Ben (desk)": name, "Ben (phone)": name });
+      const back = await mesh.node("laptop");
+      await expectAgreement(back, ben, phone);
+      await removeDevice(ben, phone);
+      await expectAgreement(back, ben);
+      expect(roles(back)).toEqual({ Ann: "owner", "Ben (desk)": name });
+      expect(back.warnings()).toEqual([]);
+    },
+  );
+
+  it("needs level 3, to which only a sole member goes by itself", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await device(mesh, "ann"), await device(mesh, "ben")];
+    await ann.createStore({ name: "child", type: "", parent: await createRoot(ann) });
+    await join2(ann, await createRoot(ann, "shared"), ben);
+    await expect(ann.people.addDevice(ann.open("shared"))).rejects.toThrow("an admin can upgrade the store");
+    const phone = await addDevice(mesh, ann, "phone");
+    expect(roles(phone)).toEqual({ ann: "owner", "ann (phone)": "owner" });
+    await expect(removeDevice(phone, ann)).rejects.toThrow("ann is older than this node");
+  });
+
+  it("that is stolen loses its later writes and the devices that it has added", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ben, "phone");
+    await putAll(phone, "honest");
+    const sinceMs = await nextMs();
+    await putAll(phone, "stolen");
+    const extra = await addDevice(mesh, phone, "extra");
+    await putAll(extra, "extra");
+    await syncAll(extra, phone, ben, ann);
+    expect((await removeDevice(ben, phone, { sinceMs })).devices).toEqual([phone.self, extra.self]);
+    await expectAgreement(ann, ben);
+    expect(roles(ann)).toEqual({ Ann: "owner", "Ben (desk)": "writer" });
+    expect([await has(ben, "honest"), await has(ben, "stolen"), await has(ben, "extra")]).toEqual([
+      [true, true],
+      [false, false],
+      [false, false],
+    ]);
+  });
+
+  it("stays out if its person is promoted at the same time", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ben, "phone");
+    await syncAll(ann);
+    await Promise.all([phone.close(), ben.close()]);
+    await change(ann, ben, Role.ADMIN);
+    await ann.close();
+    const desk = await mesh.node("desk");
+    await removeDevice(desk, phone);
+    await expectAgreement(await mesh.node("laptop"), desk);
+    expect(roles(desk)).toEqual({ Ann: "owner", "Ben (desk)": "admin" });
+  });
+});
+
+describe("a phrase", () => {
+  it("removes the oldest device, even after its thief has removed the others, and brings the owner back", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ann, "phone");
+    await putAll(ann, "from laptop");
+    await putAll(phone, "from phone");
+    await syncAll(ann, phone, ben);
+    const sinceMs = await nextMs();
+    await putAll(ann, "stolen");
+    await removeDevice(ann, phone, { sinceMs: 1 });
+    await syncAll(ben);
+    await ann.close();
+    expect(await has(ben, "from phone")).toEqual([false, false]);
+
+    const refusal = await removeDevice(phone, ann, { sinceMs }).catch((error: unknown) => error);
+    expect(adviceIn(reasonOf(refusal)).map(({ kind }) => kind)).toEqual(["give-phrase"]);
+    await expect(removeDevice(phone, ann, { phrase: ben.phrase })).rejects.toThrow("not the recovery phrase");
+    await removeDevice(phone, ann, { sinceMs, phrase: ann.phrase });
+    await eventually(() => ben.open("notes").system.isMember(phone.self));
+    await expectAgreement(phone, ben);
+    await phone.close();
+
+    const fresh = await device(mesh, "new");
+    await recover(fresh, ben, ann.phrase);
+    await syncAll(fresh);
+    await removeDevice(fresh, phone, { phrase: ann.phrase });
+    await expectAgreement(fresh, ben);
+    expect(roles(ben)).toEqual({ "Ann (new)": "owner", Ben: "writer" });
+    expect([fresh.people.name, fresh.people.hasPhrase]).toEqual(["Ann", true]);
+    expect([
+      await has(fresh, "from laptop"),
+      await has(fresh, "from phone"),
+      await has(fresh, "stolen"),
+    ]).toEqual([
+      [true, true],
+      [true, true],
+      [false, false],
+    ]);
+  });
+
+  it("is in no file", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await team(mesh);
+    await ann.close();
+    const files = readdirSync(mesh.directoryOf("laptop"), { recursive: true, withFileTypes: true });
+    const contents = files
+      .filter((each) => each.isFile())
+      .map((each) => readFileSync(join(each.parentPath, each.name)));
+    expect(contents.some((bytes) => bytes.includes("laptop"))).toBe(true);
+    expect(contents.some((bytes) => bytes.includes(ann.phrase.split(" ", 2).join(" ")))).toBe(false);
+  });
+
+  it("hands first place over", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    await expect(ann.roles.handOver(ann.open("notes"), { member: ben.self })).rejects.toThrow(
+      "its recovery phrase does",
+    );
+    expect(roles(ann)).toEqual({ Ann: "owner", Ben: "writer" });
+    await putAll(ann, "before");
+    await ann.roles.handOver(ann.open("notes"), { member: ben.self, phrase: ann.phrase });
+    await expectAgreement(ann, ben);
+    expect(roles(ben)).toEqual({ Ann: "admin", Ben: "owner" });
+    await remove(ben, ann);
+    expect([roles(ben), await has(ben, "before")]).toEqual([{ Ben: "owner" }, [true, true]]);
+    await expect(recover(await device(mesh, "new"), ben, ann.phrase)).rejects.toThrow("no present member");
+  });
+
+  it("lowers the role of its whole person", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.ADMIN);
+    const phone = await addDevice(mesh, ben, "phone");
+    await expect(change(ben, ben, Role.WRITER)).rejects.toThrow("give the phrase");
+    await change(phone, phone, Role.WRITER, { phrase: ben.phrase });
+    await expectAgreement(ann, ben, phone);
+    const fresh = await device(mesh, "new");
+    await recover(fresh, ann, ben.phrase);
+    expect(new Set(Object.values(roles(fresh)))).toEqual(new Set(["owner", "writer"]));
+  });
+});
+
+describe("a person", () => {
+  it("goes with all devices and the phrase, and returns without a device that was removed alone", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const [phone, tablet] = [await addDevice(mesh, ben, "phone"), await addDevice(mesh, ben, "tablet")];
+    const open = await ben.people.addDevice(ben.open("notes"));
+    await removeDevice(ben, tablet);
+    await syncAll(ann);
+    expect((await remove(ann, phone)).devices).toEqual([ben.self, phone.self]);
+    expect(roles(ann)).toEqual({ Ann: "owner" });
+    expect(ann.open("notes").system.invite(open.secretHash)?.revoked).toBe(true);
+    await expect(recover(await device(mesh, "new"), ann, ben.phrase)).rejects.toThrow("no present member");
+    await ann.roles.readmit(ann.open("notes"), phone.self, undefined);
+    await recover(await device(mesh, "newer"), ann, ben.phrase);
+    expect(roles(ann)).toEqual({
+      Ann: "owner",
+      "Ben (desk)": "writer",
+      "Ben (phone)": "writer",
+      "Ben (newer)": "writer",
+    });
+  });
+
+  it("comes back with a new invite", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    await remove(ann, ben);
+    await join2(ann, ann.open("notes"), ben, Role.READER);
+    await recover(await device(mesh, "new"), ann, ben.phrase);
+    expect(roles(ann)).toEqual({ Ann: "owner", "Ben (desk)": "reader", "Ben (new)": "reader" });
+  });
+
+  it("whom a removed admin has invited stays with its phrase, if the admitted are kept", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.ADMIN);
+    const sinceMs = await nextMs();
+    const cara = await device(mesh, "pc", "Cara");
+    await join2(ben, ben.open("notes"), cara);
+    await syncAll(cara);
+    await putAll(cara, "k");
+    await syncAll(cara, ann);
+    const { cut } = await remove(ann, ben, { sinceMs, keepsAdmitted: true });
+    expect(cut?.admitted.map(({ name, isCut }) => [name, isCut])).toEqual([["Cara", true]]);
+    await recover(await device(mesh, "new"), ann, cara.phrase);
+    await expectAgreement(ann, cara);
+    expect([Object.keys(roles(ann)).length, await has(ann, "k")]).toEqual([3, [true, true]]);
+    expect(roles(ann)["Cara (new)"]).toBe("writer");
+  });
+});
+
+describe("an invite", () => {
+  it("is accepted by a reader, with its full role", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.READER);
+    const { token } = await ann.invite(ann.open("notes"), { role: Role.ADMIN, expiresInMs: 0 });
+    await syncAll(ben);
+    await ann.close();
+    const cara = await device(mesh, "cara");
+    await put(await redeem(cara, token), "k", "v");
+    expect(roles(cara)).toEqual({ Ann: "owner", Ben: "reader", cara: "admin" });
+    await expect(redeem(await device(mesh, "dan"), token)).rejects.toThrow("used by somebody else");
+  });
+
+  it("that is used twice keeps the use that its inviter has seen, and admins hear of the other", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const { token } = await ann.invite(ann.open("notes"), { role: Role.WRITER, expiresInMs: 0 });
+    await syncAll(ben);
+    await ann.close();
+    const dan = await device(mesh, "dan");
+    await put(await redeem(dan, token), "dan", "v");
+    await syncAll(dan);
+    await Promise.all([dan.close(), ben.close()]);
+    const laptop = await mesh.node("laptop");
+    await redeem(await device(mesh, "cara"), token);
+    await expectAgreement(await mesh.node("desk"), laptop);
+    expect(roles(laptop)).toEqual({ Ann: "owner", Ben: "writer", cara: "writer" });
+    expect(laptop.warnings().map((each) => say(each))).toEqual([
+      expect.stringContaining("dan has joined with an invite that was used or closed"),
+    ]);
+    await laptop.roles.readmit(laptop.open("notes"), dan.self, undefined);
+    expect(await get(laptop.open("notes"), "dan")).toBe("v");
+  });
+
+  it("ends with the role of its inviter", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.ADMIN);
+    const { token } = await ben.invite(ben.open("notes"), { role: Role.WRITER, expiresInMs: 0 });
+    await syncAll(ann);
+    await ben.close();
+    await change(ann, ben, Role.WRITER);
+    await expect(redeem(await device(mesh, "cara"), token)).rejects.toMatchObject({ code: "invite-invalid" });
+  });
+});
