@@ -14,7 +14,6 @@ import { JOIN_PROTOCOL, type JoinGrant } from "@lattice/sync";
 import { sessionCode } from "#session-code";
 import { encodeStoreLink } from "@lattice/systemstore";
 import type { NodeEvents } from "../../events.ts";
-import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { createInvite, secondUses, type MadeInvite, type NewInvite } from "./invites.ts";
 import type { Membership } from "../../stores/membership.ts";
@@ -130,7 +129,7 @@ export class Admissions implements NodeFeature {
     const { genesisHash, addresses, nodeName, timeMs } = request;
     const { peer } = channel;
     const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
-    const grant = await grantJoin(store, request, {
+    const grant = await sessionCode().grantJoin(store, request, {
       peer,
       clock,
       limiter: this.#limiter,

@@ -42,7 +42,7 @@ import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Stores } from "../../stores/stores.ts";
-import { assertNotLastOwner } from "./role-changes.ts";
+import { assertNotLastOwner } from "./last-owner.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
 import type { Logged } from "../../error-log.ts";
 

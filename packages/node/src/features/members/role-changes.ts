@@ -6,12 +6,13 @@
 import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
 import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
-import type { Rescue } from "../custody/rescue.ts";
+import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
 import { oneOf } from "../joining/invites.ts";
 import { actorOf, type Actor } from "../people/actor.ts";
 import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
+import { assertNotLastOwner } from "./last-owner.ts";
 import type { CutPreview } from "./preview-cut.ts";
 import { deviceAndOffspring } from "./revocation-plan.ts";
 import { Revoker, type Revoked, type RevokerOptions } from "./revoker.ts";
@@ -44,9 +45,7 @@ export interface RoleOutcome extends Omit<Revoked, "cut"> {
   readonly atRisk?: readonly Risk[];
 }
 
-export interface RoleChangesOptions extends RevokerOptions {
-  readonly rescue: Rescue;
-}
+export type RoleChangesOptions = RevokerOptions & RescueOptions;
 
 type Acting = RoleRequest & { readonly actor: Actor };
 
@@ -55,10 +54,12 @@ const NO_REVOCATION = { raisesFence: false, outdated: [] };
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
   readonly #revoker: Revoker;
+  readonly #rescue: Rescue;
 
   constructor(options: RoleChangesOptions) {
     this.#options = options;
     this.#revoker = new Revoker(options);
+    this.#rescue = new Rescue(options);
   }
 
   /** Changes the role in the root of `store`. Resolves when that is on disk. */
@@ -79,15 +80,18 @@ export class RoleChanges {
       ...rest
     }: Omit<RoleRequest, "role"> & { readonly force: boolean; readonly signal: AbortSignal },
   ): Promise<RoleOutcome> {
-    const { catalog, membership, rescue, clock } = this.#options;
+    const { catalog, membership, clock } = this.#options;
     const root = catalog.openRootOf(store);
     const request = { ...rest, role: Role.UNSPECIFIED, actor: await actorOf(root, rest.phrase, clock) };
     let outcome = await this.#change(root, { ...request, isDryRun: true });
     const members = outcome.devices;
     if (request.isDryRun === true)
-      return { ...outcome, atRisk: members.length > 0 ? await rescue.plan(root, { members, signal }) : [] };
+      return {
+        ...outcome,
+        atRisk: members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [],
+      };
     if (force || members.length === 0) return await this.#change(root, request);
-    const { fetched, risks } = await rescue.run(root, { members, signal }, async () => {
+    const { fetched, risks } = await this.#rescue.run(root, { members, signal }, async () => {
       outcome = await this.#change(root, request);
     });
     if (risks.length === 0) return { ...outcome, atRisk: fetched };
@@ -249,17 +253,6 @@ export class RoleChanges {
     for (const id of await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]))
       assertEffect(root, { id });
   }
-}
-
-/** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
-export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
-  const { system, roster, author } = root;
-  if (!roster.isLastOwner(author, { isPerson })) return;
-  const remedy =
-    system.memberKeys().length === system.devicesOf(author).length
-      ? advice("destroy", "destroy the store to end it")
-      : advice("name-owner", "make another member an owner first");
-  throw new LatticeError("failed-precondition", reason`this node is the only owner: ${remedy}`);
 }
 
 function cannotRemoveItself(): LatticeError {

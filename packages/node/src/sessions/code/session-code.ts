@@ -11,3 +11,4 @@ export {
   SyncSession,
   verifyAppeal,
 } from "@lattice/sync";
+export { grantJoin } from "../../features/joining/grant-join.ts";
