@@ -1,14 +1,17 @@
 /**
- * Lets a page load the code for checkpoints and that for the past as one file.
+ * Lets a page load the code for checkpoints, for the past and for changing members as one file.
  *
- * Each file that loads on demand cuts the code that loads at once into more chunks, which compress worse. These two share most of it.
+ * Each file that loads on demand cuts the code that loads at once into more chunks, which compress worse. These share most of it.
  */
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 
-const PARTS = ["node/src/features/pruning/pruning.ts", "handle/src/host/past-calls.ts"].map((file) =>
-  join(import.meta.dirname, "../../packages", file),
-);
+const PARTS = [
+  "node/src/features/pruning/pruning.ts",
+  "node/src/features/members/role-changes.ts",
+  "handle/src/host/past-calls.ts",
+  "handle/src/host/member-calls.ts",
+].map((file) => join(import.meta.dirname, "../../packages", file));
 
 export const historyCode: Plugin = {
   name: "history-code",

@@ -24,6 +24,8 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   // The transport of a page can neither accept connections nor open holes.
   "packages/node/src/reach/relay.ts": "Relay",
   "packages/node/src/reach/hole-puncher.ts": "HolePuncher",
+  // A page cannot create a root store.
+  "packages/node/src/features/people/enrolment.ts": "foundWithPhrase",
   // Only programs that embed the kernel use these.
   "packages/kernel/src/compat/(store|replica)-of-0-2.ts": "StoreOf02|ReplicaOf02",
   // Only the command line and the API of a node lead here.
@@ -48,7 +50,7 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/kernel/src/core/roster.ts": "lastRoleOf",
   "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
   "packages/kernel/src/driver/state.ts": "pipeline|explain|readComplete",
-  "packages/node/src/features/joining/admissions.ts": "findings|link",
+  "packages/node/src/features/joining/admissions.ts": "findings",
   "packages/node/src/features/pruning/lazy-pruning.ts":
     "verify|whenIdle|switchTo|checkpoint|hasCheckpoint|isWanted",
   "packages/node/src/features/custody/custody.ts": "refresh|reportPart",
@@ -56,14 +58,13 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",
   "packages/node/src/features/diagnosis/peer-states.ts": "findings|check",
   "packages/node/src/node.ts":
-    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|isOutdated|link|receiptOf|addressesOf|relayUsage|planUpgrade|diskBytes|clockAheadMs",
+    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|isOutdated|receiptOf|addressesOf|relayUsage|planUpgrade|diskBytes|clockAheadMs",
   "packages/node/src/reach/reach.ts": "connect|#nearbySearch|#serve",
   "packages/node/src/features/recovery/rebuilds.ts": "run|#restore",
   "packages/node/src/features/recovery/restores.ts": "findings|noteBatch",
   "packages/node/src/features/receipts/holdings.ts": "refresh",
   "packages/node/src/features/recovery/returns.ts": "findings|resume|isWholeBy",
   "packages/node/src/stores/upkeep.ts": "tasks",
-  "packages/node/src/features/upgrade/upgrade.ts": "apply|#assertMayUpgrade",
   "packages/node/src/stores/store-catalog.ts": "setDraft",
   "packages/node/src/stores/inventory.ts": "putDraft|endDrafts",
   "packages/node/src/reach/address-book.ts": "noteNearby|forgetNearby",

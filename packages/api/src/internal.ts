@@ -10,4 +10,4 @@ export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { toStore } from "./stores/store-message.ts";
 export { changeRole } from "./members/change-role.ts";
-export { handOver, personOf, revokeDevice } from "./members/devices.ts";
+export { handOver, revokeDevice } from "./members/devices.ts";

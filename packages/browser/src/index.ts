@@ -9,12 +9,16 @@ export {
   type SignOutOptions,
 } from "./identity.ts";
 export { takeInvite } from "./invite-link.ts";
-export { join, listStores, open, type JoinOptions, type OpenOptions } from "./join.ts";
+export { join, listStores, newPhrase, open, type JoinOptions, type OpenOptions } from "./join.ts";
 export type {
   Holding,
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  PersonInfo,
+  PersonWithDevices,
+  PhraseOptions,
+  RemoveDeviceOptions,
   RestoreOptions,
   RestoreResult,
   Role,

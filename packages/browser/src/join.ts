@@ -1,7 +1,6 @@
 /** The ways to a store: `join` the first time, `open` from then on. */
-import { checkText, keeping, type JoinProgress, type StoreInfo } from "@lattice/handle";
+import { checkJoin, checkText, keeping, type JoinProgress, type StoreInfo } from "@lattice/handle";
 import type { KvStoreClient } from "@lattice/kvstore";
-import { checkOptions } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { checkedType } from "./check-arguments.ts";
 import { findIn, joinIn } from "./find-or-join.ts";
@@ -16,6 +15,11 @@ export interface OpenOptions<Client> extends SiteOptions {
 export interface JoinOptions<Client> extends OpenOptions<Client> {
   /** The name of this page in the list of members. */
   readonly name?: string | undefined;
+  /**
+   * A recovery phrase. With an invite, it is one from `newPhrase`, for this store and for those that the page joins later. With the
+   * result of `link`, it makes this page a device of the person who has the phrase.
+   */
+  readonly phrase?: string | undefined;
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
@@ -28,8 +32,7 @@ export async function join<Client = KvStoreClient>(
   invite: string,
   options: JoinOptions<Client> = {},
 ): Promise<StoreOf<Client>> {
-  checkText("the invite", invite);
-  checkOptions("join", options, { name: "string?", onProgress: "function?" });
+  checkJoin(invite, options);
   const type = checkedType(options.type);
   const share = shareOf("join", options);
   return await keeping(share, async () =>
@@ -50,6 +53,13 @@ export async function open<Client = KvStoreClient>(
   const type = checkedType(options.type);
   return await keeping(share, async () =>
     storeOf(share, await findIn(share, store, { ...options, type }), type),
+  );
+}
+
+/** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
+export function newPhrase(options: SiteOptions = {}): Promise<string> {
+  return borrowing("newPhrase", options, ({ calls }) =>
+    calls.request("newPhrase", undefined, { signal: options.signal }),
   );
 }
 

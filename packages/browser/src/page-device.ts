@@ -1,6 +1,7 @@
 /** This browser as a `Device`. Only the tab that leads loads the node, and with a worker not even in its main thread. */
 import {
   checkCalledType,
+  checkJoin,
   checkText,
   checkType,
   Handle,
@@ -63,8 +64,7 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
       return await handleOf("open", how.type, (share) => findIn(share, store, how));
     },
     async join(invite, how) {
-      checkText("the invite", invite);
-      checkOptions("join", how, { name: "string?", onProgress: "function?" });
+      checkJoin(invite, how);
       return await handleOf("join", how.type, (share) => joinIn(share, invite, how));
     },
     create: () =>
@@ -74,6 +74,10 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
           "a page cannot create a root store: create it on a node, and join it",
         ),
       ),
+    async newPhrase({ signal } = {}) {
+      const share = shareOf("newPhrase");
+      return await share.calls.request("newPhrase", undefined, { signal }).finally(() => share.close());
+    },
     async signOut(how = {}) {
       checkOptions("signOut", how, { force: "boolean?" });
       const { force = false, signal } = how;

@@ -4,6 +4,7 @@ import type { Wording } from "@lattice/model";
 
 export const PAGE_WORDING: Wording = {
   "admit-pages": "start the node with --browsers",
+  "give-phrase": "pass the recovery phrase in the option phrase",
   "load-type": "pass it in the option types",
 };
 

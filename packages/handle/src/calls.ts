@@ -19,9 +19,11 @@ import type {
 export interface Handlers {
   /** Joins unless the device is a member already. The last event has the store. */
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
+  joinWithPhrase: Handlers["join"];
+  newPhrase(): Promise<string>;
   list(): Promise<StoreInfo[]>;
   find(request: { store: string | undefined; type: string }): Promise<StoreInfo>;
-  create(request: { name: string; type: string }): Promise<StoreInfo>;
+  create(request: { name: string; type: string; phrase?: string | undefined }): Promise<StoreInfo>;
   findChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
   createChild(request: ChildRequest): Promise<StoreInfo>;
   ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
@@ -43,9 +45,17 @@ export interface Handlers {
   members(store: string): Promise<MemberInfo[]>;
   watchMembers(store: string, signal: AbortSignal): AsyncIterable<MemberInfo[]>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<string>;
-  setRole(request: { store: string; member: string; role: Role }, signal: AbortSignal): Promise<void>;
-  remove(request: { store: string; member: string; force: boolean }, signal: AbortSignal): Promise<void>;
+  setRole(request: MemberRequest & { role: Role }, signal: AbortSignal): Promise<void>;
+  remove(request: MemberRequest & { force: boolean }, signal: AbortSignal): Promise<void>;
+  setRoleWithPhrase: Handlers["setRole"];
+  removeWithPhrase: Handlers["remove"];
+  handOver(request: MemberRequest): Promise<void>;
   rename(request: { store: string; name: string }): Promise<void>;
+  renamePerson: Handlers["rename"];
+  addDevice(request: Pick<InviteRequest, "store" | "isForPage">, signal: AbortSignal): Promise<string>;
+  removeDevice(request: RemoveDeviceRequest, signal: AbortSignal): Promise<void>;
+  link(store: string): Promise<string>;
+  upgrade(store: string): Promise<void>;
   prune(request: { store: string; isErasure: boolean; force: boolean }, signal: AbortSignal): Promise<void>;
   leave(store: string, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
@@ -84,6 +94,8 @@ export interface JoinRequest {
   readonly invite: string;
   readonly type: string;
   readonly name: string | undefined;
+  /** Only `joinWithPhrase` passes it. */
+  readonly phrase?: string | undefined;
 }
 
 export interface JoinEvent extends JoinProgress {
@@ -139,6 +151,23 @@ export interface ChunkRequest {
   readonly store: string;
   readonly file: FileRef;
   readonly start: number;
+}
+
+export interface MemberRequest {
+  readonly store: string;
+  readonly member: string;
+  /** `setRole` and `remove` do not pass it. */
+  readonly phrase?: string | undefined;
+}
+
+export interface RemoveDeviceRequest {
+  readonly store: string;
+  readonly device: string;
+  /** 0 means now. */
+  readonly sinceMs: number;
+  readonly keep: readonly string[];
+  readonly force: boolean;
+  readonly phrase: string | undefined;
 }
 
 export interface InviteRequest {

@@ -6,6 +6,9 @@ import type {
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  PersonWithDevices,
+  PhraseOptions,
+  RemoveDeviceOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -19,7 +22,14 @@ export interface TypeOptions<Client> extends SignalOptions {
   readonly type: CalledType<Client>;
 }
 
+export interface CreateOptions<Client> extends TypeOptions<Client> {
+  /** A recovery phrase from `newPhrase`, for this store and for those that the device creates or joins later. */
+  readonly phrase?: string | undefined;
+}
+
 export interface JoinOptions<Client> extends TypeOptions<Client> {
+  /** With an invite, this is as in `create`. With the result of `link`, it makes this device one of the person who has the phrase. */
+  readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
   readonly name?: string | undefined;
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
@@ -50,7 +60,9 @@ export interface Device {
   /** Becomes a member, and resolves when it has a copy. If the device is a member already, this opens its copy, also offline. */
   join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>>;
   /** Creates a root store. A page throws `unimplemented`. */
-  create<Client>(name: string, options: TypeOptions<Client>): Promise<StoreHandle<Client>>;
+  create<Client>(name: string, options: CreateOptions<Client>): Promise<StoreHandle<Client>>;
+  /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
+  newPhrase(options?: SignalOptions): Promise<string>;
   /**
    * Deletes all copies and the identity, and closes all handles. Without `force`, throws `failed-precondition` unless
    * members confirm now that they hold all writes and files.
@@ -113,20 +125,41 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   /** Like `prune`, for all writes so far. Members delete them after one window, or after seven days if that is sooner. */
   erase(options?: ForceOptions): Promise<void>;
 
-  /** Includes this device, and former members. */
+  /** One for each device. Includes this device, and former members. */
   members(options?: SignalOptions): Promise<MemberInfo[]>;
   watchMembers(options?: SignalOptions): AsyncGenerator<MemberInfo[], void>;
+  /** The present members, grouped by person. */
+  people(options?: SignalOptions): Promise<PersonWithDevices[]>;
   /**
-   * Returns a text that lets one other device join. Only admins and owners may invite. Nobody can connect to a page, so
+   * Returns a text that lets one other person join. Only admins and owners may invite. Nobody can connect to a page, so
    * a page first waits until a node has the invite, and throws `unavailable` if it reaches none.
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string>;
-  /** `member` is a name, a key or the start of a key. */
-  setRole(member: string, role: Role, options?: SignalOptions): Promise<void>;
-  /** Without `force`, first fetches what only that member holds, and throws `failed-precondition` if it cannot. */
-  remove(member: string, options?: ForceOptions): Promise<void>;
-  /** Sets this device's own name in the lists of members of its stores. A reader cannot. */
+  /** Acts on all devices of a person. `member` is the person's name, or the key of one device, or the start of that. */
+  setRole(member: string, role: Role, options?: PhraseOptions): Promise<void>;
+  /** Removes a person. Without `force`, first fetches what only their devices hold, and throws `failed-precondition` if it cannot. */
+  remove(member: string, options?: ForceOptions & PhraseOptions): Promise<void>;
+  /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
+  handOver(member: string, options?: PhraseOptions): Promise<void>;
+  /** Sets this device's own name in the lists of members of its stores. In a store without people, a reader cannot. */
   rename(name: string, options?: SignalOptions): Promise<void>;
+  /** Sets the name of this device's person in its stores. In a store without people, it is the same as `rename`. */
+  renamePerson(name: string, options?: SignalOptions): Promise<void>;
+
+  /** Like `invite`, for another device of the same person. Every member may do that. It is valid for ten minutes. */
+  addDevice(options?: Pick<InviteOptions, "page"> & SignalOptions): Promise<string>;
+  /**
+   * Removes one device, and those that it has added. `device` is the name of an own device, a name such as "Ben (phone)", or a key.
+   * An older device of the same person needs the phrase; without it, the call throws `permission-denied`.
+   */
+  removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void>;
+  /** Returns a text that leads to the root store, for a `join` with a phrase or after a lost disk. It grants nothing. */
+  link(options?: SignalOptions): Promise<string>;
+  /**
+   * Raises the root store to what this release supports, which `addDevice` needs. Only admins and owners may do that. It cannot be
+   * undone, and members with an older release pause until they are updated.
+   */
+  upgrade(options?: SignalOptions): Promise<void>;
 
   /** Ends this device's membership as soon as another member has its writes and files. The copy stays; see `forget`. */
   leave(options?: SignalOptions): Promise<void>;

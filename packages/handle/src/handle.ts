@@ -10,6 +10,7 @@ import { checkText, checkCalledType } from "./check-arguments.ts";
 import type { ChildOptions, ForceOptions, NewChildOptions, StoreHandle } from "./device.ts";
 import { linkStart } from "./invite-link.ts";
 import { pastClient } from "./past-client.ts";
+import { peopleOf, withPerson } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
 import { storeClient } from "./store-client.ts";
 import { checkedFile, download, upload } from "./transfer.ts";
@@ -17,6 +18,9 @@ import type {
   Holding,
   InviteOptions,
   MemberInfo,
+  PersonWithDevices,
+  PhraseOptions,
+  RemoveDeviceOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -131,11 +135,16 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async members({ signal }: SignalOptions = {}): Promise<MemberInfo[]> {
-    return await this.#read("members", this.id, signal);
+    return (await this.#read("members", this.id, signal)).map(withPerson);
   }
 
   async *watchMembers({ signal }: SignalOptions = {}): AsyncGenerator<MemberInfo[], void> {
-    yield* this.#share.calls.stream("watchMembers", this.id, { signal: this.#share.until(signal) });
+    const lists = this.#share.calls.stream("watchMembers", this.id, { signal: this.#share.until(signal) });
+    for await (const members of lists) yield members.map(withPerson);
+  }
+
+  async people(options?: SignalOptions): Promise<PersonWithDevices[]> {
+    return peopleOf(await this.members(options));
   }
 
   async invite(options: InviteOptions & SignalOptions = {}): Promise<string> {
@@ -149,21 +158,62 @@ export class Handle<Client> implements StoreHandle<Client> {
     return start + (await this.#read("invite", request, signal));
   }
 
-  async setRole(member: string, role: Role, { signal }: SignalOptions = {}): Promise<void> {
+  async setRole(member: string, role: Role, options: PhraseOptions = {}): Promise<void> {
     checkText("the member", member);
     checkText("the role", role);
-    await this.#write("setRole", { store: this.id, member, role }, signal);
+    checkOptions("setRole", options, { phrase: "string?" });
+    const { phrase, signal } = options;
+    const call = phrase === undefined ? "setRole" : "setRoleWithPhrase";
+    await this.#write(call, { store: this.id, member, role, phrase }, signal);
   }
 
-  async remove(member: string, options: ForceOptions = {}): Promise<void> {
+  async remove(member: string, options: ForceOptions & PhraseOptions = {}): Promise<void> {
     checkText("the member", member);
-    checkOptions("remove", options, { force: "boolean?" });
-    await this.#write("remove", { store: this.id, member, force: options.force ?? false }, options.signal);
+    checkOptions("remove", options, { force: "boolean?", phrase: "string?" });
+    const { force = false, phrase, signal } = options;
+    const call = phrase === undefined ? "remove" : "removeWithPhrase";
+    await this.#write(call, { store: this.id, member, force, phrase }, signal);
+  }
+
+  async handOver(member: string, options: PhraseOptions = {}): Promise<void> {
+    checkText("the member", member);
+    checkOptions("handOver", options, { phrase: "string?" });
+    await this.#write("handOver", { store: this.id, member, phrase: options.phrase }, options.signal);
   }
 
   async rename(name: string, { signal }: SignalOptions = {}): Promise<void> {
     checkText("the name", name);
     await this.#write("rename", { store: this.id, name }, signal);
+  }
+
+  async renamePerson(name: string, { signal }: SignalOptions = {}): Promise<void> {
+    checkText("the name", name);
+    await this.#write("renamePerson", { store: this.id, name }, signal);
+  }
+
+  async addDevice(options: Pick<InviteOptions, "page"> & SignalOptions = {}): Promise<string> {
+    checkOptions("addDevice", options, { page: "string?" });
+    const { page, signal } = options;
+    const start = page === undefined ? "" : linkStart(page);
+    // Like an invite, this may run twice.
+    return start + (await this.#read("addDevice", { store: this.id, isForPage: page !== undefined }, signal));
+  }
+
+  async removeDevice(device: string, options: RemoveDeviceOptions = {}): Promise<void> {
+    checkText("the device", device);
+    checkOptions("removeDevice", options, { keep: "array?", force: "boolean?", phrase: "string?" });
+    const { since, keep = [], force = false, phrase, signal } = options;
+    for (const kept of keep) checkText("a device to keep", kept);
+    const sinceMs = since === undefined ? 0 : pastTimeMs(since);
+    await this.#write("removeDevice", { store: this.id, device, sinceMs, keep, force, phrase }, signal);
+  }
+
+  async link({ signal }: SignalOptions = {}): Promise<string> {
+    return await this.#read("link", this.id, signal);
+  }
+
+  async upgrade({ signal }: SignalOptions = {}): Promise<void> {
+    await this.#read("upgrade", this.id, signal);
   }
 
   async leave({ signal }: SignalOptions = {}): Promise<void> {

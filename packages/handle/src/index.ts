@@ -1,6 +1,7 @@
 /** The caller's side. It is in the first script of an app, so it imports no node, no kernel and no store type. */
 export type {
   ChildOptions,
+  CreateOptions,
   Device,
   ForceOptions,
   JoinOptions,
@@ -14,6 +15,10 @@ export type {
   InviteOptions,
   JoinProgress,
   MemberInfo,
+  PersonInfo,
+  PersonWithDevices,
+  PhraseOptions,
+  RemoveDeviceOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -28,6 +33,7 @@ export type { Calls, Handlers, Opened } from "./calls.ts";
 export { checkCalledType, checkText, checkType } from "./check-arguments.ts";
 export { Handle } from "./handle.ts";
 export { inviteIn } from "./invite-link.ts";
-export { joinOver } from "./join-over.ts";
+export { checkJoin, joinOver } from "./join-over.ts";
+export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";
 export { windowMsOf } from "./window.ts";

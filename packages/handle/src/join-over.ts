@@ -1,17 +1,25 @@
+import { checkOptions } from "@lattice/model/check-options";
 import { abortError } from "@lattice/rpc/calling";
 import type { Opened } from "./calls.ts";
+import { checkText } from "./check-arguments.ts";
 import type { JoinOptions } from "./device.ts";
 import { inviteIn } from "./invite-link.ts";
 import type { Share } from "./share.ts";
+
+export function checkJoin(invite: unknown, options: unknown): void {
+  checkText("the invite", invite);
+  checkOptions("join", options, { name: "string?", phrase: "string?", onProgress: "function?" });
+}
 
 /** Joins a store with an invite or a link, and shows the node's warnings on the console. */
 export async function joinOver(
   { calls }: Share,
   invite: string,
-  { type, name, onProgress, signal }: JoinOptions<unknown>,
+  { type, name, phrase, onProgress, signal }: JoinOptions<unknown>,
 ): Promise<Opened> {
-  const request = { invite: inviteIn(invite) ?? invite, type: type.type, name };
-  for await (const { store, ...progress } of calls.stream("join", request, { signal })) {
+  const request = { invite: inviteIn(invite) ?? invite, type: type.type, name, phrase };
+  const call = phrase === undefined ? "join" : "joinWithPhrase";
+  for await (const { store, ...progress } of calls.stream(call, request, { signal })) {
     onProgress?.(progress);
     if (store === undefined) continue;
     // oxlint-disable-next-line no-console

@@ -41,16 +41,41 @@ export interface StoreStatus {
 
 export type Role = "reader" | "writer" | "admin" | "owner";
 
+/** One device. */
 export interface MemberInfo {
   /** The public key, in lower-case hex. */
   readonly key: string;
-  /** Empty if it has none. */
+  /** Such as "Ben", or "Ben (phone)" if its person has had several devices. Empty if it has none. */
   readonly name: string;
+  /** The name of the device alone. */
+  readonly device: string;
+  /** In a store that has not been upgraded, each member is a person of its own. */
+  readonly person: PersonInfo;
   /** Undefined for a former member. Those are listed because their writes still show. */
   readonly role: Role | undefined;
   readonly isMe: boolean;
   /** Whether this device has a live session with it. */
   readonly isConnected: boolean;
+  /** Whether `removeDevice` can remove it without a phrase. */
+  readonly isRemovable: boolean;
+}
+
+export interface PersonInfo {
+  /** The same for all devices of the person, and for as long as the store exists. */
+  readonly id: string;
+  /** Empty if the person has none. */
+  readonly name: string;
+  /** Whether this device belongs to the person. */
+  readonly isMe: boolean;
+  /** Whether the person can return to this store with a recovery phrase. */
+  readonly hasPhrase: boolean;
+}
+
+export interface PersonWithDevices extends PersonInfo {
+  /** The highest role of the devices. */
+  readonly role: Role;
+  /** Oldest first, without former ones. */
+  readonly devices: readonly MemberInfo[];
 }
 
 /** What another current member has confirmed to have on its disk. */
@@ -68,6 +93,20 @@ export interface InviteOptions {
   readonly expiresMs?: number | undefined;
   /** The address of a page. The result is then a link to it. */
   readonly page?: string | undefined;
+}
+
+export interface PhraseOptions extends SignalOptions {
+  /** The person's recovery phrase. The call then acts with the rank of the recovery key, which is above all own devices. */
+  readonly phrase?: string | undefined;
+}
+
+export interface RemoveDeviceOptions extends PhraseOptions {
+  /** When the device was lost: a date, or milliseconds since 1970. Its later writes stop counting. Default: now. */
+  readonly since?: Date | number | undefined;
+  /** Devices that stay although the removed one has added them. This device always stays. */
+  readonly keep?: readonly string[] | undefined;
+  /** Does not first fetch what only that device holds. */
+  readonly force?: boolean | undefined;
 }
 
 export interface RestoreOptions extends SignalOptions {

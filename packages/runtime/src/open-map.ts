@@ -7,6 +7,9 @@ import type {
   InviteOptions,
   MemberInfo,
   NewChildOptions,
+  PersonWithDevices,
+  PhraseOptions,
+  RemoveDeviceOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -17,7 +20,7 @@ import type {
 } from "@lattice/handle";
 import { kvstore, KvMap, KvStoreClient } from "@lattice/kvstore";
 import { checkOptions, equalBytes, idText, kindOf, LatticeError, type FileRef } from "@lattice/model";
-import { infoOf } from "@lattice/handle/host";
+import { createRoot, infoOf, joinWithPhrase } from "@lattice/handle/host";
 import type { Entry, Node } from "@lattice/node";
 import type { Methods } from "@lattice/store";
 import { deviceIn } from "./folder-device.ts";
@@ -28,6 +31,11 @@ import { openRuntime, type Runtime } from "./open-runtime.ts";
 export interface OpenMapOptions extends Omit<RuntimeOptions, "dataDirectory"> {
   /** The text that `invite` returned on another device. Ignored once this folder has joined that map. */
   readonly invite?: string | undefined;
+  /**
+   * A recovery phrase for the new map or the new membership. If `invite` is the result of `link`, it makes this device one of the
+   * person who has the phrase. Ignored once this folder has the map.
+   */
+  readonly phrase?: string | undefined;
 }
 
 /**
@@ -39,11 +47,12 @@ export interface OpenMapOptions extends Omit<RuntimeOptions, "dataDirectory"> {
 export async function openMap(folder: string, options: OpenMapOptions = {}): Promise<SharedMap> {
   if (typeof folder !== "string")
     throw new LatticeError("invalid-argument", `openMap needs the path of a folder, not ${kindOf(folder)}`);
-  checkOptions("openMap", options, { invite: "string?" });
-  const { invite, ...others } = options;
+  checkOptions("openMap", options, { invite: "string?", phrase: "string?" });
+  const { invite, phrase, ...others } = options;
   const runtime = await openRuntime({ ...others, dataDirectory: folder });
   try {
-    const { row } = invite === undefined ? await ownMap(runtime) : await invitedMap(runtime, invite);
+    const { row } =
+      invite === undefined ? await ownMap(runtime, phrase) : await invitedMap(runtime, { invite, phrase });
     return new SharedMap(runtime, idText(row.id));
   } catch (error) {
     await runtime.close();
@@ -150,16 +159,44 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.watchMembers(options);
   }
 
-  setRole(member: string, role: Role, options?: SignalOptions): Promise<void> {
+  people(options?: SignalOptions): Promise<PersonWithDevices[]> {
+    return this.#handle.people(options);
+  }
+
+  setRole(member: string, role: Role, options?: PhraseOptions): Promise<void> {
     return this.#handle.setRole(member, role, options);
   }
 
-  remove(member: string, options?: ForceOptions): Promise<void> {
+  remove(member: string, options?: ForceOptions & PhraseOptions): Promise<void> {
     return this.#handle.remove(member, options);
+  }
+
+  handOver(member: string, options?: PhraseOptions): Promise<void> {
+    return this.#handle.handOver(member, options);
   }
 
   rename(name: string, options?: SignalOptions): Promise<void> {
     return this.#handle.rename(name, options);
+  }
+
+  renamePerson(name: string, options?: SignalOptions): Promise<void> {
+    return this.#handle.renamePerson(name, options);
+  }
+
+  addDevice(options?: Pick<InviteOptions, "page"> & SignalOptions): Promise<string> {
+    return this.#handle.addDevice(options);
+  }
+
+  removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void> {
+    return this.#handle.removeDevice(device, options);
+  }
+
+  link(options?: SignalOptions): Promise<string> {
+    return this.#handle.link(options);
+  }
+
+  upgrade(options?: SignalOptions): Promise<void> {
+    return this.#handle.upgrade(options);
   }
 
   leave(options?: SignalOptions): Promise<void> {
@@ -180,9 +217,9 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
   }
 }
 
-async function ownMap({ node, dataDirectory }: Runtime): Promise<Entry> {
+async function ownMap({ node, dataDirectory }: Runtime, phrase: string | undefined): Promise<Entry> {
   const [first, ...others] = mapsOf(node);
-  if (first === undefined) return await node.createStore({ name: "", type: kvstore.type, parent: undefined });
+  if (first === undefined) return await createRoot(node, { name: "", type: kvstore.type, phrase });
   if (others.length === 0) return first;
   throw new LatticeError(
     "failed-precondition",
@@ -190,7 +227,10 @@ async function ownMap({ node, dataDirectory }: Runtime): Promise<Entry> {
   );
 }
 
-async function invitedMap({ node, dataDirectory }: Runtime, invite: string): Promise<Entry> {
+async function invitedMap(
+  { node, dataDirectory }: Runtime,
+  { invite, phrase }: { invite: string; phrase: string | undefined },
+): Promise<Entry> {
   let entry = node.storeOfInvite(invite);
   if (entry === undefined && mapsOf(node).length > 0)
     throw new LatticeError(
@@ -201,7 +241,7 @@ async function invitedMap({ node, dataDirectory }: Runtime, invite: string): Pro
   const isJoined = entry?.store?.system.members().some(({ key }) => equalBytes(key, node.self));
   const isStranded = entry?.row.isReturning === true && entry.store?.system.memberCount() === 1;
   if (entry === undefined || isJoined === false || isStranded)
-    for await (const step of node.join(invite)) entry = step.entry ?? entry;
+    for await (const step of joinWithPhrase(node, invite, { phrase })) entry = step.entry ?? entry;
   return entry!;
 }
 

@@ -9,6 +9,7 @@ export function withLastTeam(
 ): Device {
   return {
     create: (name, options) => device.create(name, options),
+    newPhrase: (options) => device.newPhrase(options),
     signOut: (options) => device.signOut(options),
     async join(invite, options) {
       const store = await device.join(invite, options);

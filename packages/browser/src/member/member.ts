@@ -92,12 +92,14 @@ function pageHandlers(
     warnings: (globalThis.isSecureContext as boolean | undefined) === false ? [INSECURE] : [],
   };
   const common = handlersOf(host);
+  const join: Handlers["join"] = (request, signal) => {
+    if (lease.isReset) throw new LatticeError("unavailable", "the identity is being replaced: try again");
+    return common.join(request, signal);
+  };
   return {
     ...common,
-    join(request, signal) {
-      if (lease.isReset) throw new LatticeError("unavailable", "the identity is being replaced: try again");
-      return common.join(request, signal);
-    },
+    join,
+    joinWithPhrase: join,
     async forget(request) {
       await common.forget(request);
       await disk.save();

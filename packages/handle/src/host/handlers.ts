@@ -4,15 +4,15 @@
  * Calls go to the node's own handlers, as in a daemon. The table gives them the names and shapes of `Handlers`, and adds
  * what an app needs: a default store, and a join that also works offline.
  */
-import { changeRole, freeFiles, putChunk, putFile } from "@lattice/api/internal";
-import { parseRole, type Store } from "@lattice/kernel";
+import { freeFiles, putChunk, putFile } from "@lattice/api/internal";
+import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
+import { retryableImport } from "@lattice/net";
 import type { Handlers } from "../calls.ts";
 import { assertType, ensureChild, findChild, findStore, infoOf, openedStore, resolve } from "./find-store.ts";
 import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
 import type { Host } from "./host.ts";
-import { invite } from "./invite.ts";
 import { joinOnce } from "./join-once.ts";
 import { assertMember, membersOf, rename } from "./members.ts";
 import { readChunk } from "./read-chunk.ts";
@@ -21,9 +21,9 @@ import { statusOf, watchStatus } from "./store-status.ts";
 import { betweenSwitches } from "./between-switches.ts";
 import { untilConfirmed } from "./until-confirmed.ts";
 import { watch } from "./watch.ts";
+import { createRoot } from "./with-phrase.ts";
 
-/** A change of a role that takes effect now, and cuts no earlier writes. */
-const FROM_NOW = { sinceMs: 0n, keepAdmitted: false, dryRun: false };
+const loadMemberCalls = retryableImport(() => import("./member-calls.ts"));
 
 export function handlersOf(host: Host): Handlers {
   const { node } = host;
@@ -51,8 +51,24 @@ export function handlersOf(host: Host): Handlers {
     assertType(entry, request.type);
     return infoOf(node, entry);
   });
+  const changing =
+    <Request extends { store: string }, Reply>(
+      pick: (calls: MemberCalls) => (host: Host, request: Request, signal: AbortSignal) => Promise<Reply>,
+    ) =>
+    async (request: Request, signal?: AbortSignal): Promise<Reply> => {
+      const handler = pick(await memberCalls());
+      await node.whenAllSwitched();
+      return await handler(host, writable(request), signal!);
+    };
+  const join: Handlers["join"] = (request, signal) => joinOnce(host, request, signal);
+  const setRole = changing((calls) => calls.setRole);
+  const remove = changing((calls) => calls.remove);
+  const renaming = (isOfPerson: boolean): Handlers["rename"] =>
+    once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));
   return {
-    join: (request, signal) => joinOnce(host, request, signal),
+    join,
+    joinWithPhrase: join,
+    newPhrase: () => node.people.newPhrase(),
     list: () => betweenSwitches(node, () => node.entries().map((entry) => infoOf(node, entry))),
     find: repeatable((request) => {
       const entry = findStore(host, request);
@@ -61,13 +77,13 @@ export function handlersOf(host: Host): Handlers {
       opened(info.id);
       return info;
     }),
-    async create({ name, type }) {
+    async create(request) {
       if (host.isPage === true)
         throw new LatticeError(
           "unimplemented",
           "a page cannot create a root store: create it on a node, and invite the page",
         );
-      return infoOf(node, await node.createStore({ name, type, parent: undefined }));
+      return infoOf(node, await createRoot(node, request));
     },
     findChild: repeatable(async ({ parent, name, type }, signal) => {
       const entry = await findChild(node, opened(parent), name, signal);
@@ -100,18 +116,20 @@ export function handlersOf(host: Host): Handlers {
     members: repeatable((store) => membersOf(node, opened(store))),
     watchMembers: (id, signal) =>
       watch(host, id, { signal, causes: [], read: (store) => membersOf(node, store) }),
-    invite: once((request, signal) => invite(host, writable(request), signal)),
-    setRole: once(async ({ role, ...request }, signal) => {
-      await changeRole(
-        node,
-        { ...writable(request), ...FROM_NOW, force: false },
-        { role: parseRole(role), signal },
-      );
+    invite: changing((calls) => calls.invite),
+    addDevice: changing((calls) => calls.addDevice),
+    setRole,
+    setRoleWithPhrase: setRole,
+    remove,
+    removeWithPhrase: remove,
+    removeDevice: changing((calls) => calls.removeDevice),
+    handOver: changing((calls) => calls.handOver),
+    rename: renaming(false),
+    renamePerson: renaming(true),
+    link: repeatable((store) => node.link(opened(store))),
+    upgrade: repeatable(async (store) => {
+      await node.upgrade(node.rootOf(opened(writable({ store }).store)));
     }),
-    remove: once(async (request, signal) => {
-      await changeRole(node, { ...writable(request), ...FROM_NOW }, { role: undefined, signal });
-    }),
-    rename: once((request) => rename(node, opened(writable(request).store), request.name)),
     prune: once(async (request, signal) => {
       const { store, isErasure, force } = writable(request);
       await node.pruning.prune(opened(store), { isErasure, force, signal });
@@ -119,4 +137,13 @@ export function handlersOf(host: Host): Handlers {
     leave: once((store, signal) => node.departures.leave(opened(store), { signal })),
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),
   };
+}
+
+type MemberCalls = Awaited<ReturnType<typeof loadMemberCalls>>;
+
+function memberCalls(): Promise<MemberCalls> {
+  return loadMemberCalls().catch((cause: unknown) => {
+    const text = "cannot load the code for changing members: try again when the page is online, or reload it";
+    throw new LatticeError("unavailable", text, { cause });
+  });
 }

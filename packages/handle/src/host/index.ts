@@ -5,3 +5,4 @@ export { handlersOf } from "./handlers.ts";
 export type { Host, Words } from "./host.ts";
 export { LocalDevice, type Running } from "./local-device.ts";
 export { lacksOne } from "./read-chunk.ts";
+export { createRoot, joinWithPhrase } from "./with-phrase.ts";

@@ -22,16 +22,51 @@ export async function invite(host: Host, request: InviteRequest, signal: AbortSi
   // Others get the node's own error, which says more.
   if (isPage && store.roster.can(node.self, "admin")) await untilOnline(host, store, signal);
   const made = await node.invite(store, { role, expiresInMs: request.expiresMs });
+  return await deliver(host, store, { made, request, signal });
+}
+
+export async function addDevice(
+  host: Host,
+  { store: id, isForPage }: Pick<InviteRequest, "store" | "isForPage">,
+  signal: AbortSignal,
+): Promise<string> {
+  const { node, isPage = false } = host;
+  const root = node.rootOf(openedStore(host, id));
+  await node.noticeClock();
+  // A store without people gets the node's own error, which says more.
+  if (isPage && root.system.hasPeople()) await untilOnline(host, root, signal);
+  const made = await node.people.addDevice(root);
+  return await deliver(host, root, { made, request: { role: "device", isForPage }, signal });
+}
+
+interface Wanted {
+  /** For errors. */
+  readonly role: string;
+  readonly isForPage: boolean;
+}
+
+/** Returns the token once the newcomer can redeem it, or withdraws the invite. */
+async function deliver(
+  host: Host,
+  store: Store,
+  { made, request, signal }: { made: MadeInvite; request: Wanted; signal: AbortSignal },
+): Promise<string> {
   try {
     if (request.isForPage) assertPagesReach(host, made);
-    if (isPage) await handOver(host, store, { admitters: admittersOf(host, made, request), signal });
+    if (host.isPage === true)
+      await handOver(host, store, { admitters: admittersOf(host, made, request), signal });
     return made.token;
   } catch (error) {
-    const uninvite = { secretHash: made.secretHash };
     // Nobody has the secret, so an invite that cannot be withdrawn only stays in the list until it expires.
-    await store.submitSystem({ oneofKind: "uninvite", uninvite }).catch(() => undefined);
+    await withdraw(host, store, made).catch(() => undefined);
     throw error;
   }
+}
+
+async function withdraw({ node }: Host, store: Store, { secretHash }: MadeInvite): Promise<void> {
+  const key = store.system.hasPeople() ? store.system.invite(secretHash)?.key : undefined;
+  if (key !== undefined) await node.people.withdrawInvite(store, key as PubKey);
+  else await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } });
 }
 
 async function untilOnline({ node, isOffline }: Host, store: Store, signal: AbortSignal): Promise<void> {
@@ -58,7 +93,7 @@ function assertPagesReach({ node, isForPages = isForBrowsers }: Host, { helpers 
 function admittersOf(
   { isForPages = isForBrowsers }: Host,
   { helpers }: MadeInvite,
-  { role, isForPage }: InviteRequest,
+  { role, isForPage }: Wanted,
 ): PubKey[] {
   const admitters = helpers.filter(
     ({ canAdmit, addresses }) => canAdmit && addresses.some((address) => !isForPage || isForPages(address)),

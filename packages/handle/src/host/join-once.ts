@@ -6,11 +6,12 @@ import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { isInSync } from "./is-in-sync.ts";
 import { waitUntil } from "./wait-until.ts";
+import { joinWithPhrase } from "./with-phrase.ts";
 
 /** Joins unless the device is a member already. The last step has the store. */
 export async function* joinOnce(
   host: Host,
-  { invite, type, name }: JoinRequest,
+  { invite, type, name, phrase }: JoinRequest,
   signal: AbortSignal,
 ): AsyncIterable<JoinEvent> {
   const { node } = host;
@@ -23,7 +24,7 @@ export async function* joinOnce(
   let advice: readonly string[] = [];
   try {
     if (isJoining) {
-      for await (const step of node.join(invite, { signal, name, sparesInvite: true }))
+      for await (const step of joinWithPhrase(node, invite, { signal, name, phrase, sparesInvite: true }))
         if (step.stage === "done") advice = step.warnings?.map((warning) => say(warning)) ?? [];
         else yield { stage: step.stage, writeCount: step.intentionCount };
     } else if (copy !== undefined && node.livePeers(copy).length === 0) {
@@ -42,11 +43,13 @@ export async function* joinOnce(
   // An app looks for the child with its tables next.
   if (isJoining && opened.system.children().length <= JOIN_CHILD_COUNT_MAX) await node.adoptChildren(opened);
   const unused = whyInviteAdmitsNobody(opened, invite);
-  const oldName = opened.system.revocationsOf(node.self) && opened.system.memberName(node.self);
+  const oldName = opened.system.revocationsOf(node.self) && opened.system.deviceName(node.self);
   // A device that already has a name keeps it, because the new one may be that of the next person who uses it.
   if (unused === "" && !oldName && name !== undefined && name !== node.name) await node.setName(name);
   const isOtherBack = isJoining && oldName !== undefined && oldName !== name;
   const why = unused || (isOtherBack ? `the invite has brought the former member "${oldName}" back` : "");
+  if (phrase !== undefined && !isJoining)
+    advice = ["this device is a member already, so the recovery phrase was not used"];
   const warning = why && `${why}; to join as somebody else, sign out first`;
   yield {
     stage: "done",

@@ -4,15 +4,23 @@ import type { Node } from "@lattice/node";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { Calls, Handlers, Opened } from "../calls.ts";
 import { checkText, checkCalledType } from "../check-arguments.ts";
-import type { Device, ForceOptions, JoinOptions, StoreHandle, TypeOptions } from "../device.ts";
+import type {
+  CreateOptions,
+  Device,
+  ForceOptions,
+  JoinOptions,
+  StoreHandle,
+  TypeOptions,
+} from "../device.ts";
 import { Handle } from "../handle.ts";
-import { joinOver } from "../join-over.ts";
+import { checkJoin, joinOver } from "../join-over.ts";
 import { closedError, keeping, Share } from "../share.ts";
 import { forgetAll } from "./forget.ts";
 import { handlersOf } from "./handlers.ts";
 import { DEVICE_WORDS, type Host } from "./host.ts";
 import { LocalCalls } from "./local-calls.ts";
 import type { CalledType } from "../store-service.ts";
+import type { SignalOptions } from "../types.ts";
 
 export interface Running extends Pick<Host, "isForPages"> {
   readonly node: Node;
@@ -44,18 +52,22 @@ export class LocalDevice implements Device {
   }
 
   async join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>> {
-    checkText("the invite", invite);
-    checkOptions("join", options, { name: "string?", onProgress: "function?" });
+    checkJoin(invite, options);
     return await this.#handle(options.type, (share) => joinOver(share, invite, options));
   }
 
-  async create<Client>(name: string, options: TypeOptions<Client>): Promise<StoreHandle<Client>> {
+  async create<Client>(name: string, options: CreateOptions<Client>): Promise<StoreHandle<Client>> {
     checkText("the name of the store", name);
-    checkOptions("create", options, {});
-    const { type, signal } = options;
+    checkOptions("create", options, { phrase: "string?" });
+    const { type, phrase, signal } = options;
     return await this.#handle(type, ({ calls }) =>
-      calls.request("create", { name, type: type.type }, { signal, isWrite: true }),
+      calls.request("create", { name, type: type.type, phrase }, { signal, isWrite: true }),
     );
+  }
+
+  async newPhrase({ signal }: SignalOptions = {}): Promise<string> {
+    const share = new LocalShare(this.#running(), undefined);
+    return await share.calls.request("newPhrase", undefined, { signal }).finally(() => share.close());
   }
 
   async signOut(options: ForceOptions = {}): Promise<void> {

@@ -7,35 +7,55 @@ import type { MemberInfo, Role } from "../types.ts";
 
 export function membersOf(node: Node, store: Store): MemberInfo[] {
   const system = node.membersOf(store);
-  const connected = new Set(node.livePeers(node.rootOf(store)).map((key) => toHex(key)));
+  const root = node.rootOf(store);
+  const connected = new Set(node.livePeers(root).map((key) => toHex(key)));
   const infoOf = ({ key, name }: { key: PubKey; name: string }, role: Role | undefined): MemberInfo => {
     const isMe = equalBytes(key, node.self);
     // A removed device may know of its removal only from a refusal.
     const isGone = isMe && isOutside(node, store);
+    const person = system.personOf(key);
     return {
       key: toHex(key),
       name,
+      device: system.deviceName(key),
+      person: {
+        id: toHex(person),
+        name: system.personName(key),
+        isMe: equalBytes(person, system.personOf(node.self)),
+        hasPhrase: system.recoveryKeyOf(key) !== undefined,
+      },
       role: isGone ? undefined : role,
       isMe,
       isConnected: connected.has(toHex(key)),
+      isRemovable: role !== undefined && !isMe && node.people.mayRemove(root, key),
     };
   };
+  const ageRankOf = ({ key }: { key: PubKey }): number =>
+    system.devicesOf(key).findIndex((each) => equalBytes(each, key));
   return [
-    ...system.members().map((member) => infoOf(member, roleName(member.role) as Role)),
+    ...system
+      .members()
+      .toSorted((a, b) => ageRankOf(a) - ageRankOf(b))
+      .map((member) => infoOf(member, roleName(member.role) as Role)),
     ...system.formerMembers().map((member) => infoOf(member, undefined)),
   ];
 }
 
 /** A node keeps a name that it cannot write, and says nothing. The user of an app expects to see it. */
-export async function rename(node: Node, store: Store, name: string): Promise<void> {
-  const root = node.rootOf(store);
-  if (!root.roster.can(node.self, "write"))
+export async function rename(
+  node: Node,
+  store: Store,
+  { name, isOfPerson }: { name: string; isOfPerson: boolean },
+): Promise<void> {
+  const { system, roster, gate } = node.rootOf(store);
+  const hasPeople = system.hasPeople();
+  if (!hasPeople && !roster.can(node.self, "write"))
     throw new LatticeError(
       "permission-denied",
       "a reader cannot change its name: ask an admin for the role writer",
     );
-  root.gate.assert("write");
-  await node.setName(name);
+  gate.assert(hasPeople ? "device-write" : "write");
+  await (isOfPerson && hasPeople ? node.people.rename(name) : node.setName(name));
 }
 
 /** Whether this device has left or was removed. */

@@ -1,0 +1,27 @@
+/** Creates and joins root stores with the option `phrase`. */
+import { decodeStoreLink } from "@lattice/kernel/internal";
+import type { Entry, JoinStep, Node } from "@lattice/node";
+
+export async function createRoot(
+  node: Node,
+  { name, type, phrase }: { name: string; type: string; phrase?: string | undefined },
+): Promise<Entry> {
+  await use(node, phrase);
+  return await node.createStore({ name, type, parent: undefined });
+}
+
+/** With a link, the phrase recovers its person. With an invite, it becomes that of the new member. */
+export async function* joinWithPhrase(
+  node: Node,
+  token: string,
+  { phrase, ...choices }: NonNullable<Parameters<Node["join"]>[1]>,
+): AsyncIterable<JoinStep> {
+  const isRecovery = decodeStoreLink(token) !== undefined;
+  if (!isRecovery) await use(node, phrase);
+  yield* node.join(token, isRecovery ? { ...choices, phrase } : choices);
+}
+
+/** The caller has chosen the phrase for this store, so it replaces an earlier one. Existing stores keep theirs. */
+async function use(node: Node, phrase: string | undefined): Promise<void> {
+  if (phrase !== undefined) await node.people.create({ phrase, force: true });
+}
