@@ -21,7 +21,14 @@ export interface ResumeOptions extends OpenOptions {
   readonly store?: string | undefined;
 }
 
+export interface CreateOptions extends OpenOptions {
+  /** A recovery phrase from `newPhrase`, for this team and for those that the device creates or joins later. */
+  readonly phrase?: string | undefined;
+}
+
 export interface JoinOptions extends OpenOptions {
+  /** With an invite, this is as in `create`. With the result of `team.link()`, it makes this device one of the person who has the phrase. */
+  readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
   readonly name?: string | undefined;
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
@@ -36,7 +43,9 @@ export interface App<Schema extends AppSchema = AppSchema> {
   /** Becomes a member and fetches the store. Opens the copy if this device is a member already. */
   readonly join: (invite: string, options?: JoinOptions) => Promise<Team<Schema>>;
   /** Creates a team that this device owns. A page cannot do that. */
-  readonly create: (name: string, options?: OpenOptions) => Promise<Team<Schema>>;
+  readonly create: (name: string, options?: CreateOptions) => Promise<Team<Schema>>;
+  /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
+  readonly newPhrase: (options?: OpenOptions) => Promise<string>;
 }
 
 /** Throws `invalid-argument` if the schema is wrong. */
@@ -53,8 +62,7 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
     options: OpenOptions,
     storeOf: (device: Device) => Promise<StoreHandle<RowsClient>>,
   ) => {
-    checkOptions("an app", options, { folder: "string?", database: "string?", device: "object?" });
-    const device = options.device ?? (await defaultDevice(options));
+    const device = await deviceOf(options);
     const given = { device, schemas, presence, window, signal: options.signal };
     return (await openTeam(await storeOf(device), given)) as unknown as Team<Schema>;
   };
@@ -75,11 +83,21 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
       }
     },
     join(invite, options = {}) {
-      const { name, onProgress, signal } = options;
-      return open(options, (device) => device.join(invite, { type: rowsService, name, onProgress, signal }));
+      const { name, phrase, onProgress, signal } = options;
+      return open(options, (device) =>
+        device.join(invite, { type: rowsService, name, phrase, onProgress, signal }),
+      );
     },
     create: (name, options = {}) =>
-      open(options, (device) => device.create(name, { type: rowsService, signal: options.signal })),
+      open(options, (device) =>
+        device.create(name, { type: rowsService, phrase: options.phrase, signal: options.signal }),
+      ),
+    newPhrase: async (options = {}) => await (await deviceOf(options)).newPhrase({ signal: options.signal }),
   };
   return Object.freeze(app);
+}
+
+async function deviceOf(options: OpenOptions): Promise<Device> {
+  checkOptions("an app", options, { folder: "string?", database: "string?", device: "object?" });
+  return options.device ?? (await defaultDevice(options));
 }

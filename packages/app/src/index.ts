@@ -4,8 +4,15 @@ export { LatticeError } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
 export type { OpenText, RichText } from "./content/rich-text.ts";
 export type { StoredFile } from "./content/stored-file.ts";
-export { defineApp, type App, type JoinOptions, type OpenOptions, type ResumeOptions } from "./define-app.ts";
-export type { Me, Member, Person } from "./people/people.ts";
+export {
+  defineApp,
+  type App,
+  type CreateOptions,
+  type JoinOptions,
+  type OpenOptions,
+  type ResumeOptions,
+} from "./define-app.ts";
+export type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 export type { Present } from "./people/presence.ts";
 export { file, ref, richText, setOf, table, type Fields } from "./schema/fields.ts";
 export type { FileField, RefField, RichTextField, SetField, TableDefinition } from "./schema/fields.ts";

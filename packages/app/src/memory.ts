@@ -14,9 +14,13 @@ export type MemberInMemory =
       readonly name: string;
       /** Default: writer. The first member is the owner. */
       readonly role?: Exclude<Role, "owner">;
+      /** The name of an earlier member. This one is then another device of that person, and has their role. */
+      readonly deviceOf?: string;
       /** Another version of the app. */
       readonly app?: { readonly schema: AppSchema };
     };
+
+type Details = Exclude<MemberInMemory, string>;
 
 type SchemaOf<Member, Default> = Member extends { readonly app: { readonly schema: infer Own } }
   ? Own
@@ -49,7 +53,10 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
 ): Promise<TeamInMemory<Schema, Members>> {
   if (members.length === 0)
     throw invalid('inMemory needs the names of members, such as inMemory(app, "ann", "ben")');
-  const all = members.map((member) => (typeof member === "string" ? { name: member } : member));
+  const all = members.map((member): Details => (typeof member === "string" ? { name: member } : member));
+  for (const [at, { deviceOf: name }] of all.entries())
+    if (name !== undefined && !all.slice(0, at).some((earlier) => earlier.name === name))
+      throw invalid(`deviceOf must be the name of an earlier member, not "${name}"`);
   const network = memoryDevices(
     all.map(({ name }) => name),
     { types: [rows, kvstore] },
@@ -69,13 +76,18 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     await network.settled();
     await Promise.all(teams.map((team) => team.flush()));
   };
+  const inviteFor = ({ role, deviceOf: name }: Details): Promise<string> => {
+    if (name === undefined) return teams[0]!.invite({ role, page: undefined });
+    return teams[all.findIndex((each) => each.name === name)]!.addDevice({ page: undefined });
+  };
   try {
-    for (const [at, { name, role, app: own = app }] of all.entries()) {
-      const [device, [owner]] = [network.devices[at]!, teams];
-      const team = await (owner === undefined
-        ? (own as App).create("team", { device })
-        : (own as App).join(await owner.invite({ role, page: undefined }), { device, name }));
-      teams.push(team);
+    for (const [at, member] of all.entries()) {
+      const [device, own] = [network.devices[at]!, (member.app ?? app) as App];
+      if (at > 0) teams.push(await own.join(await inviteFor(member), { device, name: member.name }));
+      else {
+        teams.push(await own.create("team", { device }));
+        await teams[0]!.store.upgrade();
+      }
     }
     await settled();
   } catch (error) {

@@ -5,7 +5,6 @@ import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { storedFileOf } from "./content/stored-file.ts";
-import type { Person } from "./people/people.ts";
 import { Presence } from "./people/presence.ts";
 import { derived } from "./people/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
@@ -58,7 +57,8 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
   );
   const live = <Value>(sources: Parameters<typeof derived>[0], compute: () => Value) =>
     liveOf(derived(sources, compute));
-  const keyOf = (member: Person | string): string => (typeof member === "string" ? member : member.key);
+  const keyOf = (named: { readonly key: string } | string): string =>
+    typeof named === "string" ? named : named.key;
   return Object.freeze<Team>({
     id: store.id,
     name: store.name,
@@ -83,9 +83,14 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
     presence: liveOf(presence.source),
     setPresence: (state) => presence.set(state),
     invite: (options) => store.invite({ page: pageAddress(), ...options }),
-    setRole: (member, role) => store.setRole(keyOf(member), role),
+    setRole: (member, role, options) => store.setRole(keyOf(member), role, options),
     remove: (member, options) => store.remove(keyOf(member), options),
-    rename: (name) => store.rename(name),
+    handOver: (member, options) => store.handOver(keyOf(member), options),
+    rename: (name) => store.renamePerson(name),
+    addDevice: (options) => store.addDevice({ page: pageAddress(), ...options }),
+    removeDevice: async (removed, options) =>
+      await store.removeDevice(keyOf(removed), { ...options, keep: options?.keep?.map(keyOf) }),
+    link: () => store.link(),
     status: live([status, own], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {

@@ -1,11 +1,18 @@
 /** What an app has after it has joined: the tables of one store, and the people who share them. */
-import type { InviteOptions, Role, StoreHandle, StoreStatus } from "@lattice/handle";
+import type {
+  InviteOptions,
+  PhraseOptions,
+  RemoveDeviceOptions,
+  Role,
+  StoreHandle,
+  StoreStatus,
+} from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { StoredFile } from "./content/stored-file.ts";
-import type { Me, Member, Person } from "./people/people.ts";
+import type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
 import type { TableDefinition } from "./schema/fields.ts";
 import type { Table } from "./tables/table.ts";
@@ -62,6 +69,7 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly onError: (listener: (error: LatticeError) => void) => () => void;
 
   readonly me: Live<Me>;
+  /** One for each person. */
   readonly members: Live<readonly Member[]>;
   /** The other tabs and programs that have set a state. */
   readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
@@ -69,10 +77,25 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
   /** In a page, the result is a link to that page. */
   readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
-  readonly setRole: (member: Person | string, role: Role) => Promise<void>;
-  readonly remove: (member: Person | string, options?: { readonly force?: boolean }) => Promise<void>;
-  /** Changes this device's own name. */
+  /** Acts on all devices of the person, and so does `remove`. */
+  readonly setRole: (member: Person | string, role: Role, options?: PhraseOptions) => Promise<void>;
+  readonly remove: (
+    member: Person | string,
+    options?: PhraseOptions & { readonly force?: boolean },
+  ) => Promise<void>;
+  /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
+  readonly handOver: (member: Person | string, options?: PhraseOptions) => Promise<void>;
+  /** Changes the own name. `store.rename` changes that of this device. */
   readonly rename: (name: string) => Promise<void>;
+  /** Like `invite`, for another device of the same person. Every member may do that. It is valid for ten minutes. */
+  readonly addDevice: (options?: Pick<InviteOptions, "page"> & SignalOptions) => Promise<string>;
+  /** Removes one device, and those that it has added. An own device that is older than this one needs the phrase. */
+  readonly removeDevice: (
+    device: MemberDevice | string,
+    options?: Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] },
+  ) => Promise<void>;
+  /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
+  readonly link: () => Promise<string>;
 
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */

@@ -32,8 +32,8 @@ export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
 );
 
 export interface Joining {
-  /** Takes an invite or a link with one. Resolves when the attempt has ended; a failure is in `error`. */
-  readonly join: (invite: string) => Promise<void>;
+  /** Takes an invite or a link with one, and a phrase as `app.join` does. Resolves when the attempt has ended; a failure is in `error`. */
+  readonly join: (invite: string, options?: { readonly phrase?: string | undefined }) => Promise<void>;
   readonly isJoining: boolean;
   readonly progress: JoinProgress | undefined;
   /** Why the last attempt to open or join has failed. */

@@ -7,7 +7,7 @@
 import { LatticeError, takeInvite } from "@lattice/app";
 import type { App, JoinOptions, JoinProgress, ResumeOptions, Team } from "@lattice/app";
 
-export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress">;
+export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress" | "phrase">;
 
 export interface Target {
   readonly app: App;
@@ -66,14 +66,16 @@ export class TeamSession {
   }
 
   /** A team that is open stays until the new one is. */
-  readonly join = async (invite: string): Promise<void> => {
+  readonly join = async (invite: string, { phrase }: Pick<JoinOptions, "phrase"> = {}): Promise<void> => {
     const target = this.#wanted;
     if (target === undefined)
       throw new LatticeError("failed-precondition", "joining needs a mounted <TeamProvider app={app}>");
     this.#set({ isJoining: true, error: undefined });
     await this.#enqueue(target, async () => {
       this.#set({ isJoining: true, error: undefined });
-      const team = await this.#attempt(() => target.app.join(invite.trim(), this.#optionsOf(target)));
+      const team = await this.#attempt(() =>
+        target.app.join(invite.trim(), { ...this.#optionsOf(target), phrase }),
+      );
       await this.#show(target, team ?? this.#state.team);
     });
   };

@@ -79,7 +79,7 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
 /** Editors want colours in hex. These are dark enough for white text. */
 const COLORS = ["#b42318", "#b54708", "#067647", "#0e7090", "#175cd3", "#5925dc", "#9f1ab1", "#c11574"];
 
-function userOf({ key, name }: Person): { name: string; color: string; colorLight: string } {
-  const color = COLORS[parseInt(key.slice(0, 2), 16) % COLORS.length]!;
+function userOf({ id, name }: Person): { name: string; color: string; colorLight: string } {
+  const color = COLORS[parseInt(id.slice(0, 2), 16) % COLORS.length]!;
   return { name, color, colorLight: `${color}33` };
 }

@@ -1,20 +1,39 @@
-/** Gives keys their names. A person stays the same object until the name changes. */
-import type { MemberInfo, Role } from "@lattice/handle";
+/** Gives keys their people and names. The object for a key stays the same until one of its fields changes. */
+import { peopleOf, type MemberInfo, type Role } from "@lattice/handle";
 import { toHex } from "@lattice/model";
 
+/** A person, and the device with which they have acted. */
 export interface Person {
-  /** The public key that signs this member's writes, in hex. */
-  readonly key: string;
-  /** Chosen by the member, and not unique. The start of the key if there is none. */
+  /** The same for all devices of the person. It never changes. */
+  readonly id: string;
+  /** Chosen by the person, and not unique. The start of `id` if there is none. */
   readonly name: string;
+  /** Also true for the other devices of this device's person. */
   readonly isMe: boolean;
+  /** The public key that signs the device's writes, in hex. */
+  readonly key: string;
+  /** The name of the device. The start of `key` if there is none. */
+  readonly device: string;
 }
 
+/** `key` and `device` are those of this device if it belongs to the person, and otherwise of the first in `devices`. */
 export interface Member extends Person {
   readonly role: Role;
+  /** Whether the person can return to this team with a recovery phrase. */
+  readonly hasPhrase: boolean;
+  /** Oldest first. */
+  readonly devices: readonly MemberDevice[];
 }
 
-export interface Me extends Person {
+export interface MemberDevice {
+  readonly key: string;
+  readonly name: string;
+  readonly isThisDevice: boolean;
+  /** Whether `removeDevice` can remove it without a phrase. */
+  readonly isRemovable: boolean;
+}
+
+export interface Me extends Person, Pick<Member, "hasPhrase" | "devices"> {
   /** Undefined after this device has left or was removed. */
   readonly role: Role | undefined;
   readonly canWrite: boolean;
@@ -26,7 +45,8 @@ const SHORT_KEY_LENGTH = 8;
 
 export class People {
   readonly #byKey = new Map<string, Person>();
-  #infos: readonly MemberInfo[] = [];
+  #own: MemberInfo | undefined;
+  #members: readonly Member[] = [];
   #version = 0;
 
   /** Grows when a name changes. */
@@ -34,35 +54,57 @@ export class People {
     return this.#version;
   }
 
-  get members(): Member[] {
-    return this.#infos.flatMap(({ key, role }) => (role === undefined ? [] : { ...this.get(key), role }));
+  /** One for each person. */
+  get members(): readonly Member[] {
+    return this.#members;
   }
 
   /** `isMember` is false if a node has told this device that it is out, which its own copy may not show. */
   me(isMember = true): Me {
-    const info = this.#infos.find(({ isMe }) => isMe);
-    const role = isMember ? info?.role : undefined;
+    const role = isMember ? this.#own?.role : undefined;
     const canWrite = role !== undefined && role !== "reader";
-    return { ...this.get(info?.key ?? ""), role, canWrite, isAdmin: canWrite && role !== "writer" };
+    const { hasPhrase = false, devices = [] } = this.#members.find(({ isMe }) => isMe) ?? {};
+    const isAdmin = canWrite && role !== "writer";
+    return { ...this.get(this.#own?.key ?? ""), role, canWrite, isAdmin, hasPhrase, devices };
   }
 
   get(key: string | Uint8Array): Person {
     const hex = typeof key === "string" ? key : toHex(key);
-    if (!this.#byKey.has(hex)) this.#byKey.set(hex, personOf({ key: hex, name: "", isMe: false }));
+    if (!this.#byKey.has(hex)) this.#byKey.set(hex, personOf(hex, "", { id: hex, name: "", isMe: false }));
     return this.#byKey.get(hex)!;
   }
 
   update(infos: readonly MemberInfo[]): void {
-    this.#infos = infos;
     for (const info of infos) {
-      const [known, person] = [this.#byKey.get(info.key), personOf(info)];
-      if (known?.name === person.name && known.isMe === person.isMe) continue;
+      const [known, person] = [this.#byKey.get(info.key), personOf(info.key, info.device, info.person)];
+      if (JSON.stringify(known) === JSON.stringify(person)) continue;
       this.#byKey.set(info.key, person);
       if (known !== undefined) this.#version += 1;
     }
+    this.#own = infos.find(({ isMe }) => isMe);
+    this.#members = peopleOf(infos).map(({ role, hasPhrase, devices }) => ({
+      ...this.get((devices.find(({ isMe }) => isMe) ?? devices[0]!).key),
+      role,
+      hasPhrase,
+      devices: devices.map((device) => this.#deviceOf(device)),
+    }));
+  }
+
+  #deviceOf({ key, isMe, isRemovable }: MemberInfo): MemberDevice {
+    return { key, name: this.get(key).device, isThisDevice: isMe, isRemovable };
   }
 }
 
-function personOf({ key, name, isMe }: Person): Person {
-  return Object.freeze({ key, name: name || key.slice(0, SHORT_KEY_LENGTH), isMe });
+function personOf(
+  key: string,
+  device: string,
+  { id, name, isMe }: Pick<Person, "id" | "name" | "isMe">,
+): Person {
+  return Object.freeze({
+    id,
+    name: name || id.slice(0, SHORT_KEY_LENGTH),
+    isMe,
+    key,
+    device: device || key.slice(0, SHORT_KEY_LENGTH),
+  });
 }

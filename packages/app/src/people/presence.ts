@@ -11,7 +11,7 @@ import type { People, Person } from "./people.ts";
 import { derived, Watched } from "./watched.ts";
 
 export interface Present<State> {
-  /** Differs between the tabs and programs of one member. */
+  /** Differs between the devices, tabs and programs of one person, which have the same `member.id`. */
   readonly id: string;
   readonly member: Person;
   readonly state: State;
