@@ -6,7 +6,7 @@ import { Online } from "./online.tsx";
 
 export function Header() {
   const team = useTeam(app);
-  const { key, name, role, canWrite } = useLive(team.me);
+  const { id, name, role, canWrite } = useLive(team.me);
   const { isOnline, warnings } = useLive(team.status);
   const { canUndo, canRedo } = useLive(team.history);
   return (
@@ -29,8 +29,8 @@ export function Header() {
         )}
         <Members />
       </nav>
-      {/* A member without a name shows as the start of its key. */}
-      {name === key.slice(0, 8) && (
+      {/* A member without a name shows as the start of its id. */}
+      {name === id.slice(0, 8) && (
         <div className="note">
           <LineForm label="Your name" action="Save" onSubmit={team.rename} />
         </div>

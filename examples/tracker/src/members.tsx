@@ -22,7 +22,7 @@ export function Members() {
           <button onClick={() => dialog.current!.close()}>Done</button>
         </div>
         {members.map((member) => (
-          <div key={member.key} className="row">
+          <div key={member.id} className="row">
             <span>
               {member.name} {member.isMe && <small>(you)</small>}
             </span>
@@ -47,8 +47,38 @@ export function Members() {
           </div>
         ))}
         {me.role && <LineForm label="Your name" action="Rename" onSubmit={team.rename} />}
+        {me.role && <Devices />}
         {me.isAdmin && <Invite />}
       </dialog>
+    </>
+  );
+}
+
+function Devices() {
+  const team = useTeam(app);
+  const others = useLive(team.me).devices.filter(({ isThisDevice }) => !isThisDevice);
+  const [link, setLink] = useState<string>();
+  return (
+    <>
+      <div className="row">
+        <span>Your devices</span>
+        <button onClick={() => void team.addDevice().then(setLink)}>Add a device</button>
+      </div>
+      {link && <Link link={link} hint="Open this link on your other device within ten minutes." />}
+      {others.map((device) => (
+        <div key={device.key} className="row">
+          <span>{device.name}</span>
+          {device.isRemovable && (
+            <button
+              className="danger"
+              aria-label={`Remove the device ${device.name}`}
+              onClick={() => void (confirm(`Remove the device ${device.name}?`) && team.removeDevice(device))}
+            >
+              Remove
+            </button>
+          )}
+        </div>
+      ))}
     </>
   );
 }
@@ -64,13 +94,17 @@ function Invite() {
         <RoleChoice label="Role of the new member" role={role} onChange={setRole} />
         <button onClick={() => void team.invite({ role }).then(setLink)}>Invite</button>
       </div>
-      {link && (
-        <label>
-          <small>Send this link. It admits one browser.</small>
-          <input readOnly value={link} onFocus={(event) => event.target.select()} />
-        </label>
-      )}
+      {link && <Link link={link} hint="Send this link. It admits one browser." />}
     </>
+  );
+}
+
+function Link({ link, hint }: { link: string; hint: string }) {
+  return (
+    <label>
+      <small>{hint}</small>
+      <input readOnly value={link} onFocus={(event) => event.target.select()} />
+    </label>
   );
 }
 

@@ -7,12 +7,12 @@ export function Online({ viewing }: { viewing?: string }) {
     ({ state }) => viewing === undefined || state.viewing === viewing,
   );
   const people = new Map(
-    tabs.filter(({ member }) => !member.isMe).map(({ member }) => [member.key, member.name]),
+    tabs.filter(({ member }) => !member.isMe).map(({ member }) => [member.id, member.name]),
   );
   return (
     <span className="people">
-      {[...people].map(([key, name]) => (
-        <span key={key} role="img" aria-label={`${name} is here`} title={name}>
+      {[...people].map(([id, name]) => (
+        <span key={id} role="img" aria-label={`${name} is here`} title={name}>
           {[...name][0]}
         </span>
       ))}

@@ -103,8 +103,11 @@ export class DevNode {
       keepOutOfGit(runtime.dataDirectory);
       const { stores } = await runtime.client.store.list({});
       const isMissing = !stores.some((store) => store.name === name);
-      if (isMissing && isNew) await runtime.client.store.create({ name, type: rows.type });
-      else if (isMissing)
+      if (isMissing && isNew) {
+        await runtime.client.store.create({ name, type: rows.type });
+        // Only then can people add devices, and a new team has no members with an older release.
+        await runtime.node.upgrade(runtime.node.open(name));
+      } else if (isMissing)
         onWarning(
           `the node has no store "${name}": import a backup of it, or delete ${runtime.dataDirectory} to start a new team`,
         );

@@ -4,7 +4,7 @@ import { app } from "./app.ts";
 
 export function TeamBar() {
   const team = useTeam(app);
-  const { isAdmin } = useLive(team.me);
+  const { role, isAdmin } = useLive(team.me);
   const { isOnline, isSaved, warnings } = useLive(team.status);
   const [link, setLink] = useState<string>();
   return (
@@ -14,6 +14,7 @@ export function TeamBar() {
           {isOnline ? "Online" : "Offline"} ·{" "}
           {isSaved ? "Saved with the team" : "Some changes are only on this device"}
         </p>
+        {role && <button onClick={() => void team.addDevice().then(setLink)}>Add a device</button>}
         {isAdmin && <button onClick={() => void team.invite().then(setLink)}>Invite</button>}
       </div>
       {link && (
