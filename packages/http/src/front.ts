@@ -207,11 +207,11 @@ export class Front implements Disposable {
     const endpoint = protocol.endpoint(exchange);
     const { service, name, serverStreaming } = endpoint.method;
     state.route = `${service.typeName}/${name}`;
-    state.access.checkMethod(endpoint.method);
+    const allowed = state.access.restrict(endpoint);
     state.isStream = serverStreaming;
     if (serverStreaming) this.#streams += 1;
     try {
-      state.problem = await this.#run(exchange, (signal) => protocol.call(exchange, endpoint, signal));
+      state.problem = await this.#run(exchange, (signal) => protocol.call(exchange, allowed, signal));
     } finally {
       if (serverStreaming) this.#streams -= 1;
     }

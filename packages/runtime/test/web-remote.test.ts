@@ -152,7 +152,7 @@ describe("a paired device", () => {
   });
 
   test("cannot choose the person's phrase or add a device, but can remove a lost one", async () => {
-    const { status, pair } = await open();
+    const { send, status, pair } = await open();
     const ask = { ...JSON_BODY, cookie: await pair() };
     for (const prefix of ["/api/", "/lattice.daemon.v1."]) {
       for (const method of ["NodeService/NewPhrase", "NodeService/CreatePerson", "StoreService/AddDevice"])
@@ -160,6 +160,11 @@ describe("a paired device", () => {
       const body = JSON.stringify({ store: "nowhere", device: "laptop" });
       expect(await status(`${prefix}StoreService/RevokeDevice`, { ...ask, body })).toBe(404);
     }
+    const headers = { ...ask.headers, accept: "text/event-stream" };
+    const joinWith = async (message: object) =>
+      await text(await send("/api/NodeService/Join", { ...ask, headers, body: JSON.stringify(message) }));
+    expect(await joinWith({ token: "damaged", phrase: "some words" })).toContain("a paired device cannot");
+    expect(await joinWith({ token: "damaged" })).toContain("invite-invalid");
   });
 
   test("loses its streams when it is removed, and others keep theirs", async () => {

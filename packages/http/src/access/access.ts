@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
+import type { Endpoint } from "../endpoints.ts";
 import type { Exchange } from "../exchange.ts";
 
 export const SESSION_PATH = "/api/session";
@@ -13,7 +13,8 @@ export interface Access {
   checkHost(request: IncomingMessage): void;
   /** Applies to everything that needs authentication. */
   checkCaller(exchange: Exchange): void;
-  checkMethod(method: MethodInfo): void;
+  /** Returns the method as the caller may use it. Throws if the caller may not call it at all. */
+  restrict(endpoint: Endpoint): Endpoint;
   /** Whether the request signs a browser in or out. */
   isForSession(exchange: Exchange): boolean;
   answerSession(exchange: Exchange): Promise<void> | void;

@@ -4,6 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import { advice, say, type Wording } from "@lattice/model";
+import type { Endpoint } from "../endpoints.ts";
 import { requireMethod, sendJson, type Exchange } from "../exchange.ts";
 import { COOKIE_S } from "../limits.ts";
 import { HttpError } from "../problem.ts";
@@ -51,8 +52,9 @@ export class LocalAccess implements Access {
     requireOwnPage(request);
   }
 
-  checkMethod(): void {
+  restrict(endpoint: Endpoint): Endpoint {
     // The owner may call everything.
+    return endpoint;
   }
 
   isForSession({ path, query }: Exchange): boolean {

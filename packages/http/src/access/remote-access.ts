@@ -11,8 +11,8 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import { LatticeError } from "@lattice/model";
-import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { BodyReader } from "../body-reader.ts";
+import type { Endpoint } from "../endpoints.ts";
 import { requireMethod, sendJson, type Exchange } from "../exchange.ts";
 import { COOKIE_S, DEVICE_NAME_LENGTH_MAX, PAIRING_BYTES_MAX, CONNECTIONS_MAX } from "../limits.ts";
 import { HttpError } from "../problem.ts";
@@ -31,6 +31,7 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.NodeService/CreatePerson",
   "lattice.daemon.v1.StoreService/AddDevice",
 ]);
+const JOIN = "lattice.daemon.v1.NodeService/Join";
 
 export interface RemoteAccessOptions {
   readonly port: number;
@@ -69,9 +70,18 @@ export class RemoteAccess implements Access {
     if (this.#options.devices.admit(device, exchange.response)) this.#setCookie(exchange, cookie, COOKIE_S);
   }
 
-  checkMethod({ service, name }: MethodInfo): void {
-    if (!LOCAL_METHODS.has(`${service.typeName}/${name}`)) return;
-    throw new LatticeError("permission-denied", "a paired device cannot do this: use the node's own machine");
+  restrict(endpoint: Endpoint): Endpoint {
+    const method = `${endpoint.method.service.typeName}/${endpoint.method.name}`;
+    if (LOCAL_METHODS.has(method)) throw onlyLocally();
+    if (method !== JOIN) return endpoint;
+    return {
+      ...endpoint,
+      stream(request: { phrase?: string }, call) {
+        // After a recovery, a node without a phrase takes that one.
+        if (request.phrase !== undefined) throw onlyLocally();
+        return endpoint.stream(request, call);
+      },
+    };
   }
 
   isForSession({ path }: Exchange): boolean {
@@ -131,4 +141,8 @@ export class RemoteAccess implements Access {
       `${this.cookieName}=${value}; Path=/; Max-Age=${maxAgeS}; Secure; HttpOnly; SameSite=Strict`,
     );
   }
+}
+
+function onlyLocally(): LatticeError {
+  return new LatticeError("permission-denied", "a paired device cannot do this: use the node's own machine");
 }
