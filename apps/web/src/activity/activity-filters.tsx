@@ -4,7 +4,7 @@ import { useFormerMembers, usePeers } from "../data/queries.ts";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { memberName } from "../peers/member-name.ts";
-import { peopleOf } from "../people/people.ts";
+import { peopleOf, uniqueName } from "../people/people.ts";
 import { useParam } from "../routing/navigation.tsx";
 import { toHex } from "../text/hex.ts";
 import type { ActivityFilter } from "./use-activity.ts";
@@ -31,10 +31,12 @@ export function ActivityFilters({ id }: { readonly id: string }): ReactNode {
   const [key, setKey] = useParam("key");
   const [since, setSince] = useParam("since");
   const devices = [...(usePeers(id).data ?? []), ...useFormerMembers(id)];
-  const members = peopleOf(devices).map((person) => ({
-    value: toHex(person.devices[0].peer),
-    label: memberName(person),
-  }));
+  const members = peopleOf(devices).flatMap((person) => {
+    const name = person.devices.length > 1 ? uniqueName(person, devices) : undefined;
+    return name === undefined
+      ? person.devices.map((device) => ({ value: toHex(device.peer), label: memberName(device) }))
+      : [{ value: name, label: memberName(person) }];
+  });
   const people = [{ value: "", label: "Everybody" }, ...members];
   return (
     <div className="activity-filters" role="search" aria-label="Filter the changes">

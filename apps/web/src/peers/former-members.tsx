@@ -9,16 +9,19 @@ import { Identity } from "../parts/identity.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { peopleOf, personIdOf } from "../people/people.ts";
+import { peopleOf, personIdOf, uniqueName, type Person } from "../people/people.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { shortHex, toHex } from "../text/hex.ts";
 import { memberName } from "./member-name.ts";
 import { rolesUpTo } from "./roles.ts";
 
+/** A person who is gone, or one device of a person who is still a member. */
+type Former = Person<daemon.FormerMember>;
+
 export function FormerMembers({ id }: { readonly id: string }): ReactNode {
   const former = useFormerMembers(id);
   const { isAdmin } = useStoreAccess(id);
-  const [chosen, setChosen] = useState<daemon.FormerMember>();
+  const [chosen, setChosen] = useState<Former>();
   const present = new Set(usePeers(id).data?.map(personIdOf));
   if (former.length === 0 && chosen === undefined) return null;
   const devices = former.filter((member) => present.has(personIdOf(member)));
@@ -29,40 +32,45 @@ export function FormerMembers({ id }: { readonly id: string }): ReactNode {
       {devices.length === 0 ? null : <h2 className="members-head">Former devices</h2>}
       <ul className="rows" aria-label="Former devices">
         {devices.map((member) => (
-          <FormerRow key={toHex(member.peer)} member={member} onReadmit={onReadmit} />
-        ))}
-      </ul>
-      {people.length === 0 ? null : <h2 className="members-head">Former members</h2>}
-      <ul className="rows" aria-label="Former members">
-        {people.map(({ peer, name, devices: all }) => (
           <FormerRow
-            key={toHex(peer)}
-            member={{ ...all.reduce((last, each) => (each.sinceMs > last.sinceMs ? each : last)), name }}
-            deviceNames={all.length > 1 ? all.map((each) => each.person?.device || shortHex(each.peer)) : []}
+            key={toHex(member.peer)}
+            former={{ ...member, devices: [member] }}
             onReadmit={onReadmit}
           />
         ))}
       </ul>
+      {people.length === 0 ? null : <h2 className="members-head">Former members</h2>}
+      <ul className="rows" aria-label="Former members">
+        {people.map((person) => (
+          <FormerRow key={toHex(person.peer)} former={person} onReadmit={onReadmit} />
+        ))}
+      </ul>
       {chosen === undefined ? null : (
-        <ReadmitDialog id={id} member={chosen} onClose={() => setChosen(undefined)} />
+        <ReadmitDialog
+          id={id}
+          former={chosen}
+          personName={chosen.devices.length > 1 ? uniqueName(chosen, former) : undefined}
+          onClose={() => setChosen(undefined)}
+        />
       )}
     </>
   );
 }
 
 interface FormerRowProps {
-  /** For a person, the device that was a member last. */
-  readonly member: daemon.FormerMember;
-  readonly deviceNames?: readonly string[];
-  readonly onReadmit: ((member: daemon.FormerMember) => void) | undefined;
+  readonly former: Former;
+  readonly onReadmit: ((former: Former) => void) | undefined;
 }
 
-function FormerRow({ member, deviceNames = [], onReadmit }: FormerRowProps): ReactNode {
+function FormerRow({ former, onReadmit }: FormerRowProps): ReactNode {
+  const { peer, name, devices } = former;
+  const member = devices.reduce((last, each) => (each.sinceMs > last.sinceMs ? each : last));
+  const deviceNames = devices.map((each) => each.person?.device || shortHex(each.peer));
   return (
     <li className="row">
       <span className="row-main">
-        <Identity publicKey={member.peer} name={member.name} />
-        {deviceNames.length === 0 ? null : (
+        <Identity publicKey={peer} name={name} />
+        {devices.length === 1 ? null : (
           <span className="muted">
             {" "}
             with <UserText text={deviceNames.join(", ")} />
@@ -74,7 +82,7 @@ function FormerRow({ member, deviceNames = [], onReadmit }: FormerRowProps): Rea
       </span>
       {onReadmit === undefined ? null : (
         <span className="row-actions">
-          <Button onClick={() => onReadmit(member)}>Readmit</Button>
+          <Button onClick={() => onReadmit(former)}>Readmit</Button>
         </span>
       )}
     </li>
@@ -94,22 +102,43 @@ function Reason({ member: { reason, by } }: { readonly member: daemon.FormerMemb
 
 interface ReadmitDialogProps {
   readonly id: string;
-  readonly member: daemon.FormerMember;
+  readonly former: Former;
+  /** Set if the node can choose the devices by this name. */
+  readonly personName: string | undefined;
   readonly onClose: () => void;
 }
 
-function ReadmitDialog({ id, member, onClose }: ReadmitDialogProps): ReactNode {
+function ReadmitDialog({ id, former, personName, onClose }: ReadmitDialogProps): ReactNode {
   const access = useStoreAccess(id);
   const [role, setRole] = useState<string>("");
+  // A device that was removed alone may be stolen, so it is never the default.
+  const [member, setMember] = useState(
+    former.devices.length > 1 ? (personName ?? "") : toHex(former.devices[0].peer),
+  );
+  const choices = [
+    {
+      value: personName ?? "",
+      label: personName === undefined ? "choose one" : "those that were removed with the person",
+    },
+    ...former.devices.map((device) => ({ value: toHex(device.peer), label: memberName(device) })),
+  ];
   return (
     <ConfirmDialog
-      title={`Readmit ${memberName(member)}`}
+      title={`Readmit ${memberName(former)}`}
       verb="Readmit"
-      onConfirm={() =>
-        lattice.store.readmit({ store: id, member: toHex(member.peer), role }).then(reloadStores)
-      }
+      isReady={member !== ""}
+      onConfirm={() => lattice.store.readmit({ store: id, member, role }).then(reloadStores)}
       onClose={onClose}
     >
+      {former.devices.length === 1 ? null : (
+        <SelectField
+          label="Devices"
+          value={member}
+          options={choices}
+          onChange={setMember}
+          help="Devices that were removed together return together. One that was removed alone returns only if you choose it."
+        />
+      )}
       <SelectField
         label="Role"
         value={role}

@@ -3,6 +3,7 @@ import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "rea
 import { daemon } from "@lattice/proto";
 import { isCancelled } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
@@ -101,7 +102,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
               : "Ask any member of the store for the “Link for returning members” under Members."}
           </p>
         </div>
-        {isDone ? null : (
+        {isDone || isOtherDevice() ? null : (
           <>
             <CheckField
               isChecked={phrase !== undefined}

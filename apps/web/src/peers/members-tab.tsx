@@ -49,7 +49,6 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const { role } = accessOf(status.data);
   const isMember = role !== "";
   const isRoot = store.parentId.length === 0;
-  const hasPeople = peers.data.some(({ person }) => person !== undefined);
   const standings = standingsOf(peers.data, status.data.receipts);
   const why = (peer: daemon.Peer): void => navigate(storePath(id, "members", toHex(peer.peer)));
   const close = (): void => setDialog(undefined);
@@ -93,7 +92,12 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
         <RoleDialog id={id} peer={dialog.peer} isRevocation={dialog.kind === "remove"} onClose={close} />
       ) : null}
       {dialog?.kind === "add-device" ? (
-        <AddDeviceDialog id={toHex(root.id)} title={storeTitle(root)} hasPeople={hasPeople} onClose={close} />
+        <AddDeviceDialog
+          id={toHex(root.id)}
+          title={storeTitle(root)}
+          person={peers.data.find(({ self }) => self)?.person}
+          onClose={close}
+        />
       ) : null}
       {dialog?.kind === "remove-device" ? (
         <RemoveDeviceDialog id={id} peer={dialog.peer} onClose={close} />

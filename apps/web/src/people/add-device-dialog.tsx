@@ -1,6 +1,7 @@
 /** Shows an invite for another device of this person. If the store or the person is not ready for it, that comes first. */
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -19,12 +20,15 @@ interface AddDeviceDialogProps {
   /** A root store. */
   readonly id: string;
   readonly title: string;
-  readonly hasPeople: boolean;
+  /** The person of this device; undefined if the store has no people yet. */
+  readonly person: daemon.PeerPerson | undefined;
   readonly onClose: () => void;
 }
 
-export function AddDeviceDialog({ id, title, hasPeople, onClose }: AddDeviceDialogProps): ReactNode {
-  const hasName = (useNodeStatus().data?.person?.name ?? "") !== "";
+export function AddDeviceDialog({ id, title, person, onClose }: AddDeviceDialogProps): ReactNode {
+  const hasPeople = person !== undefined;
+  // A person without a name has that of its first device, which would give "laptop (phone)".
+  const hasName = (useNodeStatus().data?.person?.name ?? "") !== "" || person?.name !== person?.device;
   const isReady = hasPeople && hasName;
   return (
     <Dialog title={`Add a device to ${title}`} onClose={onClose} wide={isReady}>

@@ -36,6 +36,16 @@ export function personIdOf(member: Device): string {
   return toHex(personOf(member).peer);
 }
 
+/**
+ * Returns the name if the node takes it for all devices of this person and nobody else. A key would mean one device
+ * in some requests.
+ */
+export function uniqueName(person: Person<Device>, members: readonly Device[]): string | undefined {
+  const isNamesake = (other: Device): boolean =>
+    personIdOf(other) !== toHex(person.peer) && [other.name, personOf(other).name].includes(person.name);
+  return person.name === "" || members.some(isNamesake) ? undefined : person.name;
+}
+
 /** Whether it is this device, or another one of the same person. */
 export function isOwn({ self, person }: daemon.Peer): boolean {
   return self || person?.own === true;

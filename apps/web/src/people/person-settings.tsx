@@ -30,7 +30,9 @@ function PersonName({ name }: { readonly name: string }): ReactNode {
   return (
     <Setting
       name="Your name"
-      help={name === "" ? "Not set. It names all your devices together." : <UserText text={name} />}
+      help={
+        name === "" ? "Not set on this device. It names all your devices together." : <UserText text={name} />
+      }
       actions={
         isEditing ? null : (
           <Button icon="edit" onClick={() => edit.set(name)}>

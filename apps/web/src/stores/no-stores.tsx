@@ -1,6 +1,7 @@
 /** The ways to get a first store. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
@@ -59,7 +60,7 @@ export function NoStores({
             Restore a backup
           </button>
         </p>
-        <p className="muted">
+        <p className="muted" hidden={isOtherDevice()}>
           Lost all your devices?{" "}
           <button
             type="button"
