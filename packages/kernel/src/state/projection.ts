@@ -31,6 +31,7 @@ import {
   LEVEL_BASE,
   PEOPLE_LEVEL,
   STORE_LEVEL,
+  agreedAt,
   hasSkippedOps,
   SystemState,
   withCuts,
@@ -310,6 +311,7 @@ export class Projection {
     this.#ledger.keep(done.cursor, sums);
     const { events, systemChanged, restart, hasReapplied, missingSchema } = done.step;
     this.#missingSchema = restart ? undefined : missingSchema;
+    if (systemChanged) this.#reviewPause();
     return this.#outcome({ events, systemChanged, restarted: restart || hasReapplied });
   }
 
@@ -386,7 +388,16 @@ export class Projection {
   #refold(how: { fromGenesis: boolean }): Projected {
     const restarted = this.#corrections.refold(how);
     if (restarted) this.#missingSchema = undefined;
+    this.#reviewPause();
     return this.#outcome({ events: [], systemChanged: true, restarted });
+  }
+
+  /** A revocation can cut the raise that the store type's part waits for. */
+  #reviewPause(): void {
+    const needed = this.#missingSchema;
+    if (needed === undefined) return;
+    const { id } = this.#log.at(this.cursor.wseq + 1).intention;
+    if (needed > agreedAt(this.system.raises(), needed, id)) this.#missingSchema = undefined;
   }
 
   /** The sums of all tables that the digest covers. */

@@ -56,6 +56,18 @@ async function expectAgreement(...nodes: Node[]) {
   }
 }
 
+it("stores that an admin has paused with a raise go on when a revocation cuts it", async () => {
+  await using mesh = new Mesh();
+  const { ann, ben, cat } = await team(mesh);
+  for (const name of STORES) await ben.open(name).raise({ level: 99 });
+  await syncAll(ben);
+  expect(cat.open("child").gate.find("needs-update")).toBeDefined();
+  await change(ann, ben, NONE, { sinceMs: 1 });
+  await putAll(ann, "v");
+  await expectAgreement(ann, cat);
+  expect(await values(cat)).toEqual(["v", "v", "v"]);
+});
+
 it("a step that needs an admin names that role at once, and writes nothing", async () => {
   await using mesh = new Mesh();
   const { ann, cat } = await team(mesh, Role.READER);
