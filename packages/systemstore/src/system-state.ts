@@ -199,6 +199,11 @@ export class SystemState implements RoleSource {
     return this.#people?.personName(key) ?? this.deviceName(key);
   }
 
+  /** Whether the key's person has a name of its own. */
+  isPersonNamed(key: PubKey): boolean {
+    return this.#table.has(concatBytes(PERSON_NAME, this.personOf(key)));
+  }
+
   deviceName(key: PubKey): string {
     return this.#member(key)?.name ?? "";
   }

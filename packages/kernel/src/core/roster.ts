@@ -8,6 +8,7 @@ import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } fro
 import type { weaver } from "@lattice/proto";
 import {
   compareRanks,
+  KeyKind,
   rankOf,
   remainingRole,
   Role,
@@ -97,9 +98,19 @@ export class Roster {
   /** Whether a revocation by `member` would end every grant of `other`: by rank, or as an older key of the same person. */
   mayRevoke(member: PubKey, other: PubKey): boolean {
     if (equalBytes(member, other) || !this.can(member, "read")) return false;
-    if (this.can(member, "admin") && this.outranks(member, other)) return true;
     const table = this.#table;
-    const own = table.hasPeople() ? table.standingOf(member)!.terms : [];
+    const { terms = [] } = table.standingOf(other) ?? {};
+    // A step down does not bind an invite or a thief, so their grants keep their rank.
+    const isDistrusted =
+      table.kindOf(other) === KeyKind.INVITE || equalBytes(table.personOf(other), table.personOf(member));
+    const revoked = terms.map((term) => ({
+      ...term,
+      revocations: term.revocations.filter(({ cut }) => cut),
+    }));
+    const theirs = rankOf({ terms: isDistrusted ? revoked : terms, revocations: [] });
+    const standing = table.standingOf(member) ?? { terms: [], revocations: [] };
+    if (this.can(member, "admin") && compareRanks(rankOf(standing), theirs) > 0) return true;
+    const own = table.hasPeople() ? standing.terms : [];
     const isEnded = (term: weaver.Term): boolean =>
       own.some(
         (mine) =>
@@ -107,7 +118,7 @@ export class Roster {
           compareBytes(mine.id, term.id) < 0 &&
           remainingRole(mine) >= Math.max(Role.READER, remainingRole(term)),
       );
-    return own.length > 0 && (table.standingOf(other)?.terms.every(isEnded) ?? false);
+    return own.length > 0 && terms.every(isEnded);
   }
 
   /** Whether an op of this key can admit or revoke anybody. */

@@ -1,9 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { verifyStore } from "@lattice/kernel";
+import { syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
 import { adviceIn, reasonOf, say, systemClock, toHex } from "@lattice/model";
-import { Role } from "@lattice/systemstore";
+import { DEVICES_MAX, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { ownActor } from "../../src/features/people/actor.ts";
+import { admission } from "../../src/features/people/enrolment.ts";
+import { closingsOf, dueInvites } from "../../src/features/people/key-invites.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
 import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
@@ -137,6 +140,30 @@ describe("a device", () => {
     ]);
   });
 
+  it("that a writer has removed loses what it writes to a child before an admin is back", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ben, "phone");
+    await putAll(phone, "honest");
+    await syncAll(phone, ann);
+    await ben.close();
+    await ann.close();
+    await phone.close();
+    const desk = await mesh.node("desk");
+    await removeDevice(desk, phone);
+    await desk.close();
+    await nextMs();
+    const [laptop, thief] = [await mesh.node("laptop"), await mesh.node("phone")];
+    await putAll(thief, "stolen");
+    await syncAll(thief);
+    await thief.close();
+    await expectAgreement(await mesh.node("desk"), laptop);
+    expect([await has(laptop, "honest"), await has(laptop, "stolen")]).toEqual([
+      [true, true],
+      [false, false],
+    ]);
+  });
+
   it("stays out if its person is promoted at the same time", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
@@ -191,6 +218,39 @@ describe("a phrase", () => {
       [true, true],
       [false, false],
     ]);
+  });
+
+  it("brings the owner back although a thief has added many devices, archived the store and raised its level", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const root = ann.open("notes");
+    const sinceMs = await nextMs();
+    const seat = { genesisHash: root.genesisHash, person: root.system.personOf(ann.self), role: Role.OWNER };
+    const flood = Array.from({ length: DEVICES_MAX + 1 }, (_, at) =>
+      admission(mesh.signer(`flood ${at}`), seat, {}),
+    );
+    await ownActor(root).write(flood);
+    await ann.lifecycle.setStatus(ann.entryOf(root), "archived");
+    await root.raise({ level: 99 });
+    await ben.sync(ben.open("notes"));
+    await ann.close();
+    expect(ben.open("notes").system.devicesOf(ann.self)).toHaveLength(DEVICES_MAX);
+    const fresh = await device(mesh, "new");
+    await recover(fresh, ben, ann.phrase);
+    await removeDevice(fresh, ann, { sinceMs, phrase: ann.phrase });
+    await fresh.sync(fresh.open("notes"));
+    expect(roles(ben)).toEqual({ "Ann (new)": "owner", Ben: "writer" });
+    await put(ben.open("notes"), "k", "v");
+    expect(await get(ben.open("notes"), "k")).toBe("v");
+  });
+
+  it("is needed for an older device even if its thief has let it leave", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await team(mesh);
+    const phone = await addDevice(mesh, ann, "phone");
+    await writeStepDown(ann.open("notes"), { role: Role.UNSPECIFIED, nonce: new Uint8Array(16) });
+    await syncStores(ann.open("notes"), phone.open("notes"));
+    await expect(removeDevice(phone, ann)).rejects.toThrow("give the phrase");
   });
 
   it("is in no file", async () => {
@@ -315,6 +375,21 @@ describe("an invite", () => {
     ]);
     await laptop.roles.readmit(laptop.open("notes"), dan.self, undefined);
     expect(await get(laptop.open("notes"), "dan")).toBe("v");
+  });
+
+  it("is closed only by a key that outranks its grant", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.ADMIN);
+    const { token } = await ann.invite(ann.open("notes"), { role: Role.OWNER, expiresInMs: 0 });
+    await syncAll(ben);
+    await ann.close();
+    const cara = await device(mesh, "cara");
+    await redeem(cara, token);
+    expect(dueInvites(ben.open("notes"), Infinity)).toEqual([]);
+    const laptop = await mesh.node("laptop");
+    await expectAgreement(laptop, ben);
+    const { system } = ben.open("notes");
+    expect(closingsOf(system, system.personOf(cara.self)).map(({ by }) => by)).toEqual([ann.self]);
   });
 
   it("ends with the role of its inviter", async () => {

@@ -22,8 +22,9 @@ interface Place {
   readonly known: KnownKey;
   readonly person: PubKey;
   readonly kind: KeyKind;
-  /** The id of its first grant in that person. */
+  /** The id and the author of its first grant in that person. */
   readonly sinceId: Uint8Array;
+  readonly by: Uint8Array;
   readonly isPresent: boolean;
 }
 
@@ -74,7 +75,10 @@ export class People {
     let devices = this.#devices.get(person);
     if (devices === undefined) {
       const present = this.#group(key).filter((each) => isDevice(each) && each.isPresent);
-      devices = present.slice(0, DEVICES_MAX).map(({ known }) => known.key);
+      // A thief's flood must not displace a device that the recovery key has admitted.
+      const byAdmitter = present.toSorted((a, b) => compareBytes(this.#admitterId(a), this.#admitterId(b)));
+      const chosen = new Set(byAdmitter.slice(0, DEVICES_MAX));
+      devices = present.filter((each) => chosen.has(each)).map(({ known }) => known.key);
       this.#devices.set(person, devices);
     }
     return devices;
@@ -108,6 +112,12 @@ export class People {
     return isOnly ? name : `${name} (${known.name || toHex(key).slice(0, 8)})`;
   }
 
+  /** The first grant of the key that has admitted this one, or its own if that is not of its person. */
+  #admitterId({ by, person, sinceId }: Place): Uint8Array {
+    const admitter = this.#places.get(bytesKey(by));
+    return admitter !== undefined && equalBytes(admitter.person, person) ? admitter.sinceId : sinceId;
+  }
+
   #group(key: PubKey): readonly Place[] {
     return this.#placesByPerson.get(bytesKey(this.personOf(key))) ?? [];
   }
@@ -129,6 +139,7 @@ function placesOf(known: KnownKey): Place[] {
       person: person as PubKey,
       kind: isHiding ? KeyKind.UNSPECIFIED : kind,
       sinceId: id,
+      by,
       isPresent,
     });
   }
@@ -139,6 +150,7 @@ function placesOf(known: KnownKey): Place[] {
       person: known.key,
       kind: known.kind ?? KeyKind.UNSPECIFIED,
       sinceId: known.grants[0]!.id,
+      by: known.grants[0]!.by,
       isPresent: false,
     },
   ];

@@ -1,5 +1,5 @@
 /** Decides whether a newcomer may join, and admits it (weaver.md §7, people.md §3, §4). */
-import { decodeOps, type Store } from "@lattice/kernel";
+import { decodeOps, STORE_LEVEL, type Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import {
   advice,
@@ -99,7 +99,9 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   const { store, request, peer, clock } = joining;
   const { system, roster } = store;
   if (invite.key === undefined) assertMayRedeem(joining, invite);
-  assertJoinable(joining);
+  assertSupported(joining, system.levelNow());
+  const block = store.gate.check("use");
+  if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
   const condition = conditionOf(invite, clock.now());
   const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
   if (!isRetry) assertAllowed(condition);
@@ -125,7 +127,8 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
 async function byPhrase(joining: Joining, recovery: PubKey): Promise<sync.Enrol | undefined> {
   const { store, peer } = joining;
   const { system, roster } = store;
-  assertJoinable(joining);
+  // A thief may have archived the store or raised its level, which must not keep the owner out.
+  assertSupported(joining, Math.min(system.levelNow(), STORE_LEVEL));
   // Only admins lift revocations.
   const isAdmittable = system.isFormerMember(peer)
     ? roster.can(recovery, "admin") || system.revocationsOf(peer) === undefined
@@ -200,14 +203,12 @@ function assertMayRedeem({ store, request: { proof } }: Joining, invite: InviteS
     );
 }
 
-/** None of these uses up the invite. */
-function assertJoinable({ store, request }: Joining): void {
+/** This does not use up the invite, which remains valid after an update. */
+function assertSupported({ store, request }: Joining, level: number): void {
   // Release 0.1 prints this text.
-  if (request.level < store.system.levelNow())
+  if (request.level < level)
     throw new LatticeError("permission-denied", "this store needs a newer Lattice: update, then join again");
   assertBegun(store, request.timeMs);
-  const block = store.gate.check("use");
-  if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
 }
 
 /** An invite must not lift such a revocation, or a removed member could return with a token that it has kept. */

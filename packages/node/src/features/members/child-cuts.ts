@@ -131,9 +131,11 @@ function readRevoked(members: SystemState): Revoked[] {
     for (const { id, name, by, cut } of terms.flatMap(({ revocations }) => revocations)) {
       const op = cut && members.op(id as IntentionId)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
-      const { children } = op.revoke;
+      const { children, isOfDevice: isDevice } = op.revoke;
+      const writtenMs = hlcToMs(idTimestamp(id as IntentionId));
+      // A person that removes a device may not be an admin, and a thief must not profit from the wait for one.
       const sinceMs =
-        Math.min(Number(op.revoke.sinceMs), hlcToMs(idTimestamp(id as IntentionId))) || undefined;
+        Math.min(Number(op.revoke.sinceMs), writtenMs) || (isDevice ? writtenMs + 1 : undefined);
       found.set(bytesKey(name), { name, member, by: by as PubKey, children, sinceMs });
     }
   }

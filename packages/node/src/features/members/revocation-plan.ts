@@ -44,8 +44,7 @@ export function deviceAndOffspring(system: SystemState, device: PubKey, kept: re
     const by = system.standingOf(key)!.terms[0]?.by;
     if (by !== undefined && found.has(bytesKey(by)) && !spared.has(bytesKey(key))) found.add(bytesKey(key));
   }
-  const isDue = (key: PubKey): boolean => equalBytes(key, device) || !system.isFormerMember(key);
-  return lastingKeys(system, device).filter((key) => found.has(bytesKey(key)) && isDue(key));
+  return lastingKeys(system, device).filter((key) => found.has(bytesKey(key)));
 }
 
 export class RevocationPlan {

@@ -154,7 +154,7 @@ export class People implements NodeFeature {
   async onSystemChanged(store: Store): Promise<void> {
     const { system, author } = store;
     if (!this.#mayWriteUnasked(store)) return;
-    const isUnnamed = system.personName(author) === system.deviceName(author);
+    const isUnnamed = !system.isPersonNamed(author);
     await Promise.all([
       isUnnamed && this.#publishName(store),
       this.#closeInvites(store, { isSynced: false }),
