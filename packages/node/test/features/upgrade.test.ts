@@ -60,6 +60,14 @@ describe("an upgrade", () => {
     expect(await get(later!, "k")).toBe("v");
   });
 
+  it("of a child store does not raise it to the level of people before its root", async () => {
+    await using mesh = new Mesh();
+    const ann = await mesh.node("ann");
+    const store = await createRoot(ann);
+    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
+    expect((await ann.upgrade(child!)).level).toEqual({ from: 0, to: 1 });
+  });
+
   it("requires an admin", async () => {
     await using mesh = new Mesh();
     const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];

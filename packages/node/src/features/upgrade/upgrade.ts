@@ -61,7 +61,11 @@ export class Upgrades implements NodeFeature {
   plan(store: Store): Upgrade {
     const { self } = this.#options;
     const schema = stepTo(store.system.schemaNow(), store.type.schema);
-    const level = stepTo(store.system.levelNow(), STORE_LEVEL);
+    // Only a root has people, so a child would pause older members for nothing.
+    const level = stepTo(
+      store.system.levelNow(),
+      store.parent === undefined ? STORE_LEVEL : this.fenceOf(store),
+    );
     const others = store.roster.members().filter(({ key }) => !equalBytes(key, self));
     const readiness = (peer: PubKey) => this.#readiness(store, peer, { schema: schema.to, level: level.to });
     return { schema, level, members: others.map(({ key }) => ({ peer: key, readiness: readiness(key) })) };
