@@ -1,0 +1,128 @@
+/** One person sets up a phrase, adds a device, loses her devices and returns. Each test continues from the previous one. */
+import { expect, it } from "vitest";
+import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { WebNode } from "../web-node.ts";
+import { button, membersPath, row } from "./member-locators.ts";
+import { Screen } from "./screens.ts";
+
+describeInBrowser("a person with several devices on the page", () => {
+  const [laptop, phone, ben, spare] = [new WebNode(), new WebNode(), new WebNode(), new WebNode()];
+  // One screen saves time, and the narrow one is the harder one for the layout.
+  const screen = new Screen(process.env["LATTICE_WEB_PICTURES"] === undefined);
+  const dialog = () => screen.page.getByRole("dialog");
+  const heading = (name: string) => screen.page.getByRole("heading", { name, exact: true });
+  const actions = (name: string) => button(screen.page, `Actions for ${name}`);
+  const urls: string[] = [];
+  let words: string[] = [];
+  let path = "";
+
+  async function givePhrase(): Promise<void> {
+    await screen.type(dialog().getByLabel("Recovery phrase"), words.join(" "));
+    await screen.use(button(dialog(), "Check the phrase"));
+    await expectShown(dialog().getByText("The recovery phrase is correct."));
+  }
+
+  async function confirm(verb: string): Promise<void> {
+    await screen.use(button(dialog(), verb));
+    await dialog().waitFor({ state: "detached" });
+  }
+
+  async function expectPhraseForgotten(): Promise<void> {
+    const stored = await screen.page.evaluate<string>("JSON.stringify([localStorage, sessionStorage])");
+    const everything = [stored, await screen.page.content(), ...urls].join();
+    expect(everything).not.toMatch(new RegExp(words.slice(1, 4).join("(\\W|%20|li)+")));
+  }
+
+  it("offers a phrase once, shows it, and checks the copy", async () => {
+    await Promise.all(
+      Object.entries({ laptop, phone, ben, spare }).map(([name, { node }]) =>
+        node.answer("node", "set-name", name),
+      ),
+    );
+    const page = await screen.open(laptop.node);
+    page.on("request", (request) => urls.push(request.url()));
+    await screen.use(button(page, "Not now"));
+    await page.reload();
+    await screen.use(button(page, "Set up"));
+    expect(await page.getByText("Set up a phrase").count()).toBe(0);
+    await screen.type(dialog().getByLabel("Your name"), "Ann");
+    await screen.use(button(dialog(), "Show my phrase"));
+    await expectSoon(
+      async () => (words = await dialog().getByRole("listitem").allTextContents()),
+    ).toHaveLength(12);
+    await screen.check("phrase");
+    await screen.use(button(dialog(), "I have written it down"));
+    await screen.use(button(dialog(), "Use this phrase"));
+    await expectSoon(() => dialog().getByRole("alert").count()).toBe(3);
+    for (const label of await dialog().locator("label").allTextContents())
+      await screen.type(dialog().getByLabel(label, { exact: true }), words[Number(label.slice(5)) - 1]!);
+    await confirm("Use this phrase");
+    await expectShown(button(page, "Use another"));
+    await expectPhraseForgotten();
+  });
+
+  it("adds a device with one link, and sees it join", async () => {
+    await laptop.node.answer("store", "create", "team", "--root");
+    await laptop.node.answer("put", "plan", "first");
+    await ben.node.answer("join", await laptop.node.answer("peer", "invite"));
+    path = await membersPath(laptop, "team");
+    const page = await screen.open(laptop.node, path);
+    await screen.use(button(page, "Add a device"));
+    await expectShown(dialog().getByRole("img", { name: "QR code of the link" }));
+    await phone.node.answer("join", await dialog().getByRole("textbox", { name: "Link" }).inputValue());
+    await expectShown(heading("Ann (phone) has joined"));
+    await confirm("Done");
+    await expectShown(row(page, "Devices of Ann", "laptop").getByText("this device"));
+    await expectShown(row(page, "Devices of Ann", "phone").getByText("has every change"));
+    await screen.check("people");
+  });
+
+  it("removes a younger device without the phrase, and an older one only with it", async () => {
+    await screen.choose(actions("the device Ann (phone)"), "Remove this device");
+    await expectShown(dialog().getByText("What happens to its changes"));
+    await confirm("Cancel");
+    await phone.node.answer("put", "note", "from the phone", "--wait", "all");
+    await screen.open(phone.node, path);
+    await screen.choose(actions("the device Ann (laptop)"), "Remove this device");
+    const longest = words.reduce((a, b) => (b.length > a.length ? b : a));
+    await screen.type(
+      dialog().getByLabel("Recovery phrase"),
+      words.join(" ").replace(longest, `${longest}q`),
+    );
+    await screen.use(button(dialog(), "Check the phrase"));
+    await expectShown(dialog().getByRole("alert").getByText(`"${longest}"`));
+    await screen.check("remove-device");
+    await givePhrase();
+    await confirm("Remove the device");
+    await expectShown(row(screen.page, "Former devices", "Ann (laptop)"));
+    await expectPhraseForgotten();
+  });
+
+  it("recovers with a link and the phrase, and lists the changes of all her devices", async () => {
+    await phone.node.answer("store", "wait", "ben");
+    const page = await screen.open(spare.node);
+    await Promise.all([laptop.stop(), phone.stop()]);
+    await screen.use(button(page, "Recover with your phrase"));
+    await screen.type(dialog().getByLabel("Link", { exact: true }), words.join(" "));
+    await screen.type(dialog().getByLabel("Recovery phrase", { exact: true }), words.join(" "));
+    expect(await page.evaluate("JSON.stringify(sessionStorage)")).not.toContain(words.join(" "));
+    await screen.type(dialog().getByLabel("Link", { exact: true }), await ben.node.answer("peer", "link"));
+    await confirm("Recover");
+    await expectShown(page.getByText("plan", { exact: true }));
+    await expectPhraseForgotten();
+    await screen.open(spare.node, path.replace(/members$/, "activity"));
+    await page.getByLabel("Member").selectOption({ label: "Ann" });
+    const changes = page.getByRole("list", { name: "Changes, latest first" });
+    await expectSoon(() => changes.getAttribute("aria-busy")).toBe("false");
+    await expectSoon(() => changes.textContent()).toMatch(/Ann \(phone\) \w+ note.*Ann \(laptop\) \w+ plan/);
+  });
+
+  it("hands the store over with the phrase", async () => {
+    const page = await screen.open(spare.node, path);
+    await screen.choose(actions("ben"), "Hand over");
+    await givePhrase();
+    await confirm("Hand over");
+    await expectShown(row(page, "Members", "ben").getByText("owner"));
+    await expectShown(row(page, "Members", "Ann").getByText("admin"));
+  });
+});
