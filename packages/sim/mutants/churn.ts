@@ -42,9 +42,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "rank-ignored",
     file: SETTLE,
-    find: "if (rank === undefined || compareRanks(rank, grant) > 0) return grant.role;",
-    replace:
-      "if (rank === undefined || grant.role < Role.OWNER || compareRanks(rank, grant) > 0) return grant.role;",
+    find: "if (compareRanks(rank, grant) > 0) return grant.role;",
+    replace: "if (grant.role < Role.OWNER || compareRanks(rank, grant) > 0) return grant.role;",
     about: "an admin can revoke a senior admin",
   },
   {
@@ -57,7 +56,7 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "cut-admin-still-acts",
     file: SETTLE,
-    find: " || !holds(term, role, this.#ancestry.positionOf(id))",
+    find: " || !holds(term, role, this.#ancestry.positionOf(at.id))",
     replace: "",
     about: "a removed admin can still admit and revoke",
   },

@@ -23,7 +23,7 @@ export const AUTHORITY: Attacks = {
     if (liar.isWriter) return;
     const made = liar.forger.chain(3, { ops: liar.forger.write(UNAUTHORISED) });
     // Not for a non-member: if it is admitted later, its earlier writes become valid. So does a promotion.
-    if (liar.role === Role.READER && !liar.world.hasChurn) liar.forbid(...made);
+    if (liar.role === Role.READER && !liar.world.hasChurn && !liar.world.hasPeople) liar.forbid(...made);
     await liar.send(made, liar.victim, 5_000);
   },
 

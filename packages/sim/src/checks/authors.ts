@@ -1,6 +1,8 @@
 /** Records who really wrote what. No node can know that. */
 import { bytesKey, toHex, type Intention, type PubKey } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
+import type { weaver } from "@lattice/proto";
+import { KeyKind } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 
 export class Authors {
@@ -16,6 +18,8 @@ export class Authors {
   /** Authors that may write twice at one position, because their disk was copied or restored. */
   readonly #forkers = new Set<string>();
   readonly #liars = new Set<string>();
+  /** The keys of invites. They have no disk, and a newcomer that tries again signs another enrolment. */
+  readonly #invites = new Set<string>();
   /** Everything that the logs of each machine ever contained. */
   readonly #readBy = new Map<string, Set<string>>();
   readonly #losers = new Set<string>();
@@ -107,15 +111,17 @@ export class Authors {
   }
 
   mayBeSent({ id, author }: Intention): boolean {
-    return this.#flushed.has(bytesKey(id)) || this.#liars.has(bytesKey(author));
+    return this.#flushed.has(bytesKey(id)) || this.#isUnwatched(author);
   }
 
-  wrote({ id }: Intention): void {
-    this.#written.add(bytesKey(id));
+  wrote(intention: Intention): void {
+    this.#written.add(bytesKey(intention.id));
+    const admit = admissionIn(intention);
+    if (admit?.consent?.kind === KeyKind.INVITE) this.#invites.add(bytesKey(admit.member));
   }
 
   knows({ id, author }: Intention): boolean {
-    return this.#written.has(bytesKey(id)) || this.#liars.has(bytesKey(author));
+    return this.#written.has(bytesKey(id)) || this.#isUnwatched(author);
   }
 
   /** Others can see the intention, so its position is taken. */
@@ -130,7 +136,8 @@ export class Authors {
       [...known].some((before) => !this.#mayWriteAgain(author, storeKey, before))
     )
       throw new Violation("fork", `${toHex(author).slice(0, 8)} used sequence number ${seq} twice`);
-    if (!known.has(bytesKey(id)) && isAdmission(intention)) this.#admissions.push({ storeKey, intention });
+    if (!known.has(bytesKey(id)) && admissionIn(intention) !== undefined)
+      this.#admissions.push({ storeKey, intention });
     known.add(bytesKey(id));
     this.#placed.add(bytesKey(id));
   }
@@ -140,14 +147,18 @@ export class Authors {
     return this.#placed.has(id);
   }
 
+  #isUnwatched(author: PubKey): boolean {
+    return this.#liars.has(bytesKey(author)) || this.#invites.has(bytesKey(author));
+  }
+
   #mayWriteAgain(author: PubKey, storeKey: string, before: string): boolean {
     const key = bytesKey(author);
-    if (this.#forkers.has(key) || this.#liars.has(key) || this.#forgotten.has(before)) return true;
+    if (this.#forkers.has(key) || this.#isUnwatched(author) || this.#forgotten.has(before)) return true;
     return this.#losers.has(key) && !this.#couldBeTold(storeKey, before);
   }
 }
 
-function isAdmission(intention: Intention): boolean {
+function admissionIn(intention: Intention): weaver.Admit | undefined {
   const op = decodeOps(intention)?.op;
-  return op?.oneofKind === "system" && op.system.op.oneofKind === "admit";
+  return op?.oneofKind === "system" && op.system.op.oneofKind === "admit" ? op.system.op.admit : undefined;
 }

@@ -58,7 +58,8 @@ export function checkUnauthorised(world: World): void {
       const roles = naiveRoles(root, rootSeen.systemOps);
       if (root === store) checkMembers(machine, store, roles);
       const rolesEver = naiveRolesEver(world, root);
-      checkAuthors(machine, store, rolesEver);
+      const least = world.hasPeople && root === store ? Role.READER : Role.WRITER;
+      checkAuthors(machine, store, { roles: rolesEver, least });
       checkState(machine, store, { seen, roles, rolesEver });
     }
   }
@@ -124,9 +125,11 @@ function naiveRoles(root: Store, systemOps: readonly SystemOpOf[]): Map<string, 
     if (op.oneofKind === "redeem" && own >= Role.WRITER && !roles.has(bytesKey(op.redeem.member)))
       roles.set(bytesKey(op.redeem.member), Role.READER);
     if (op.oneofKind !== "admit") continue;
-    const { member, role } = op.admit;
+    const { member, role, consent } = op.admit;
     const before = roles.get(bytesKey(member)) ?? Role.UNSPECIFIED;
-    if (own >= Role.ADMIN && role <= own && role > before) roles.set(bytesKey(member), role);
+    // The key of an invite admits the newcomer to its own person.
+    const isOwnPerson = consent !== undefined && equalBytes(consent.person, intention.author);
+    if ((own >= Role.ADMIN || isOwnPerson) && role <= own && role > before) roles.set(bytesKey(member), role);
   }
   return roles;
 }
@@ -154,10 +157,15 @@ function checkMembers(machine: Machine, store: Store, roles: ReadonlyMap<string,
   }
 }
 
-function checkAuthors(machine: Machine, store: Store, roles: ReadonlyMap<string, Role>): void {
+/** A root with people also witnesses its readers. */
+function checkAuthors(
+  machine: Machine,
+  store: Store,
+  { roles, least }: { roles: ReadonlyMap<string, Role>; least: Role },
+): void {
   for (const { author } of store.log.tips()) {
     // A child's genesis is by its creator, whatever role the creator has today.
-    if ((roles.get(bytesKey(author)) ?? 0) >= Role.WRITER || isCreator(store, author)) continue;
+    if ((roles.get(bytesKey(author)) ?? 0) >= least || isCreator(store, author)) continue;
     throw new Violation(
       "authority",
       `${machine.name} accepted an intention by ${toHex(author).slice(0, 8)}, which may not write`,

@@ -20,8 +20,13 @@ export type Deed =
     }
   | { readonly kind: "join"; readonly machine: number; readonly store: number; readonly role: number }
   | { readonly kind: "sync"; readonly machine: number; readonly store: number }
-  /** An admin raises the version that all members' software must support. */
-  | { readonly kind: "upgrade"; readonly machine: number; readonly store: number }
+  /** An admin raises the version that all members' software must support. Without `bringsPeople`, only to level 1. */
+  | {
+      readonly kind: "upgrade";
+      readonly machine: number;
+      readonly store: number;
+      readonly bringsPeople?: boolean;
+    }
   | { readonly kind: "verify"; readonly machine: number; readonly store: number };
 
 export type MachineFault =
@@ -133,4 +138,9 @@ export const CHANGE_KINDS: ReadonlySet<string> = new Set([
 
 export function hasChurn({ actions }: Plan): boolean {
   return actions.some((action) => CHANGE_KINDS.has(action.kind) || "accomplice" in action);
+}
+
+/** Whether a store may reach the level at which invites are keys, and readers write to the root. */
+export function hasPeople({ actions }: Plan): boolean {
+  return actions.some((action) => action.kind === "upgrade" && action.bringsPeople === true);
 }

@@ -1,9 +1,9 @@
 /** The deeds that add honest writes: values, revocations and their cuts. */
-import { decodeOps, STORE_LEVEL, writeCut, writeRevocation, type Store } from "@lattice/kernel";
+import { decodeOps, writeCut, writeRevocation, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import { HEAD_COUNT_MAX, readHeads, readRegisters, type Head } from "@lattice/kvstore/internal";
 import { equalBytes, utf8, type PubKey } from "@lattice/model";
-import { NONCE_BYTES, Role } from "@lattice/systemstore";
+import { NONCE_BYTES, REVOCATION_LEVEL, Role } from "@lattice/systemstore";
 import { labelsOf } from "./chronicle.ts";
 import { LIAR, signerOf, type Crew, type Turn } from "./crew.ts";
 import type { Member } from "./member.ts";
@@ -57,7 +57,7 @@ export async function revoke(turn: Turn): Promise<void> {
   const sinceMs = random.pick([undefined, 1, clock.now() - WINDOW_MS / 2, clock.now() - 2 * WINDOW_MS]);
   const role = victim !== LIAR && !isOnWriter && random.chance(0.5) ? Role.WRITER : Role.READER;
   if (root.system.roleNow(key) === role) return;
-  if (root.system.levelNow() < STORE_LEVEL) await root.raise({ level: STORE_LEVEL });
+  if (root.system.levelNow() < REVOCATION_LEVEL) await root.raise({ level: REVOCATION_LEVEL });
   const known = new Set([...crew.chronicle.checkpoints.values()].filter(({ id }) => root.log.has(id)));
   await writeRevocation(root, { member: key, role, nonce: random.bytes(NONCE_BYTES), sinceMs, children: [] });
   crew.chronicle.revocations.push({ id: root.ownChain.tip().id, member: victim, sinceMs, known });
@@ -77,8 +77,8 @@ export async function writeCuts(crew: Crew, member: Member, { again = false } = 
     if (revocation === undefined || (child.system.cutOf(revocation) !== undefined && !again)) continue;
     await child.state!.rebuilt();
     if (child.gate.check("system-write") !== undefined) return;
-    if (child.system.levelNow() < STORE_LEVEL)
-      await noted(crew, member, "raises the level", () => child.raise({ level: STORE_LEVEL }));
+    if (child.system.levelNow() < REVOCATION_LEVEL)
+      await noted(crew, member, "raises the level", () => child.raise({ level: REVOCATION_LEVEL }));
     await noted(crew, member, `cuts ${victim}`, () =>
       writeCut(child, { revocation, member: key, tips: cutTipIds(child, key, sinceMs) }),
     );
