@@ -9,7 +9,7 @@ import type { daemon } from "@lattice/proto";
 import { Violation } from "../violation.ts";
 import { holds, isWithin, labelOf, serves, type Item } from "./ledger.ts";
 import type { Person } from "./person.ts";
-import { about, type Step } from "./step.ts";
+import { about, picked, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
 
 const WAIT_MS = 4_000n;
@@ -30,6 +30,23 @@ export async function wait(step: Step): Promise<void> {
     if (holders.length < Number(whom) || named.some((each) => !holders.includes(each)))
       throw new Violation("claim", `wait ${whom} is met, but ${holders.length} have ${labelOf(item)}`);
   }
+}
+
+/** Any device of the user will do, except the one that waits. */
+export async function waitForPerson(step: Step): Promise<void> {
+  const { team, person, store, pick } = step;
+  const { user } = picked(team.people, pick)!;
+  const items = heldBy(step).filter(({ author, file }) => author === person || file !== undefined);
+  const isAlone =
+    user === person.user && rootOn(team, person)?.system.devicesOf(person.machine.key).length === 1;
+  const reply = await team.ask(person, `waitForPerson ${store.path} ${user.name}`, (client) =>
+    client.store.wait({ ...about(store), members: [user.name], timeoutMs: WAIT_MS }),
+  );
+  if (!isDone(reply) || isAlone || team.outsiders.has(person)) return;
+  assertSecondCopy(step, items, `wait ${user.name}`);
+  const lacked = items.find((item) => !user.devices.some((each) => each !== person && holds(each, item)));
+  if (team.isCalm && lacked !== undefined)
+    throw new Violation("claim", `wait ${user.name} is met, but no such device has ${labelOf(lacked)}`);
 }
 
 export async function status(step: Step): Promise<void> {
@@ -79,7 +96,9 @@ async function checkFileList(step: Step): Promise<void> {
     const listed = files.find(({ file }) => item.file && equalBytes(file!.hash, item.file.hash));
     if (listed === undefined || listed.holders.length === 0) continue;
     assertSecondCopy(step, [item], "the list of files");
-    const wrong = team.people.find((each) => listed.holders.includes(each.name) && !holds(each, item));
+    const wrong = team.people.find(
+      (each) => listed.holders.some((name) => isNameOf(each, name)) && !holds(each, item),
+    );
     if (team.isCalm && wrong !== undefined && !team.outsiders.has(person) && !person.isLeaving)
       throw new Violation("claim", `${person.name} says that ${wrong.name} has ${labelOf(item)}`);
   }
@@ -117,6 +136,11 @@ function heldBy({ team, person, store }: Step): Item[] {
   return team.ledger.items(store).filter((item) => serves(person, item));
 }
 
-function personOf({ people }: Team, key: Uint8Array): Person {
-  return people.find(({ machine }) => equalBytes(machine.key, key))!;
+function isNameOf(device: Person, name: string): boolean {
+  const { user } = device;
+  return name === `${user.name} (${device.name})` || (name === user.name && user.devices[0] === device);
+}
+
+function personOf({ people, discarded }: Team, key: Uint8Array): Person {
+  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key))!;
 }

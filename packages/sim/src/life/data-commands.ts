@@ -80,7 +80,7 @@ export async function restore({ team, person, pick }: Step): Promise<void> {
     team.ledger.add({ ...old, ...written, author: person });
 }
 
-async function writeWith(
+export async function writeWith(
   client: LatticeClient,
   store: KnownStore,
   hash: Uint8Array,
@@ -151,7 +151,7 @@ async function versionsInRow(
 
 export async function createChild({ team, person, store: parent, pick }: Step): Promise<void> {
   const name = `c${team.queue.stepCount}`;
-  const creator = pick % 3 === 0 ? person : team.people[0]!;
+  const creator = pick % 3 === 0 ? person : team.owner;
   const hasWindow = team.hasWindows && pick % 4 !== 0;
   const child = await team.ask(creator, `createChild ${parent.path}/${name}`, (client) =>
     client.store.create({

@@ -43,7 +43,25 @@ const WEIGHTS = {
 const PRUNING_WEIGHTS = { put: 8, prune: 10, erase: 4, archiveFor: 2 } as const;
 const WINDOWS_CHANCE = 1 / 3;
 
-export type CommandKind = keyof typeof WEIGHTS | keyof typeof PRUNING_WEIGHTS;
+/** Plans with people have these between their other commands. */
+const PEOPLE_WEIGHTS = {
+  addDevice: 4,
+  removeDevice: 3,
+  steal: 3,
+  recover: 2,
+  setRole: 3,
+  handOver: 1,
+  revoke: 1,
+  readmit: 1,
+  upgrade: 1,
+  waitForPerson: 4,
+  setClock: 1,
+  put: 4,
+  calm: 2,
+} as const;
+const PEOPLE_CHANCE = 0.4;
+
+export type CommandKind = keyof typeof WEIGHTS | keyof typeof PRUNING_WEIGHTS | keyof typeof PEOPLE_WEIGHTS;
 
 export interface Command {
   /** Only orders the commands. Each starts when the one before has ended. */
@@ -71,6 +89,13 @@ export interface LifePlan {
   readonly hasRows?: boolean;
   /** Whether most child stores have a window. Only for stores of keys. */
   readonly hasWindows?: boolean;
+  /** Set if users have phrases and several devices. */
+  readonly people?: {
+    /** Who makes a phrase first, beginning with the owner. With hers, the store starts at level 3. */
+    readonly phrases: readonly boolean[];
+    /** Otherwise, whether she upgrades it before the others join. */
+    readonly upgradesFirst: boolean;
+  };
   readonly actions: readonly Command[];
   readonly untilMs: number;
 }
@@ -88,6 +113,10 @@ const INTERRUPTED: readonly CommandKind[] = [
   "copy",
   "prune",
   "erase",
+  "addDevice",
+  "removeDevice",
+  "setRole",
+  "handOver",
 ];
 const OPENING: readonly CommandKind[] = ["createChild", "putFile", "put", "putFile"];
 
@@ -106,7 +135,28 @@ export function makeLifePlan(seed: string): LifePlan {
   const actions = [...OPENING, ...drawn].map((kind, at) => drawCommand(random, kind, at));
   // The owner creates the first child, and it has a window.
   if (hasWindows) actions[0] = { ...drawCommand(random, "createChild", 0), pick: 1 };
-  return { seed, roles, hasWindows, actions, untilMs: 0 };
+  const plan = { seed, roles, hasWindows, actions, untilMs: 0 };
+  const forPeople = new Prng(BigInt(`0x${seed}`)).fork("people");
+  return forPeople.chance(PEOPLE_CHANCE) ? withPeople(plan, forPeople) : plan;
+}
+
+/** Replaces a part of the commands, so that the plan does not grow. */
+function withPeople(plan: LifePlan, random: Prng): LifePlan {
+  const kinds = Object.entries(PEOPLE_WEIGHTS).flatMap(([kind, weight]) =>
+    Array.from({ length: weight * random.pick([1, 1, 3]) }, () => kind as CommandKind),
+  );
+  const phrases = Array.from({ length: plan.roles.length + 1 }, () => random.chance(0.7));
+  const opening: CommandKind[] = [
+    ...(phrases[0] === true ? [] : ["upgrade" as const]),
+    "addDevice",
+    "addDevice",
+  ];
+  const actions = plan.actions.map((command, at) => {
+    if (at < OPENING.length) return command;
+    const kind = opening[at - OPENING.length] ?? (random.chance(0.35) ? random.pick(kinds) : undefined);
+    return kind === undefined ? command : drawCommand(random, kind, at);
+  });
+  return { ...plan, people: { phrases, upgradesFirst: random.chance(0.5) }, actions };
 }
 
 function drawCommand(random: Prng, kind: CommandKind, at: number): Command {

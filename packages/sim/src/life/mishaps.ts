@@ -3,12 +3,13 @@ import { sha256, toHex } from "@lattice/model";
 import { restore } from "./backups.ts";
 import { chunksOf, holds, serves, type Item } from "./ledger.ts";
 import { noteReadmissions } from "./parting-commands.ts";
-import { about, allOf, picked, rootOf, type Step } from "./step.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
 
 const DAY_MS = 24 * 3_600_000;
 /** Longer than the longest pause between two dials. */
 const CALM_MS = 75_000;
+const CLOCK_ERRORS_MS = [0, -120_000, -3_000, 3_000, 120_000];
 
 export function disconnect({ team, person }: Step): void {
   team.tell(person, "goes offline");
@@ -16,6 +17,14 @@ export function disconnect({ team, person }: Step): void {
     team.network.cut(person.name, name);
     team.network.cut(name, person.name);
   }
+}
+
+/** The clock is set wrong, by less than the members tolerate, or right again. */
+export function setClock({ team, person, pick }: Step): void {
+  const errorMs = picked(CLOCK_ERRORS_MS, pick)!;
+  team.tell(person, `has a clock that is wrong by ${errorMs} ms`);
+  person.machine.clockError.correct();
+  person.machine.clockError.jump(errorMs);
 }
 
 /** The person returns with a backup, or with a link from another member. */
@@ -96,6 +105,9 @@ export async function calm(team: Team): Promise<void> {
   // Nobody hears of damage that its node has not noticed, or of what happens outside the team.
   const isSilent = [...team.damaged.values()].some(({ size }) => size > 0);
   const isSplit = team.outsiders.size > 0 || team.people.some(({ isLeaving }) => isLeaving);
-  team.hasHiddenLoss &&= isSilent || isSplit;
+  const isMissed = team.discarded.some(({ machine }) =>
+    team.people.some((person) => rootOn(team, person)?.system.isMember(machine.key)),
+  );
+  team.hasHiddenLoss &&= isSilent || isSplit || isMissed;
   team.isCalm = !team.hasHiddenLoss && !isSplit;
 }

@@ -1,14 +1,26 @@
 /** Runs one command of a plan. */
 import { copy, exportRoot, importBackup } from "./backups.ts";
-import { status, verify, wait } from "./claims.ts";
+import { status, verify, wait, waitForPerson } from "./claims.ts";
 import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
+import { addDevice, recover, removeDevice } from "./device-commands.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
-import { calm, disconnect, forgetRepaired, loseDisk, loseFolder, passDays, rot } from "./mishaps.ts";
-import { deleteCopy, destroy, dropFiles, leave, readmit, revoke } from "./parting-commands.ts";
+import {
+  calm,
+  disconnect,
+  forgetRepaired,
+  loseDisk,
+  loseFolder,
+  passDays,
+  rot,
+  setClock,
+} from "./mishaps.ts";
+import { deleteCopy, destroy, dropFiles, leave } from "./parting-commands.ts";
 import { archiveFor, erase, prune } from "./pruning-commands.ts";
+import { handOver, readmit, revoke, setRole } from "./role-commands.ts";
 import { deleteRow, putField, restoreRow } from "./row-commands.ts";
-import { about, picked, type Step } from "./step.ts";
+import { about, picked, rootOf, type Step } from "./step.ts";
 import type { Team } from "./team.ts";
+import { steal } from "./theft.ts";
 
 const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   put: (step) => put(step, { isFile: false }),
@@ -35,12 +47,22 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   deleteCopy,
   leave,
   archive: ({ team, store }) =>
-    team.ask(team.people[0]!, `archive ${store.path}`, (client) => client.store.archive(about(store))),
+    team.ask(team.owner, `archive ${store.path}`, (client) => client.store.archive(about(store))),
   unarchive: ({ team, store }) =>
-    team.ask(team.people[0]!, `unarchive ${store.path}`, (client) => client.store.unarchive(about(store))),
+    team.ask(team.owner, `unarchive ${store.path}`, (client) => client.store.unarchive(about(store))),
   destroy,
   revoke,
   readmit,
+  upgrade: ({ team }) =>
+    team.ask(team.owner, "upgrade", (client) => client.store.upgrade(about(rootOf(team)))),
+  addDevice,
+  removeDevice,
+  steal,
+  recover,
+  setRole,
+  handOver,
+  waitForPerson,
+  setClock,
   prune,
   erase,
   archiveFor,
@@ -85,13 +107,22 @@ const ROW_COMMANDS: typeof COMMANDS = {
 };
 
 /** They leave everybody's knowledge as good as it was. */
-const QUIET: ReadonlySet<CommandKind> = new Set(["status", "wait", "calm", "start", "reconnect"]);
+const QUIET: ReadonlySet<CommandKind> = new Set([
+  "status",
+  "wait",
+  "waitForPerson",
+  "calm",
+  "start",
+  "reconnect",
+]);
+
+const BY_OWNER: ReadonlySet<CommandKind> = new Set(["revoke", "erase", "setRole", "handOver"]);
 
 export async function perform(team: Team, command: Command): Promise<void> {
   const { kind, who, twin, diesAfterMs } = command;
   const store = picked(team.ledger.stores, command.store)!;
   const people = [...new Set([who, twin ?? who].map((number) => picked(team.people, number)!))];
-  const victim = kind === "revoke" || kind === "erase" ? team.people[0]! : people[0]!;
+  const victim = BY_OWNER.has(kind) ? team.owner : people[0]!;
   const spare =
     diesAfterMs === undefined
       ? undefined

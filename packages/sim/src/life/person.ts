@@ -1,4 +1,4 @@
-/** One person's machine, with a client for its node. It also shows what is really on the disk. */
+/** A person at one machine, with a client for its node. It also shows what is really on the disk. */
 import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
 import { WitnessLog, type Tip } from "@lattice/kernel";
@@ -8,6 +8,15 @@ import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
 import { SimBlobs } from "../disk/sim-blobs.ts";
 import { Machine, type MachineOptions } from "../machine.ts";
+
+/** A human, who may sit at several machines. */
+export interface User {
+  /** As the members see it. */
+  readonly name: string;
+  readonly phrase: string | undefined;
+  /** All that the user has ever had, oldest first. */
+  readonly devices: Person[];
+}
 
 interface Written {
   readonly store: { readonly id: StoreId; readonly hasWindow?: boolean };
@@ -20,6 +29,9 @@ export class Person {
   readonly name: string;
   readonly machine: Machine;
   readonly blobs: SimBlobs;
+  user: User;
+  /** The device that has invited this one. */
+  addedBy: Person | undefined;
   /** Undefined while the node is down. */
   client: LatticeClient | undefined;
   /** Resolves when the present process ends. Its calls may never return. */
@@ -31,6 +43,7 @@ export class Person {
 
   constructor(options: Pick<MachineOptions, "name" | "scheduler" | "network" | "random">) {
     this.name = options.name;
+    this.user = { name: options.name, phrase: undefined, devices: [this] };
     this.machine = new Machine({
       ...options,
       types: [kvstore, rows],

@@ -1,19 +1,19 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
-import { equalBytes, formatStoreId, utf8 } from "@lattice/model";
+import { formatStoreId, utf8 } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { labelOf, type KnownStore } from "./ledger.ts";
-import { about, picked, rootOf, type Step } from "./step.ts";
+import { about, picked, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
 
 export async function prune(step: Step): Promise<void> {
   const { team, pick, insists: force } = step;
-  const [person, store] = [pick % 2 === 0 ? step.person : team.people[0]!, windowed(step)];
+  const [person, store] = [pick % 2 === 0 ? step.person : team.owner, windowed(step)];
   await team.ask(person, `prune ${store.path}`, (client) => client.store.prune({ ...about(store), force }));
 }
 
 export async function erase(step: Step): Promise<void> {
   const { team, pick, insists: force } = step;
-  const [owner, store] = [team.people[0]!, windowed(step)];
+  const [owner, store] = [team.owner, windowed(step)];
   const item = picked(
     team.ledger.items().filter((each) => each.store === store),
     pick,
@@ -26,9 +26,9 @@ export async function erase(step: Step): Promise<void> {
   );
   // A restored version has the same value as the write that it repeats.
   const isRestorable = team.replaced.some(({ key }) => key === item.key);
-  const root = owner.machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
-  if (isDone(reply) && isSeen && !isRestorable && root !== undefined)
-    team.erasures.set(item, root.ownChain.tip().id);
+  const root = rootOn(team, owner);
+  if (isDone(reply) && isSeen && !isRestorable && root !== undefined && !team.outsiders.has(owner))
+    team.erasures.set(item, { by: owner, id: root.ownChain.tip().id });
 }
 
 export async function archiveFor(step: Step): Promise<void> {
@@ -44,8 +44,8 @@ export async function archiveFor(step: Step): Promise<void> {
 export async function assertErased(team: Team): Promise<void> {
   for (const person of team.erasures.size > 0 ? team.people : []) {
     const { machine, name } = person;
-    const root = machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
-    const due = [...team.erasures].filter(([, id]) => root?.log.has(id) === true).map(([item]) => item);
+    const root = rootOn(team, person);
+    const due = [...team.erasures].filter(([, { id }]) => root?.log.has(id) === true).map(([item]) => item);
     if (machine.node!.warnings().length > 0 || team.outsiders.has(person)) continue;
     await person.stop();
     for (const item of due)

@@ -75,7 +75,7 @@ export async function restoreRow({ team, person, pick }: Step): Promise<void> {
   });
   if (!isDone(id) || !isCounted(team, person, store)) return;
   // A later revocation may cut the writes of others.
-  const isSafe = ({ author }: Item): boolean => author === team.people[0];
+  const isSafe = ({ author }: Item): boolean => author === team.owner && !team.suspects.has(author);
   const files = new Set(items.filter(({ file }) => file !== undefined).map(({ key }) => key));
   for (const item of items.filter((each) => isSafe(each) && person.hasWrite(each))) {
     if (item.file === undefined && !(await isReadable(person, item)))

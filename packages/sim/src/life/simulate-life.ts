@@ -3,10 +3,11 @@
  *
  * Rules
  *  1. No acknowledged value or file becomes unreadable everywhere, unless a disk was lost, or somebody gave `--force`
- *     after a warning that named it (ledger.ts, parting-commands.ts).
+ *     after a warning that named it (ledger.ts, parting-commands.ts, removals.ts).
  *  2. What `wait`, `status`, `receipts` and `verify` say is true (claims.ts).
  *  3. An export restores everything that it claims, on any node (backups.ts).
  *  4. An erased value leaves the disk of each member, or its node warns (pruning-commands.ts).
+ *  5. The members agree on who they are, removed devices are out, and no write of a thief counts (member-checks.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { settled } from "../scheduler.ts";
@@ -16,6 +17,7 @@ import { isClosedStore } from "./backups.ts";
 import { isReadable } from "./data-commands.ts";
 import { labelOf, serves } from "./ledger.ts";
 import type { LifePlan } from "./life-plan.ts";
+import { assertMembersAgree } from "./member-checks.ts";
 import { calm } from "./mishaps.ts";
 import { perform } from "./perform.ts";
 import type { Person } from "./person.ts";
@@ -44,9 +46,11 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
   process.on("unhandledRejection", fail);
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
+    await drawPhrases(team, plan);
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
     await team.finish(readEverything(team));
+    if (team.hasPeople) await team.finish(assertMembersAgree(team));
     await team.finish(assertErased(team));
   } catch (error) {
     fail(error);
@@ -61,16 +65,28 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
   return { traceHash: trace.digest(), stepCount: queue.stepCount, violation, counts, timeline };
 }
 
+async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
+  for (const person of team.people.filter((_, at) => people?.phrases[at])) {
+    await team.finish(person.start());
+    // The first phrase loads code, which takes real time. Simulated time must not pass meanwhile.
+    const { phrase } = await person.client!.node.newPhrase({});
+    person.user = { ...person.user, name: person.name.toUpperCase(), phrase };
+  }
+}
+
 /** The first person creates the store, and the others join it. */
-export async function found(team: Team, { roles }: LifePlan): Promise<void> {
+export async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
   const [owner, ...others] = team.people as [Person, ...Person[]];
   for (const person of team.people) {
     await person.start();
     await person.client!.node.setName({ name: person.name });
+    const { name, phrase } = person.user;
+    if (phrase !== undefined) await person.client!.node.createPerson({ phrase, name });
   }
   const { id } = await owner.client!.store.create({ name: "team", type: team.storeType });
   const root = { id: id as StoreId, path: "team", parent: undefined };
   team.ledger.stores.push(root);
+  if (people?.upgradesFirst === true) await owner.client!.store.upgrade(about(root));
   for (const [at, { client }] of others.entries()) {
     const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });
     await allOf(client!.node.join({ token }));

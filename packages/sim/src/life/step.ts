@@ -1,5 +1,6 @@
 /** One command of a plan, with its person and its store. */
-import { formatStoreId } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { equalBytes, formatStoreId } from "@lattice/model";
 import type { KnownStore } from "./ledger.ts";
 import type { Command } from "./life-plan.ts";
 import type { Person } from "./person.ts";
@@ -23,6 +24,11 @@ export function picked<T>(from: readonly T[], pick: number): T | undefined {
 
 export function rootOf({ ledger }: Team): KnownStore {
   return ledger.stores[0]!;
+}
+
+/** Undefined while the node is down, or if it lacks the root. */
+export function rootOn(team: Team, { machine }: Person): Store | undefined {
+  return machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
 }
 
 export async function allOf<T>(items: AsyncIterable<T>): Promise<T[]> {

@@ -8,7 +8,8 @@ import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { Ledger, type Item, type KnownStore } from "./ledger.ts";
 import type { LifePlan } from "./life-plan.ts";
-import { Person } from "./person.ts";
+import type { MemberChange, Removal } from "./member-change.ts";
+import { Person, type User } from "./person.ts";
 
 const NAMES = ["ann", "ben", "cara", "dan"];
 /** No command may take longer. */
@@ -26,14 +27,27 @@ export class Team {
   readonly trace: Trace;
   readonly random: Prng;
   readonly network: SimNetwork;
-  readonly people: readonly Person[];
+  /** One for each machine that is in use. */
+  readonly people: Person[];
+  /** The device on which the owner works. */
+  owner: Person;
+  /** Devices that were wiped or lost for good. The store may still list them. */
+  readonly discarded: Person[] = [];
+  /** Whether users have phrases and several devices. */
+  readonly hasPeople: boolean;
+  /** Promotions and readmissions. They are undone if a revocation cuts them. */
+  readonly grants: MemberChange[] = [];
+  /** Those that were acknowledged, and that nothing has undone. */
+  removals: Removal[] = [];
+  /** Devices of which a revocation may have cut some writes. */
+  readonly suspects = new Set<Person>();
   readonly ledger: Ledger;
   /** The type of its stores. Empty for the default. */
   readonly storeType: string;
   /** Whether most of its child stores have a window. */
   readonly hasWindows: boolean;
   /** What the owner has erased, with her last write in the root at that time. */
-  readonly erasures = new Map<Item, IntentionId>();
+  readonly erasures = new Map<Item, { by: Person; id: IntentionId }>();
   /** The rows that somebody has tried to delete, with the items that they had. Nobody edits them again. */
   readonly deletedRows = new Map<string, readonly Item[]>();
   readonly backups: Backup[] = [];
@@ -57,6 +71,8 @@ export class Team {
     const { queue: scheduler, trace } = this;
     this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
     this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
+    this.owner = this.people[0]!;
+    this.hasPeople = plan.people !== undefined;
     this.storeType = plan.hasRows === true ? "core:rows" : "";
     this.hasWindows = plan.hasWindows === true && plan.hasRows !== true;
     this.ledger = new Ledger(this.people);
@@ -67,6 +83,30 @@ export class Team {
     const person = this.#newPerson(`guest${++this.#strangerCount}`);
     await person.start();
     return person;
+  }
+
+  /** An empty node that is about to join as a device of the user. */
+  async newDevice(user: User): Promise<Person> {
+    const device = this.#newPerson(`${user.devices[0]!.name}${user.devices.length + 1}`);
+    device.user = user;
+    user.devices.push(device);
+    this.people.push(device);
+    await device.start();
+    await device.client!.node.setName({ name: device.name });
+    return device;
+  }
+
+  /** The device is gone for good. If the owner has worked on it, she goes on with `heir`. */
+  discard(device: Person, { heir }: { heir?: Person } = {}): void {
+    if (!this.people.includes(device)) return;
+    this.tell(device, "is gone for good");
+    device.loseDisk();
+    this.people.splice(this.people.indexOf(device), 1);
+    this.discarded.push(device);
+    this.outsiders.delete(device);
+    this.damaged.delete(device);
+    if (this.owner === device) this.owner = heir!;
+    this.excuseLoss();
   }
 
   /** An empty node with a person's identity. It reaches nobody, so it does not disturb the original. */

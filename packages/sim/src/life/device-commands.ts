@@ -1,0 +1,139 @@
+/** The commands with which a user adds, loses, removes and replaces devices. */
+import { advises, toHex } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Person } from "./person.ts";
+import { changeBy, remove } from "./removals.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
+import { isDone } from "./team.ts";
+import type { Loot } from "./member-change.ts";
+
+const MACHINES_MAX = 7;
+const HOUR_MS = 3_600_000;
+/** How wrong the clock of a new device is while it joins. */
+const CLOCK_ERRORS_MS = [0, 0, 0, 0, 0, -HOUR_MS, HOUR_MS / 8];
+/** One in this many new devices loses power while it joins, and tries again. */
+const DEATH_EVERY = 4;
+
+/** Returns the new device if it has the store. */
+export async function addDevice(step: Step): Promise<Person | undefined> {
+  const { team, person } = step;
+  if (team.people.length >= MACHINES_MAX) return undefined;
+  const invite = await team.ask(person, "addDevice", (client) => client.store.addDevice(about(rootOf(team))));
+  if (!isDone(invite)) return undefined;
+  const device = await team.newDevice(person.user);
+  device.addedBy = person;
+  if (team.outsiders.has(person)) team.outsiders.add(device);
+  return await enrol({ ...step, person: device }, "joinAsDevice", { token: invite.token });
+}
+
+/** A device is mislaid, and its user returns on a new one. Mostly the old one is never found, and is removed. */
+export async function recover(step: Step): Promise<void> {
+  const { team, person, pick } = step;
+  if (person.user.phrase === undefined) return;
+  team.tell(person, "is mislaid");
+  person.losePower();
+  const device = await recovered(step);
+  if (device === undefined || pick % 3 === 0) return;
+  team.discard(person, { heir: device });
+  await removeOf({ ...step, person: device, insists: true }, person);
+}
+
+/** Returns a new device of the step's user, if another member lets it in. */
+export async function recovered(step: Step): Promise<Person | undefined> {
+  const { team, person, pick } = step;
+  const { phrase } = person.user;
+  const helper = picked(
+    team.people.filter((each) => each !== person && rootOn(team, each) !== undefined),
+    pick,
+  );
+  if (phrase === undefined || helper === undefined || team.people.length >= MACHINES_MAX) return undefined;
+  const reply = await team.ask(helper, "link", (client) => client.store.link(about(rootOf(team))));
+  if (!isDone(reply)) return undefined;
+  const device = await team.newDevice(person.user);
+  // The helper may not have heard that the person was removed.
+  if (team.outsiders.has(person)) team.outsiders.add(device);
+  return await enrol({ ...step, person: device }, "recover", { token: reply.link, phrase });
+}
+
+async function enrol(
+  { team, person: device, pick }: Step,
+  what: string,
+  request: Partial<daemon.JoinStoreRequest>,
+): Promise<Person | undefined> {
+  const { clockError } = device.machine;
+  const join = (): Promise<unknown> => team.ask(device, what, (client) => allOf(client.node.join(request)));
+  clockError.jump(picked(CLOCK_ERRORS_MS, pick)!);
+  const spare =
+    pick % DEATH_EVERY === 1 ? team.queue.after(pick * 2, "power", () => device.losePower()) : undefined;
+  const reply = await join();
+  spare?.();
+  clockError.correct();
+  await device.start();
+  if (!isDone(reply)) await join();
+  if (rootOn(team, device) !== undefined) return device;
+  team.discard(device);
+  return undefined;
+}
+
+/** A user removes another of its devices, or the owner removes anybody's. Half of them are then wiped. */
+export async function removeDevice(step: Step): Promise<void> {
+  const { team, pick } = step;
+  const others = team.people.filter(({ user }) => user.devices.length > 1);
+  const device = picked(others, pick);
+  if (device === undefined) return;
+  const own = others.filter((each) => each !== device && each.user === device.user);
+  const person =
+    (step.person === team.owner ? undefined : picked(own, team.people.indexOf(step.person))) ?? team.owner;
+  if (person === device) return;
+  if ((await removeOf({ ...step, person }, device)) && pick >= 30) team.discard(device, { heir: person });
+}
+
+/** Returns whether the removal was acknowledged. */
+export async function removeOf(
+  step: Step,
+  device: Person,
+  { sinceMs, loot }: { sinceMs?: number; loot?: readonly Loot[] } = {},
+): Promise<boolean> {
+  const { team, person } = step;
+  if (team.outsiders.has(person)) return false;
+  const devices = withOffspring(device, person);
+  const request = {
+    ...about(rootOf(team)),
+    device: toHex(device.machine.key),
+    sinceMs: BigInt(sinceMs ?? 0),
+  };
+  const isRemoved = await remove(step, {
+    what: `${sinceMs === undefined ? "removeDevice" : "removeStolen"} ${device.name}`,
+    devices,
+    sinceMs,
+    call: (client, force) =>
+      withPhrase(step, (phrase) => client.store.revokeDevice({ ...request, force, ...phrase })),
+  });
+  if (team.outsiders.has(team.owner) && person.user === team.owner.user) team.owner = person;
+  if (isRemoved)
+    team.removals.push(...changeBy(team, person, devices).map((change) => ({ ...change, loot })));
+  return isRemoved;
+}
+
+/** Tries without the phrase first, as the command does. */
+export async function withPhrase<T>(
+  { team, person }: Pick<Step, "team" | "person">,
+  call: (phrase: { phrase?: string }) => Promise<T>,
+): Promise<T> {
+  const { phrase } = person.user;
+  try {
+    return await call({});
+  } catch (error) {
+    if (phrase === undefined || !advises(error, "give-phrase")) throw error;
+    team.tell(person, "gives the phrase");
+    const reply = await call({ phrase });
+    team.trace.count("done withPhrase");
+    return reply;
+  }
+}
+
+/** A device and those that it has added in turn, except the remover with its own. */
+export function withOffspring(device: Person, remover: Person): Person[] {
+  const added = device.user.devices.filter((each) => each.addedBy === device && each !== remover);
+  return [device, ...added.flatMap((each) => withOffspring(each, remover))];
+}

@@ -1,0 +1,112 @@
+/** What the model expects of a revocation, whether it concerns a person or a device. */
+import type { LatticeClient } from "@lattice/api";
+import { advises, equalBytes, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { Violation } from "../violation.ts";
+import { holds, isNamed, labelOf, type Item } from "./ledger.ts";
+import type { Person } from "./person.ts";
+import { rootOn, type Step } from "./step.ts";
+import { isDone, type Team } from "./team.ts";
+import type { MemberChange } from "./member-change.ts";
+
+interface Removing {
+  readonly what: string;
+  readonly devices: readonly Person[];
+  readonly sinceMs?: number | undefined;
+  call(client: LatticeClient, force: boolean): Promise<unknown>;
+}
+
+/** The members that stay must hold whatever the remover could see. Returns whether the removal was acknowledged. */
+export async function remove(step: Step, { what, devices, sinceMs, call }: Removing): Promise<boolean> {
+  const { team, person: remover } = step;
+  if (remover.client === undefined) return false;
+  const known = new Set(team.ledger.items().filter((item) => remover.hasWrite(item)));
+  const staying = team.people.filter(
+    (person) => !devices.includes(person) && isMember(team, person, remover),
+  );
+  const isElsewhere = (item: Item): boolean => staying.some((person) => holds(person, item));
+  const isAtStake = (item: Item): boolean =>
+    (known.has(item) || !keeps(remover, item)) &&
+    devices.some((device) => holds(device, item) && !team.outsiders.has(device));
+  // A revocation reads no files, so it cannot know of damage.
+  const isSound = (item: Item): boolean => ![...team.damaged.values()].some((items) => items.has(item));
+  const atStake = team.ledger.items().filter((item) => isAtStake(item) && isSound(item));
+  const exclude = cutBy(team, remover, { devices, sinceMs });
+  const state = { mayBeRevoked: false, isRevoked: false };
+  const warning = await insisting(step, what, async (client, force) => {
+    state.mayBeRevoked = true;
+    await call(client, force).catch((error: unknown) => {
+      state.mayBeRevoked = remover.client !== client;
+      throw error;
+    });
+    return (state.isRevoked = true);
+  });
+  const lost = atStake.find((item) => !isElsewhere(item) && !isNamed(item, warning ?? ""));
+  if (state.isRevoked && lost !== undefined)
+    throw new Violation("revocation", `only the removed ${namesOf(devices)} has ${labelOf(lost)}`);
+  if (state.mayBeRevoked) exclude();
+  return state.isRevoked;
+}
+
+/**
+ * Call this before a revocation, and the result once it may have been written. That retires what the remover had not seen of
+ * these devices, and all of those whose role they have granted unseen.
+ */
+export function cutBy(
+  team: Team,
+  remover: Person,
+  { devices, sinceMs = Infinity }: Pick<Removing, "devices" | "sinceMs">,
+): () => void {
+  const isInTime = ({ id }: Pick<Item, "id">): boolean => hlcToMs(idTimestamp(id)) < sinceMs;
+  const kept = new Set(team.ledger.items().filter((item) => remover.hasWrite(item) && isInTime(item)));
+  const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
+    devices.includes(by) && !(rootOn(team, remover)?.log.has(id) === true && isInTime({ id }));
+  const doubtful = new Set<Person>();
+  for (const grant of team.grants)
+    if (isCut(grant.by, grant) || doubtful.has(grant.by))
+      for (const device of grant.devices.flatMap(({ user }) => user.devices)) doubtful.add(device);
+  return () => {
+    for (const device of [...devices, ...doubtful]) {
+      team.suspects.add(device);
+      if (team.people.includes(device)) team.outsiders.add(device);
+    }
+    team.ledger.retire(
+      (item) => doubtful.has(item.author) || (devices.includes(item.author) && !kept.has(item)),
+    );
+    for (const [item, { by }] of team.erasures)
+      if (devices.includes(by) || doubtful.has(by)) team.erasures.delete(item);
+    team.removals = team.removals.filter((each) => !isCut(each.by, each) && !doubtful.has(each.by));
+  };
+}
+
+/** The change that a device has just written. None if its node is down. */
+export function changeBy(team: Team, by: Person, devices: readonly Person[]): MemberChange[] {
+  const log = rootOn(team, by)?.log;
+  return log === undefined ? [] : [{ by, id: log.at(log.head.wseq).intention.id, devices }];
+}
+
+/** Runs a command, and again with `force` if the person insists. Returns the warning that was overridden. */
+export async function insisting(
+  { team, person, insists }: Step,
+  what: string,
+  call: (client: LatticeClient, force: boolean) => Promise<unknown>,
+): Promise<string | undefined> {
+  const refusal = await team.ask(person, what, (client) => call(client, false));
+  if (!(refusal instanceof LatticeError) || !insists || !advises(refusal, "force")) return undefined;
+  const forced = await team.ask(person, `force ${what}`, (client) => call(client, true));
+  return isDone(forced) || forced === undefined ? refusal.message : undefined;
+}
+
+/** A readmitted person is a member as soon as the remover says so, also before she knows it. */
+function isMember(team: Team, person: Person, remover: Person): boolean {
+  if (!team.outsiders.has(person)) return true;
+  return (rootOn(team, remover)?.system.roleNow(person.machine.key) ?? Role.UNSPECIFIED) !== Role.UNSPECIFIED;
+}
+
+function keeps({ machine }: Person, { store }: Item): boolean {
+  return machine.stores().some(({ id }) => equalBytes(id, store.id));
+}
+
+function namesOf(devices: readonly Person[]): string {
+  return devices.map(({ name }) => name).join(" or ");
+}

@@ -1,0 +1,95 @@
+/** The commands that change the role of a person, with all its devices. */
+import { equalBytes, LatticeError, toHex } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { Violation } from "../violation.ts";
+import { withPhrase } from "./device-commands.ts";
+import type { Person } from "./person.ts";
+import { changeBy, cutBy, remove } from "./removals.ts";
+import { about, picked, rootOf, rootOn, type Step } from "./step.ts";
+import { isDone, type Team } from "./team.ts";
+
+export async function revoke(step: Step): Promise<void> {
+  const { team } = step;
+  const [member, owner] = [otherThanOwner(step), team.owner];
+  if (member === undefined) return;
+  const { user } = member;
+  const request = { ...about(rootOf(team)), member: toHex(member.machine.key) };
+  const asOwner = { ...step, person: owner };
+  const isRemoved = await remove(asOwner, {
+    what: `revoke ${member.name}`,
+    devices: user.devices,
+    call: (client, force) =>
+      withPhrase(asOwner, (phrase) => client.store.revoke({ ...request, force, ...phrase })),
+  });
+  if (isRemoved && !team.outsiders.has(owner))
+    team.removals.push(...changeBy(team, owner, user.devices).map((change) => ({ ...change, user })));
+}
+
+export async function readmit({ team, pick }: Step): Promise<void> {
+  const member = picked([...team.outsiders], pick);
+  if (member === undefined) return;
+  const reply = await team.ask(team.owner, `readmit ${member.name}`, (client) =>
+    client.store.readmit({ ...about(rootOf(team)), member: toHex(member.machine.key) }),
+  );
+  if (reply instanceof LatticeError) return;
+  team.removals = team.removals.filter(
+    ({ user, devices }) => user !== member.user && !devices.includes(member),
+  );
+  await noteGrant(team, member);
+}
+
+export async function setRole(step: Step): Promise<void> {
+  const { team, pick } = step;
+  const [member, owner] = [otherThanOwner(step), team.owner];
+  const system = rootOn(team, owner)?.system;
+  if (member === undefined || system === undefined) return;
+  const role = picked([Role.ADMIN, Role.WRITER, Role.ADMIN, Role.WRITER, Role.READER], pick)!;
+  const name = Role[role].toLowerCase();
+  const { devices } = member.user;
+  const isLower = devices.some(({ machine }) => system.roleNow(machine.key) > role);
+  const exclude = cutBy(team, owner, { devices });
+  const request = { ...about(rootOf(team)), member: toHex(member.machine.key), role: name };
+  const reply = await team.ask(owner, `setRole ${member.name} ${name}`, (client) =>
+    withPhrase({ team, person: owner }, (phrase) => client.store.setRole({ ...request, ...phrase })),
+  );
+  if (reply instanceof LatticeError) return;
+  if (isLower) exclude();
+  const now = isDone(reply) ? rootOn(team, owner)?.system : undefined;
+  if (now?.devicesOf(member.machine.key).some((key) => now.roleNow(key) !== role) === true)
+    throw new Violation("role", `a device of ${member.user.name} has not become ${name}`);
+  await noteGrant(team, member);
+}
+
+/** The former owner's devices become admins, so all their writes still count. */
+export async function handOver(step: Step): Promise<void> {
+  const { team } = step;
+  const [heir, owner] = [otherThanOwner(step), team.owner];
+  if (heir === undefined || team.outsiders.has(heir) || team.outsiders.has(owner)) return;
+  const request = { ...about(rootOf(team)), member: toHex(heir.machine.key) };
+  const reply = await team.ask(owner, `handOver ${heir.name}`, (client) =>
+    withPhrase({ team, person: owner }, (phrase) => client.store.handOver({ ...request, ...phrase })),
+  );
+  if (reply instanceof LatticeError) return;
+  await noteGrant(team, heir);
+  const members = isDone(reply) ? rootOn(team, owner)?.system.members() : undefined;
+  if (members === undefined) return;
+  const isHeir = (key: Uint8Array): boolean =>
+    heir.user.devices.some(({ machine }) => equalBytes(machine.key, key));
+  const wrong = members.find(({ key, role }) => (role === Role.OWNER) !== isHeir(key));
+  if (wrong !== undefined)
+    throw new Violation("role", `after the hand-over, ${wrong.name} has the wrong role`);
+  team.owner = heir;
+}
+
+function otherThanOwner({ team, pick }: Step): Person | undefined {
+  return picked(
+    team.people.filter(({ user }) => user !== team.owner.user),
+    pick,
+  );
+}
+
+/** After a power failure, only the restarted node knows what it has written. */
+async function noteGrant(team: Team, member: Person): Promise<void> {
+  if (team.hasPeople) await team.owner.start();
+  team.grants.push(...changeBy(team, team.owner, [member]));
+}
