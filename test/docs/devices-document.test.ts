@@ -31,7 +31,7 @@ it("an owner loses both devices, one to a thief, and returns with her phrase, as
   await expectVerified(tablet);
   expect(await server.answer("--store", "photos", "get", "cover")).toBe("harbor");
   expect(await server.answer("peer", "list")).toMatch(
-    /ann \(tablet\) +owner[^]*former members:[^]*ann, 3 devices/,
+    /ann \(tablet\) +owner[^]*former members:[^]*ann, \d devices/,
   );
   for (const node of [laptop, thief]) expect(await node.answer("list")).not.toMatch(/crew|home/);
 

@@ -46,7 +46,7 @@ export const roleCommands: readonly Command[] = [
     flags: CUT_FLAGS,
     run: (context, args) =>
       changeRole(context, args, {
-        isRemoval: false,
+        removes: "nothing",
         send: ({ store }, cut) =>
           store.setRole(
             { ...cut, member: args.text("member"), role: args.text("role") },
@@ -63,7 +63,7 @@ export const roleCommands: readonly Command[] = [
     flags: [...CUT_FLAGS, FORCE_FLAG],
     run: (context, args) =>
       changeRole(context, args, {
-        isRemoval: true,
+        removes: "person",
         send: ({ store }, cut) =>
           store.revoke(
             { ...cut, member: args.text("member"), force: args.has("force") },
@@ -100,7 +100,7 @@ export const roleCommands: readonly Command[] = [
 ];
 
 interface RoleChange {
-  readonly isRemoval: boolean;
+  readonly removes: "nothing" | "person" | "device";
   readonly send: (
     client: LatticeClient,
     cut: Omit<daemon.RevokeRequest, "member" | "force">,
@@ -138,8 +138,8 @@ export async function changeRole(
     show(await send(true));
     return output.note("nothing has changed yet");
   }
-  if (!args.has("yes")) await assertReversible(await send(true), { keepAdmitted });
-  if (change.isRemoval && !args.has("force"))
+  if (!args.has("yes")) await assertReversible(await send(true), { ...change, keepAdmitted });
+  if (change.removes !== "nothing" && !args.has("force"))
     context.progress("fetching what only the member holds; to remove it at once, cancel and add --force");
   await writeToRoot(context, { store, args }, async () => show(await send(false)));
 }
@@ -156,13 +156,15 @@ function showReply({ output }: Context, reply: daemon.RoleReply, lines: readonly
 
 async function assertReversible(
   plan: daemon.RoleReply,
-  { keepAdmitted }: { keepAdmitted: boolean },
+  { keepAdmitted, removes }: Pick<RoleChange, "removes"> & { keepAdmitted: boolean },
 ): Promise<void> {
   const { labelOf } = await import("../doctor/steps.ts");
   const cutCount = plan.cuts.reduce((sum, each) => sum + Number(each.cutCount), 0);
   const dropped = keepAdmitted ? [] : plan.admitted.filter(({ cut }) => cut);
   const paused = plan.outdated.map(labelOf).join(", ");
+  const added = removes === "device" ? plan.devices.filter((name) => name !== plan.name) : [];
   const effects = [
+    added.length > 0 && `${added.join(", ")} will be removed too, unless you add --keep DEVICE`,
     plan.raisesFence &&
       `the store will need a newer Lattice than 0.1${paused && `, so ${paused} may show old values until updated`}`,
     cutCount > 0 && `${counted(cutCount, "write")} of ${labelOf(plan)} will have no effect`,

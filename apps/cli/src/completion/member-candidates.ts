@@ -7,7 +7,7 @@ import type { Candidate } from "./candidate.ts";
 
 export type MemberKind = "member" | "former-member" | "device";
 
-type Named = Pick<daemon.Peer, "name" | "peer" | "role" | "person">;
+type Named = Pick<daemon.Peer, "name" | "peer" | "role" | "person" | "sinceMs">;
 
 /** Offers the key instead of a name that is empty or not unique. */
 export function memberCandidates(reply: daemon.ListPeersReply, kind: MemberKind): Candidate[] {

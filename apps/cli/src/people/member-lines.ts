@@ -8,13 +8,18 @@ import { escapeText } from "../print/text.ts";
 import { formatTime, shortHex } from "../print/value.ts";
 import type { MessageType } from "../fields/message.ts";
 
-type Member = Pick<daemon.Peer, "peer" | "name" | "person">;
+type Member = Pick<daemon.Peer, "peer" | "name" | "person" | "sinceMs">;
 
 const REPLY = daemon.ListPeersReply as unknown as MessageType;
 
-/** Keeps the order of the first devices. Below level 3, each member is a person. */
+/** Keeps the order of the people, and puts the oldest device first. Below level 3, each member is a person. */
 export function byPerson<Row extends Member>(members: readonly Row[]): Row[][] {
-  return [...Map.groupBy(members, ({ peer, person }) => toHex(person?.id ?? peer)).values()];
+  const people = Map.groupBy(members, ({ peer, person }) => toHex(person?.id ?? peer));
+  return [...people.values()].map(oldestFirst);
+}
+
+function oldestFirst<Row extends Member>(devices: readonly Row[]): Row[] {
+  return devices.toSorted((left, right) => Number(left.sinceMs - right.sinceMs));
 }
 
 /** A person with one device takes one row. Several devices are branches below a line with the person's name. */
@@ -51,8 +56,8 @@ export function deviceLines({ peers, former }: daemon.ListPeersReply, options: R
   ];
   return alignRows([
     ["PEER", "DEVICE", "ROLE", "SEEN"].map((label) => paint("title", label)),
-    ...peers.map((device) => [...start(device), device.role, seenText(device), markOf(device)]),
-    ...former.map((device) => [...start(device), "-", "-", `(${device.reason})`]),
+    ...oldestFirst(peers).map((device) => [...start(device), device.role, seenText(device), markOf(device)]),
+    ...oldestFirst(former).map((device) => [...start(device), "-", "-", `(${device.reason})`]),
   ]);
 }
 

@@ -63,7 +63,7 @@ export const ownDeviceCommands: readonly Command[] = [
     ],
     run: (context, args) =>
       changeRole(context, args, {
-        isRemoval: true,
+        removes: "device",
         send: ({ store }, cut) => {
           const request = { device: args.text("device"), keep: [...args.values("keep")] };
           return store.revokeDevice(

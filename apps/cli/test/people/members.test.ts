@@ -1,0 +1,123 @@
+/** The commands for people and their devices, on real nodes in this process. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { openRuntime, type Runtime } from "@lattice/runtime";
+import { putIdentity } from "@lattice/runtime/identity";
+import { expect, onTestFinished, test } from "vitest";
+import { systemNodeAccess } from "../../src/node-access.ts";
+import { COMMAND_WORDING } from "../../src/print/wording.ts";
+import { run, temporaryDirectory, type Result } from "../harness.ts";
+
+/** The phrase of the person in exports/people.lattice. It is a test vector of BIP 39. */
+const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
+/** The identity of the reader in that export. */
+const SERVER_SEED = new Uint8Array(32).fill(7);
+
+async function openNode(name: string, seed?: Uint8Array): Promise<Runtime> {
+  const [dataDirectory, listen] = [temporaryDirectory(), [{ host: "127.0.0.1" }]];
+  if (seed !== undefined) putIdentity(dataDirectory, seed);
+  const node = await openRuntime({ dataDirectory, listen, wording: COMMAND_WORDING });
+  onTestFinished(() => node.close());
+  await node.client.node.setName({ name });
+  return node;
+}
+
+function lattice({ dataDirectory }: Runtime, line: string, phrase = PHRASE): Promise<Result> {
+  const env = { LATTICE_DATA: dataDirectory, LATTICE_PHRASE: phrase };
+  return run(line.split(" "), { access: systemNodeAccess, env });
+}
+
+async function answer(node: Runtime, line: string): Promise<string> {
+  const { code, out, err } = await lattice(node, line);
+  expect(code, err).toBe(0);
+  return out.trimEnd();
+}
+
+async function refusal(node: Runtime, line: string, phrase?: string): Promise<string> {
+  const { code, out, err } = await lattice(node, line, phrase);
+  expect(code, out).toBe(1);
+  return err;
+}
+
+/** Ann owns the store with a laptop and a phone, and Ben is a writer. */
+async function openTeam(): Promise<Record<"laptop" | "phone" | "ben", Runtime>> {
+  const [laptop, phone, ben] = await Promise.all([openNode("laptop"), openNode("phone"), openNode("ben")]);
+  await answer(laptop, "person create ann --phrase");
+  await answer(laptop, "store create team");
+  await answer(ben, `join ${await answer(laptop, "peer invite")}`);
+  await answer(phone, `join ${await answer(laptop, "device add")}`);
+  for (const node of [phone, ben, laptop]) await answer(node, "store sync");
+  return { laptop, phone, ben };
+}
+
+test("lists show devices below their person, and completion offers people or own devices", async () => {
+  const { laptop, phone } = await openTeam();
+  const list = await answer(laptop, "peer list");
+  expect(list).toMatch(/^ {10}ann, 2 devices\n\w{8} {2}├─ laptop +owner .*\n\w{8} {2}└─ phone +owner /m);
+  expect(list).toMatch(/^\w{8} {2}ben +writer /m);
+  expect(await answer(laptop, "node status")).toMatch(/^person +ann, with a recovery phrase$/m);
+  expect((await answer(laptop, "peer invites")).match(/\(for a device\)/g)).toHaveLength(1);
+  expect((await answer(phone, "__complete fish peer revoke ")).split("\n").sort()).toEqual([
+    "ann\towner",
+    "ben\twriter",
+  ]);
+  expect(await answer(phone, "__complete fish device remove ")).toBe("laptop\towner");
+  await answer(laptop, "person rename anna");
+  expect(await answer(laptop, "peer list")).toContain("anna, 2 devices");
+});
+
+test("an older device needs the phrase to be removed, and --keep spares one that it has added", async () => {
+  const { laptop, phone } = await openTeam();
+  const tablet = await openNode("tablet");
+  await answer(tablet, `join ${await answer(laptop, "device add")}`);
+  for (const node of [tablet, phone]) await answer(node, "store sync");
+  expect(await refusal(phone, "device remove laptop --yes")).toContain('add "--phrase"');
+  const mistyped = PHRASE.replace("sausage", "sausge");
+  expect(await refusal(phone, "device remove laptop --yes --phrase", mistyped)).toContain('"sausage"');
+  expect(await answer(phone, "device remove laptop --phrase --dry-run")).toMatch(/^devices .*\n +ann \(/m);
+  expect(await refusal(phone, "device remove laptop --phrase")).toContain("ann (tablet) will be removed too");
+  await answer(phone, "device remove laptop --phrase --keep tablet");
+  expect(await answer(phone, "device list")).toMatch(
+    /phone .*\n.* tablet +owner .*\n.* laptop .*\(removed\)$/,
+  );
+});
+
+test("a hand-over needs --yes and the phrase, and lets the new owner remove the old one", async () => {
+  const { laptop, ben } = await openTeam();
+  expect(await refusal(laptop, "peer hand-over ben --phrase")).toContain("--yes");
+  expect(await refusal(laptop, "peer hand-over ben --yes")).toContain('add "--phrase"');
+  expect(await answer(laptop, "peer hand-over ben --phrase --dry-run")).toMatch(/^ben: writer -> owner/);
+  await answer(laptop, "peer hand-over ben --phrase --yes --wait ben");
+  expect(await answer(ben, "peer revoke ann --yes --force")).toMatch(
+    /^ann: admin -> not a member\ndevices +ann \(laptop\)\n +ann \(phone\)/,
+  );
+});
+
+test("a phrase does not cover an older store, and the doctor names its owner", async () => {
+  const node = await openNode("laptop");
+  await answer(node, "store create old");
+  await answer(node, "store upgrade");
+  await answer(await openNode("ben"), `join ${await answer(node, "peer invite")}`);
+  expect((await lattice(node, "node doctor")).out).toMatch(
+    /store old .*only owner.*\n.*no recovery phrase.*"device add"/,
+  );
+  const file = join(temporaryDirectory(), "words");
+  expect((await lattice(node, `person create ann --save-phrase ${file}`)).err).toMatch(/warning: .*: old\n/);
+  expect(readFileSync(file, "utf8").split(" ")).toHaveLength(12);
+  expect(await answer(node, "node status")).toContain("does not cover old");
+  expect(await refusal(node, `person create --save-phrase ${file}2`)).toContain("--force");
+  expect(await refusal(node, "person create --phrase")).toContain("--force");
+  await answer(node, "person create --phrase --force");
+});
+
+test("an export of level 3 imports, and its phrase still recovers", async () => {
+  const [server, tablet] = await Promise.all([openNode("server", SERVER_SEED), openNode("tablet")]);
+  await answer(server, `store import ${join(import.meta.dirname, "../exports/people.lattice")}`);
+  await answer(tablet, `person recover ${await answer(server, "peer link")}`);
+  expect(await answer(tablet, "list")).toBe("KEY   VALUE\nrose  white\nvine  green");
+  expect(await answer(tablet, "device list")).toMatch(
+    /phone .*\n.* tablet +owner .*\n.* laptop .*\(removed\)$/,
+  );
+  await answer(tablet, "put rose red --wait server");
+  expect(await answer(server, "history rose")).toMatch(/ann \(tablet\) .* red\n.*ann \(laptop\) .* white/);
+});
