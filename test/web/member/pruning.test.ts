@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { json, sharedNode } from "../../e2e/daemon.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
-import { Profile, run, Site } from "../site.ts";
+import { failure, Profile, run, Site } from "../site.ts";
 
 /** Large enough to be saved in runs, which have copies. */
 const SECRET = "swordfish ".repeat(30_000);
@@ -123,7 +123,10 @@ describeInBrowser("a store with a window", () => {
     await expectSoon(() => run(page, "return (await team.status()).warnings.join()")).toContain(
       "docs: cannot load the code for stores with a window",
     );
+    expect(await failure(page, `team.remove("nobody")`)).toMatch(/^unavailable: cannot load the code/);
     site.blocked = undefined;
+    // The code for roles is in the same file, and loads although the browser remembers the failure.
+    await run(page, `await team.setRole((await team.members()).find(({ isMe }) => isMe).key, "admin")`);
     await onNode("store", "erase", "kept", "--yes", "--force");
     await expectSoon(() => entriesOf(page)).toEqual({ offline: "2" });
     expect(browser.errors).toEqual([]);
