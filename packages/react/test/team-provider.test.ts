@@ -49,12 +49,25 @@ async function newPage() {
     joins: vi.spyOn(device, "join"),
     opens: vi.spyOn(device, "open"),
     link: () => ann.invite(),
-    join: (invite: string) => joining.join(invite),
+    join: (...given: Parameters<Joining["join"]>) => joining.join(...given),
     closed: () => Array.from(seen.teams, (team) => team.me.getSnapshot().error?.code === "closed"),
   };
 }
 
 describe("TeamProvider", () => {
+  it("recovers with a link and a phrase", async () => {
+    const { network, view, join, seen } = await newPage();
+    const device = network.devices[2]!;
+    const phrase = await app.newPhrase({ device });
+    const cy = await app.create("own", { device, phrase });
+    onTestFinished(() => cy.close());
+    const page = await render(view());
+    await page.shows("no team");
+    await act(async () => await join(await cy.link(), { phrase }));
+    await until(() => expect(seen.teams.size).toBe(1));
+    expect((await [...seen.teams][0]!.me.ready()).id).toBe((await cy.me.ready()).id);
+  });
+
   it("joins once with the invite in the address, and closes the team when it unmounts", async () => {
     const { view, link, joins, closed } = await newPage();
     window.history.replaceState(null, "", await link());

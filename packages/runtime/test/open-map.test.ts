@@ -4,7 +4,7 @@ import { methodsOfStore } from "@lattice/api";
 import { httpClient } from "@lattice/http-client";
 import { kvstore, KvStoreClient, mapOf } from "@lattice/kvstore";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { openMap, openRuntime, type OpenMapOptions } from "../src/index.ts";
+import { folderDevice, openMap, openRuntime, type OpenMapOptions } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 async function open(folder: string, options: OpenMapOptions = {}) {
@@ -19,6 +19,18 @@ async function untilSet(map: Awaited<ReturnType<typeof open>>, key: string, want
 }
 
 describe("a shared map", () => {
+  test("takes a phrase, with which its owner returns on a new device", async () => {
+    const phrase = await folderDevice(dataDirectory(), {
+      listen: [{ host: "127.0.0.1" }],
+      serve: false,
+    }).newPhrase();
+    const laptop = await open(dataDirectory(), { phrase });
+    const phone = await open(dataDirectory(), { invite: await laptop.addDevice() });
+    await laptop.close();
+    const tablet = await open(dataDirectory(), { invite: await phone.link(), phrase });
+    expect(await tablet.people()).toMatchObject([{ role: "owner", hasPhrase: true, devices: { length: 3 } }]);
+  });
+
   test("syncs between two devices, also what they wrote while they were apart", async () => {
     const [laptop, phone] = [dataDirectory(), dataDirectory()];
     const first = await open(laptop);
