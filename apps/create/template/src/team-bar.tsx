@@ -6,7 +6,11 @@ export function TeamBar() {
   const team = useTeam(app);
   const { role, isAdmin } = useLive(team.me);
   const { isOnline, isSaved, warnings } = useLive(team.status);
-  const [link, setLink] = useState<string>();
+  const [shown, setShown] = useState<{ link: string; hint: string }>();
+  const addDevice = async () =>
+    setShown({ link: await team.addDevice(), hint: "Open it on your other device within ten minutes." });
+  const invite = async () =>
+    setShown({ link: await team.invite(), hint: "To try it, open it in a private window." });
   return (
     <>
       <div className="bar">
@@ -14,13 +18,13 @@ export function TeamBar() {
           {isOnline ? "Online" : "Offline"} ·{" "}
           {isSaved ? "Saved with the team" : "Some changes are only on this device"}
         </p>
-        {role && <button onClick={() => void team.addDevice().then(setLink)}>Add a device</button>}
-        {isAdmin && <button onClick={() => void team.invite().then(setLink)}>Invite</button>}
+        {role && <button onClick={() => void addDevice()}>Add a device</button>}
+        {isAdmin && <button onClick={() => void invite()}>Invite</button>}
       </div>
-      {link && (
+      {shown && (
         <label>
-          <small>This link admits one browser. To try it, open it in a private window.</small>
-          <input readOnly value={link} onFocus={(event) => event.target.select()} />
+          <small>This link admits one browser. {shown.hint}</small>
+          <input readOnly value={shown.link} onFocus={(event) => event.target.select()} />
         </label>
       )}
       {warnings.map((warning) => (
