@@ -1,6 +1,6 @@
 /** Names that only Lattice's own packages need. This entry is not published and promises nothing. */
 export { RootRoles } from "./core/root-roles.ts";
-export { changesMembers } from "./core/roster.ts";
+export { changesMembers, Roster } from "./core/roster.ts";
 export { assertAdmin } from "./driver/assert-admin.ts";
 export { joinTypeName, splitTypeName } from "./base/window.ts";
 export { checkpointIn } from "./prune/checkpoint-in.ts";

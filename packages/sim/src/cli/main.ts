@@ -3,14 +3,15 @@ import { readArguments } from "./arguments.ts";
 import { simLife } from "./life.ts";
 import { simMesh } from "./mesh.ts";
 import { clusterSimulation } from "./cluster.ts";
+import { peopleSimulation } from "./people.ts";
 import { pruneSimulation } from "./prune.ts";
 import { raftSimulation } from "./raft.ts";
 import { runSimulation } from "./simulation.ts";
 
-const HELP = `Usage: pnpm sim [life | prune | raft | cluster] [options]
+const HELP = `Usage: pnpm sim [life | prune | people | raft | cluster] [options]
 
 Searches simulated networks for bugs: replicated stores by default, a team's life through the API (life),
-checkpoints and erasures (prune), Raft members (raft), or whole cluster servers (cluster).
+checkpoints and erasures (prune), devices and thieves (people), Raft members (raft), or whole cluster servers (cluster).
 
   --seeds N       try N seeds (default: 100)
   --start S       first seed: a number or a commit hash (default: 1)
@@ -46,6 +47,8 @@ function simulated([kind, ...rest]: readonly string[]): Promise<boolean> {
       return simLife(rest);
     case "prune":
       return runSimulation(pruneSimulation, readArguments(rest));
+    case "people":
+      return runSimulation(peopleSimulation, readArguments(rest));
     case "raft":
       return runSimulation(raftSimulation, readArguments(rest));
     case "cluster":

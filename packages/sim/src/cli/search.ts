@@ -8,7 +8,13 @@ export interface SeedAnswer {
   readonly check: string | undefined;
 }
 
-export type WorkerName = "worker" | "raft-worker" | "cluster-worker" | "life-worker" | "prune-worker";
+export type WorkerName =
+  | "worker"
+  | "raft-worker"
+  | "cluster-worker"
+  | "life-worker"
+  | "prune-worker"
+  | "people-worker";
 
 export interface SearchOptions<P, R extends SeedAnswer> {
   readonly module: URL;

@@ -1,0 +1,17 @@
+/** The parts that the simulation of people runs without a node. This entry is not published and promises nothing. */
+export { grantJoin } from "./features/joining/grant-join.ts";
+export { InviteRateLimiter } from "./features/joining/invite-rate-limiter.ts";
+export { ChildCuts, type ChildCutsOptions } from "./features/members/child-cuts.ts";
+export { RoleChanges, type RoleChangesOptions, type RoleRequest } from "./features/members/role-changes.ts";
+export { ownActor } from "./features/people/actor.ts";
+export { boxTag } from "./features/people/boxes.ts";
+export {
+  admission,
+  enrolByInvite,
+  enrolByRecoveryKey,
+  foundWithPhrase,
+  type Newcomer,
+} from "./features/people/enrolment.ts";
+export { chainEndOf, signChain, systemStep, type Step } from "./features/people/key-chain.ts";
+export { closingStep, dueInvites, inviteStep } from "./features/people/key-invites.ts";
+export { keysOfPhrase, newPhrase, openBox } from "./features/people/phrase/phrase.ts";
