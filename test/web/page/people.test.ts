@@ -78,12 +78,12 @@ describeInBrowser("a person with several devices on the page", () => {
   });
 
   it("removes a younger device without the phrase, and an older one only with it", async () => {
-    await screen.choose(actions("the device Ann (phone)"), "Remove this device");
+    await screen.choose(actions("the device Ann (phone)"), "Remove the device");
     await expectShown(dialog().getByText("What happens to its changes"));
     await confirm("Cancel");
     await phone.node.answer("put", "note", "from the phone", "--wait", "all");
     await screen.open(phone.node, path);
-    await screen.choose(actions("the device Ann (laptop)"), "Remove this device");
+    await screen.choose(actions("the device Ann (laptop)"), "Remove the device");
     const longest = words.reduce((a, b) => (b.length > a.length ? b : a));
     await screen.type(
       dialog().getByLabel("Recovery phrase"),

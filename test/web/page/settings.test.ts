@@ -64,6 +64,9 @@ describeOnScreens("the settings of a store", (screen) => {
   it("shows who is ready for an upgrade, and upgrades", async () => {
     await screen.use(button("Upgrade"));
     await expectShown(dialog().getByText("ben is ready."));
+    await expectShown(
+      dialog().getByRole("list", { name: "What the upgrade brings" }).getByText("own devices"),
+    );
     await confirm("Upgrade");
     await expectShown(screen.page.getByText("The store uses everything"));
   });

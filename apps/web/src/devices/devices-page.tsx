@@ -36,6 +36,10 @@ export function DevicesPage(): ReactNode {
       ) : (
         <Devices />
       )}
+      <p className="muted">
+        A paired device only opens this page. To give a device of yours its own copy of a store, open the
+        store and choose <em>Add a device</em> under <em>Members</em>.
+      </p>
     </div>
   );
 }

@@ -120,7 +120,7 @@ function remove(peer: daemon.Peer, { devices }: Person, props: PeopleListProps):
   const isOffered =
     isOwn(peer) || peer.person?.removable === true || mayUsePhrase(highestRole(devices), props);
   const onSelect = (): void => props.onAction("remove-device", peer);
-  return [isOffered && { label: "Remove this device", isDangerous: true, onSelect }];
+  return [isOffered && { label: "Remove the device", isDangerous: true, onSelect }];
 }
 
 function leave(peer: daemon.Peer, { role, isRoot, onAction }: PeopleListProps): Actions {

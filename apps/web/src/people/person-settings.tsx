@@ -53,10 +53,9 @@ function Phrase({ person }: { readonly person: daemon.Person | undefined }): Rea
   const { hasPhrase = false, uncovered = [] } = person ?? {};
   const help = [
     hasPhrase
-      ? "It protects the stores that you create or join. It is not saved, so it cannot be shown again."
+      ? "Set up. It protects the stores that you create or join. It is not saved, so it cannot be shown again."
       : "Not set up on this device. With a phrase, you can return after you have lost all devices.",
-    uncovered.length > 0 &&
-      `These stores are older, and are not protected: ${shownText(uncovered.join(", "))}.`,
+    uncovered.length > 0 && `It does not protect these stores: ${shownText(uncovered.join(", "))}.`,
     isOtherDevice() && "To change this, open the page on the machine that runs the node.",
   ];
   return (

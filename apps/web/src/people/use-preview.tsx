@@ -5,7 +5,7 @@
  */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
-import { adviceIn, reasonOf } from "@lattice/model/errors";
+import { adviceIn, LatticeError, reasonOf } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
 import { keys } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -48,7 +48,7 @@ export function usePreview({ id, inputs, isEnabled, dryRun, whyPhrase }: Preview
         throw error;
       }),
     enabled: isEnabled,
-    refetchInterval: POLL_MS,
+    refetchInterval: ({ state }) => (isRefusal(state.error) ? false : POLL_MS),
     placeholderData: keepPreviousData,
     gcTime: 0,
   });
@@ -58,7 +58,10 @@ export function usePreview({ id, inputs, isEnabled, dryRun, whyPhrase }: Preview
     <>
       {isAsking ? <AskPhrase why={whyPhrase} check={dryRun} onAccepted={setPhrase} /> : null}
       {phrase === undefined ? null : <Notice kind="success">The recovery phrase is correct.</Notice>}
-      <Problem what="Could not check what would happen" error={query.error} />
+      <Problem
+        what={isRefusal(query.error) ? "Not allowed" : "Could not check what would happen"}
+        error={query.error}
+      />
       {query.isFetching && reply === undefined && !isAsking && query.error === null ? (
         <Loading what="what would happen" />
       ) : null}
@@ -66,6 +69,10 @@ export function usePreview({ id, inputs, isEnabled, dryRun, whyPhrase }: Preview
   );
   const isCurrent = isEnabled && reply !== undefined && query.isSuccess && !query.isPlaceholderData;
   return { reply, isCurrent, phrase, status };
+}
+
+function isRefusal(error: unknown): boolean {
+  return error instanceof LatticeError && error.code === "permission-denied";
 }
 
 function needsPhrase(error: unknown): boolean {
