@@ -24,7 +24,6 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
 
     it("opens what the released page has left in IndexedDB, and hands over its last writes", async () => {
       await node.answer("store", "create", "notes", "--root");
-      await node.answer("store", "upgrade", "--yes");
       await node.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
       const invite = await node.answer("peer", "invite", "--store", "notes");
       page = await openTab(releasedPages());
