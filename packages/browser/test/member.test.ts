@@ -38,10 +38,13 @@ async function start(network = new MemoryNetwork()): Promise<Started> {
   return { ...member, page: member.handlers, api };
 }
 
-async function withStore(network?: MemoryNetwork): Promise<Started & { store: string }> {
+async function withStore(
+  network?: MemoryNetwork,
+  { hasPeople = true } = {},
+): Promise<Started & { store: string }> {
   const started = await start(network);
   const store = idText((await started.api.store.create({ name: "notes" })).id);
-  await started.api.store.upgrade({ store });
+  if (hasPeople) await started.api.store.upgrade({ store });
   return { ...started, store };
 }
 
@@ -114,8 +117,11 @@ describe("a page refuses what the API refuses", () => {
 describe("the invite of a page", () => {
   const request = { role: "writer", expiresMs: 0, isForPage: false } as const;
 
-  async function adminPage(network: MemoryNetwork): Promise<{ host: Started; page: Started; store: string }> {
-    const [host, page] = [await withStore(network), await start(network)];
+  async function adminPage(
+    network: MemoryNetwork,
+    level?: { hasPeople: boolean },
+  ): Promise<{ host: Started; page: Started; store: string }> {
+    const [host, page] = [await withStore(network, level), await start(network)];
     const { token } = await host.api.store.invite({ store: host.store, role: "owner" });
     await collect(page.page.join({ invite: token, type, name: "page" }, signal));
     return { host, page, store: host.store };
@@ -130,8 +136,18 @@ describe("the invite of a page", () => {
     expect(steps.at(-1)!.store).toMatchObject({ id: store });
   });
 
+  it("is closed in a store with people if no page could redeem it, also one for a device", async () => {
+    const { page, store } = await adminPage(new MemoryNetwork());
+    for (const call of ["invite", "addDevice"] as const)
+      await expect(page.page[call]({ ...request, store, isForPage: true }, signal)).rejects.toThrow(
+        "address for pages",
+      );
+    const { invites } = await page.api.store.listInvites({ store });
+    expect(invites.map(({ state }) => state).sort()).toEqual(["revoked", "revoked", "used"]);
+  });
+
   it("is refused and withdrawn if nobody could redeem it", async () => {
-    const { host, page, store } = await adminPage(new MemoryNetwork());
+    const { host, page, store } = await adminPage(new MemoryNetwork(), { hasPeople: false });
     await expect(page.page.invite({ ...request, store, isForPage: true }, signal)).rejects.toThrow(
       "address for pages",
     );
