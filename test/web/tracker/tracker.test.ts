@@ -61,6 +61,7 @@ for (const engine of [chromium, firefox, webkit])
       });
       annSite.policy = `connect-src 'self' ws://127.0.0.1:${port}`;
       await node.client.store.create({ name: "team", type: "core:rows" });
+      await node.client.store.upgrade({ store: "team" });
       browser = await engine.start(home);
     });
     afterAll(async () => {
@@ -171,6 +172,8 @@ for (const engine of [chromium, firefox, webkit])
       await ben.expectText("header").toContain("You can read, but not edit.");
       await ben.expect(TITLE, "readOnly").toBe(true);
       await ben.expect(".tiptap", "isContentEditable").toBe(false);
+      await ben.click("Add a device");
+      await ben.expect("dialog [readonly]", "value").toContain("#lattice1");
       await ann.with('[aria-label="Remove Ben"]', "confirm = () => true; found.click()");
       await ben.expectText("header").toContain("You are no longer a member.");
       expect(await run(ann.tab, `return document.getElementById("error").textContent`)).toBe("");
