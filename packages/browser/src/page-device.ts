@@ -76,7 +76,11 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
       ),
     async newPhrase({ signal } = {}) {
       const share = shareOf("newPhrase");
-      return await share.calls.request("newPhrase", undefined, { signal }).finally(() => share.close());
+      try {
+        return await share.calls.request("newPhrase", undefined, { signal });
+      } finally {
+        await share.close();
+      }
     },
     async signOut(how = {}) {
       checkOptions("signOut", how, { force: "boolean?" });

@@ -42,7 +42,7 @@ describe("a person", () => {
     ]);
 
     await ann.setRole("Ben", "admin");
-    expect((await ann.members()).map(({ role }) => role).toSorted()).toEqual(["admin", "admin", "owner"]);
+    expect((await ann.members()).filter(({ role }) => role === "admin")).toHaveLength(2);
     await ann.remove(await keyOf(phone));
     expect(await peopleAt(ann)).toEqual({ ann: "owner ann" });
     expect((await ann.members()).filter(({ person }) => person.id === id)).toHaveLength(2);

@@ -67,7 +67,11 @@ export class LocalDevice implements Device {
 
   async newPhrase({ signal }: SignalOptions = {}): Promise<string> {
     const share = new LocalShare(this.#running(), undefined);
-    return await share.calls.request("newPhrase", undefined, { signal }).finally(() => share.close());
+    try {
+      return await share.calls.request("newPhrase", undefined, { signal });
+    } finally {
+      await share.close();
+    }
   }
 
   async signOut(options: ForceOptions = {}): Promise<void> {
