@@ -86,7 +86,7 @@ export async function writeRevocation(root: Store, revocation: NewRevocation): P
 /** Its intention must cite the tips. */
 export function revocationOp(
   root: Store,
-  { sinceMs, ...revocation }: NewRevocation & { readonly isOfDevice?: boolean },
+  { sinceMs, ...revocation }: NewRevocation & Pick<weaver.Revoke, "isOfDevice" | "seen">,
   tips: IntentionId[],
 ): weaver.SystemOp["op"] {
   const after = root.system.revocationsOf(revocation.member) ?? new Uint8Array(0);

@@ -5,12 +5,14 @@
 import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
+import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, isOfDevice, type SystemState } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Upgrades } from "../upgrade/upgrade.ts";
+import { missedTips } from "./seen-writes.ts";
 
 export interface ChildCutsOptions {
   readonly catalog: StoreCatalog;
@@ -27,6 +29,7 @@ interface Revoked {
   readonly by: PubKey;
   readonly children: readonly Uint8Array[];
   readonly sinceMs: number | undefined;
+  readonly seen: weaver.SeenWrites | undefined;
 }
 
 export class ChildCuts {
@@ -81,10 +84,15 @@ export class ChildCuts {
     );
   }
 
-  async #complete(child: Store, { name, member, by, children, sinceMs }: Revoked): Promise<void> {
+  async #complete(child: Store, { name, member, by, children, sinceMs, seen }: Revoked): Promise<void> {
     const isAdmin = (key: Uint8Array): boolean => child.roster.can(key as PubKey, "admin");
     const cut = child.system.cutOf(name);
-    if (equalBytes(member, child.author) || cut?.by.some(isAdmin) === true) return;
+    if (equalBytes(member, child.author)) return;
+    if (cut?.by.some(isAdmin) === true) {
+      const tips = missedTips(child, { seen, member }, cut);
+      if (tips.length > 0) await writeCut(child, { revocation: name, member, tips });
+      return;
+    }
     // A former admin could still extend its cut, unless a present one repeats it.
     if (cut !== undefined)
       return void (await writeCut(child, {
@@ -131,12 +139,12 @@ function readRevoked(members: SystemState): Revoked[] {
     for (const { id, name, by, cut } of terms.flatMap(({ revocations }) => revocations)) {
       const op = cut && members.op(id as IntentionId)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
-      const { children, isOfDevice: isDevice } = op.revoke;
+      const { children, seen, isOfDevice: isDevice } = op.revoke;
       const writtenMs = hlcToMs(idTimestamp(id as IntentionId));
       // A person that removes a device may not be an admin, and a thief must not profit from the wait for one.
       const sinceMs =
         Math.min(Number(op.revoke.sinceMs), writtenMs) || (isDevice ? writtenMs + 1 : undefined);
-      found.set(bytesKey(name), { name, member, by: by as PubKey, children, sinceMs });
+      found.set(bytesKey(name), { name, member, by: by as PubKey, children, sinceMs, seen });
     }
   }
   return [...found.values()];

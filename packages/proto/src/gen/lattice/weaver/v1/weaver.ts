@@ -373,6 +373,36 @@ export interface Revoke {
      * @generated from protobuf field: optional bool is_of_device = 8
      */
     isOfDevice?: boolean;
+    /**
+     * From level 3 on, for child stores whose cuts the author cannot write. Admins extend their cuts to these writes.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.SeenWrites seen = 9
+     */
+    seen?: SeenWrites;
+}
+/**
+ * The member's last writes that the author of a revocation has.
+ *
+ * @generated from protobuf message lattice.weaver.v1.SeenWrites
+ */
+export interface SeenWrites {
+    /**
+     * @generated from protobuf field: repeated lattice.weaver.v1.ChildTips children = 1
+     */
+    children: ChildTips[];
+}
+/**
+ * @generated from protobuf message lattice.weaver.v1.ChildTips
+ */
+export interface ChildTips {
+    /**
+     * @generated from protobuf field: bytes store = 1
+     */
+    store: Uint8Array;
+    /**
+     * @generated from protobuf field: repeated bytes tips = 2
+     */
+    tips: Uint8Array[];
 }
 /**
  * A member leaves, or lowers its own role. Only in a root store.
@@ -1640,7 +1670,8 @@ class Revoke$Type extends MessageType<Revoke> {
             { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 8, name: "is_of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 8, name: "is_of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "seen", kind: "message", T: () => SeenWrites }
         ]);
     }
     create(value?: PartialMessage<Revoke>): Revoke {
@@ -1685,6 +1716,9 @@ class Revoke$Type extends MessageType<Revoke> {
                 case /* optional bool is_of_device */ 8:
                     message.isOfDevice = reader.bool();
                     break;
+                case /* lattice.weaver.v1.SeenWrites seen */ 9:
+                    message.seen = SeenWrites.internalBinaryRead(reader, reader.uint32(), options, message.seen);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1721,6 +1755,9 @@ class Revoke$Type extends MessageType<Revoke> {
         /* optional bool is_of_device = 8; */
         if (message.isOfDevice !== undefined)
             writer.tag(8, WireType.Varint).bool(message.isOfDevice);
+        /* lattice.weaver.v1.SeenWrites seen = 9; */
+        if (message.seen)
+            SeenWrites.internalBinaryWrite(message.seen, writer.tag(9, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1731,6 +1768,108 @@ class Revoke$Type extends MessageType<Revoke> {
  * @generated MessageType for protobuf message lattice.weaver.v1.Revoke
  */
 export const Revoke = /* @__PURE__ */ new Revoke$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SeenWrites$Type extends MessageType<SeenWrites> {
+    constructor() {
+        super("lattice.weaver.v1.SeenWrites", [
+            { no: 1, name: "children", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ChildTips }
+        ]);
+    }
+    create(value?: PartialMessage<SeenWrites>): SeenWrites {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.children = [];
+        if (value !== undefined)
+            reflectionMergePartial<SeenWrites>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: SeenWrites): SeenWrites {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.weaver.v1.ChildTips children */ 1:
+                    message.children.push(ChildTips.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: SeenWrites, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.weaver.v1.ChildTips children = 1; */
+        for (let i = 0; i < message.children.length; i++)
+            ChildTips.internalBinaryWrite(message.children[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.SeenWrites
+ */
+export const SeenWrites = /* @__PURE__ */ new SeenWrites$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChildTips$Type extends MessageType<ChildTips> {
+    constructor() {
+        super("lattice.weaver.v1.ChildTips", [
+            { no: 1, name: "store", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ChildTips>): ChildTips {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.store = new Uint8Array(0);
+        message.tips = [];
+        if (value !== undefined)
+            reflectionMergePartial<ChildTips>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChildTips): ChildTips {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes store */ 1:
+                    message.store = reader.bytes();
+                    break;
+                case /* repeated bytes tips */ 2:
+                    message.tips.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ChildTips, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes store = 1; */
+        if (message.store.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.store);
+        /* repeated bytes tips = 2; */
+        for (let i = 0; i < message.tips.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.tips[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.ChildTips
+ */
+export const ChildTips = /* @__PURE__ */ new ChildTips$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class StepDown$Type extends MessageType<StepDown> {
     constructor() {
