@@ -1,8 +1,10 @@
 /** The commands with which a user adds, loses, removes and replaces devices. */
 import { advises, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { put } from "./data-commands.ts";
 import type { Person } from "./person.ts";
 import { changeBy, remove } from "./removals.ts";
+import { putField } from "./row-commands.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone } from "./team.ts";
 import type { Loot } from "./member-change.ts";
@@ -78,14 +80,32 @@ async function enrol(
 /** A user removes another of its devices, or the owner removes anybody's. Half of them are then wiped. */
 export async function removeDevice(step: Step): Promise<void> {
   const { team, pick } = step;
-  const others = team.people.filter(({ user }) => user.devices.length > 1);
-  const device = picked(others, pick);
+  const own = team.people.filter((each) => each !== step.person && each.user === step.person.user);
+  const person = own.length > 0 ? step.person : team.owner;
+  const device = picked(
+    own.length > 0 ? own : team.people.filter((each) => each !== person && each.user.devices.length > 1),
+    pick,
+  );
   if (device === undefined) return;
-  const own = others.filter((each) => each !== device && each.user === device.user);
-  const person =
-    (step.person === team.owner ? undefined : picked(own, team.people.indexOf(step.person))) ?? team.owner;
-  if (person === device) return;
-  if ((await removeOf({ ...step, person }, device)) && pick >= 30) team.discard(device, { heir: person });
+  const isRemoved = await afterLastWrite({ ...step, person: device }, () =>
+    removeOf({ ...step, person }, device),
+  );
+  if (isRemoved && pick >= 30) team.discard(device, { heir: person });
+}
+
+/** A device writes a last value before it is removed. At times the other users are away, and hear of both at once. */
+export async function afterLastWrite<T>(step: Step, removing: () => Promise<T>): Promise<T> {
+  const { team, person, pick } = step;
+  const away = team.people.filter(
+    ({ user, client }) => pick % 7 < 3 && user !== person.user && client !== undefined,
+  );
+  if (away.length > 0) team.tell(person, "sees the others stop");
+  await Promise.all(away.map((each) => each.stop()));
+  await (team.storeType === "" ? put : putField)(step, { isFile: false });
+  await team.pause(300);
+  const result = await removing();
+  await Promise.all(away.map((each) => each.start()));
+  return result;
 }
 
 /** Returns whether the removal was acknowledged. */

@@ -79,6 +79,8 @@ export interface Command {
   readonly twin?: number;
   /** The machine loses power this long after the command has started. */
   readonly diesAfterMs?: number;
+  /** Its disk is full from this time on, until the command has ended. */
+  readonly fillsAfterMs?: number;
 }
 
 export interface LifePlan {
@@ -104,19 +106,16 @@ export const DEATH_MS_MAX = 60;
 
 /** They give up a copy, so two at once could each rely on the other. */
 const RACES: readonly CommandKind[] = ["deleteCopy", "dropFiles", "leave"];
+const MEMBER_CHANGES: readonly CommandKind[] = ["revoke", "addDevice", "removeDevice", "setRole", "handOver"];
 const INTERRUPTED: readonly CommandKind[] = [
   ...RACES,
   "putFile",
   "createChild",
-  "revoke",
   "import",
   "copy",
   "prune",
   "erase",
-  "addDevice",
-  "removeDevice",
-  "setRole",
-  "handOver",
+  ...MEMBER_CHANGES,
 ];
 const OPENING: readonly CommandKind[] = ["createChild", "putFile", "put", "putFile"];
 
@@ -154,7 +153,12 @@ function withPeople(plan: LifePlan, random: Prng): LifePlan {
   const actions = plan.actions.map((command, at) => {
     if (at < OPENING.length) return command;
     const kind = opening[at - OPENING.length] ?? (random.chance(0.35) ? random.pick(kinds) : undefined);
-    return kind === undefined ? command : drawCommand(random, kind, at);
+    if (kind === undefined) return command;
+    const fills = MEMBER_CHANGES.includes(kind) && random.chance(0.12);
+    return {
+      ...drawCommand(random, kind, at),
+      ...(fills && { fillsAfterMs: random.spread(0.1, DEATH_MS_MAX) }),
+    };
   });
   return { ...plan, people: { phrases, upgradesFirst: random.chance(0.5) }, actions };
 }

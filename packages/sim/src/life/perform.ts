@@ -119,7 +119,7 @@ const QUIET: ReadonlySet<CommandKind> = new Set([
 const BY_OWNER: ReadonlySet<CommandKind> = new Set(["revoke", "erase", "setRole", "handOver"]);
 
 export async function perform(team: Team, command: Command): Promise<void> {
-  const { kind, who, twin, diesAfterMs } = command;
+  const { kind, who, twin, diesAfterMs, fillsAfterMs } = command;
   const store = picked(team.ledger.stores, command.store)!;
   const people = [...new Set([who, twin ?? who].map((number) => picked(team.people, number)!))];
   const victim = BY_OWNER.has(kind) ? team.owner : people[0]!;
@@ -131,11 +131,18 @@ export async function perform(team: Team, command: Command): Promise<void> {
           "power",
           () => void COMMANDS.kill({ ...command, team, store, person: victim }),
         );
+  const { disk } = victim.machine;
+  const keepRoom =
+    fillsAfterMs === undefined
+      ? undefined
+      : team.queue.after(fillsAfterMs, "disk", () => disk.setFault("full"));
   // With two people at once, a loss could not be laid at the door of one `--force`.
   const insists = command.insists && people.length === 1;
   const run = (team.storeType === "" ? COMMANDS : ROW_COMMANDS)[kind];
   await Promise.all(people.map((person) => run({ ...command, insists, team, store, person })));
   spare?.();
+  keepRoom?.();
+  disk.setFault("none");
   team.isCalm &&= QUIET.has(kind);
   await team.pause(command.pauseMs);
   forgetRepaired(team);

@@ -6,7 +6,7 @@ import { Violation } from "../violation.ts";
 import { holds, isNamed, labelOf, type Item } from "./ledger.ts";
 import type { Person } from "./person.ts";
 import { rootOn, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+import { isDone, isRefusal, type Team } from "./team.ts";
 import type { MemberChange } from "./member-change.ts";
 
 interface Removing {
@@ -36,7 +36,7 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   const warning = await insisting(step, what, async (client, force) => {
     state.mayBeRevoked = true;
     await call(client, force).catch((error: unknown) => {
-      state.mayBeRevoked = remover.client !== client;
+      state.mayBeRevoked = remover.client !== client || !isRefusal(LatticeError.from(error));
       throw error;
     });
     return (state.isRevoked = true);

@@ -1,12 +1,12 @@
 /** The commands that change the role of a person, with all its devices. */
-import { equalBytes, LatticeError, toHex } from "@lattice/model";
+import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { withPhrase } from "./device-commands.ts";
 import type { Person } from "./person.ts";
 import { changeBy, cutBy, remove } from "./removals.ts";
 import { about, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+import { isDone, isRefusal, type Team } from "./team.ts";
 
 export async function revoke(step: Step): Promise<void> {
   const { team } = step;
@@ -31,7 +31,7 @@ export async function readmit({ team, pick }: Step): Promise<void> {
   const reply = await team.ask(team.owner, `readmit ${member.name}`, (client) =>
     client.store.readmit({ ...about(rootOf(team)), member: toHex(member.machine.key) }),
   );
-  if (reply instanceof LatticeError) return;
+  if (isRefusal(reply)) return;
   team.removals = team.removals.filter(
     ({ user, devices }) => user !== member.user && !devices.includes(member),
   );
@@ -52,7 +52,7 @@ export async function setRole(step: Step): Promise<void> {
   const reply = await team.ask(owner, `setRole ${member.name} ${name}`, (client) =>
     withPhrase({ team, person: owner }, (phrase) => client.store.setRole({ ...request, ...phrase })),
   );
-  if (reply instanceof LatticeError) return;
+  if (isRefusal(reply)) return;
   if (isLower) exclude();
   const now = isDone(reply) ? rootOn(team, owner)?.system : undefined;
   if (now?.devicesOf(member.machine.key).some((key) => now.roleNow(key) !== role) === true)
@@ -69,7 +69,7 @@ export async function handOver(step: Step): Promise<void> {
   const reply = await team.ask(owner, `handOver ${heir.name}`, (client) =>
     withPhrase({ team, person: owner }, (phrase) => client.store.handOver({ ...request, ...phrase })),
   );
-  if (reply instanceof LatticeError) return;
+  if (isRefusal(reply)) return;
   await noteGrant(team, heir);
   const members = isDone(reply) ? rootOn(team, owner)?.system.members() : undefined;
   if (members === undefined) return;

@@ -186,6 +186,11 @@ export function isDone<T>(reply: T | LatticeError | undefined): reply is T {
   return reply !== undefined && !(reply instanceof LatticeError);
 }
 
+/** A command that meets a full disk may have done a part of its work. */
+export function isRefusal(reply: unknown): boolean {
+  return reply instanceof LatticeError && reply.code !== "disk-full";
+}
+
 function declared(error: unknown, what: string): LatticeError {
   if (error instanceof Violation) throw error;
   const known = LatticeError.from(error);

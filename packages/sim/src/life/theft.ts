@@ -1,14 +1,18 @@
 /** A device is stolen. The thief writes with it, and its user or the owner removes it from the time of the theft on. */
 import { toHex, utf8 } from "@lattice/model";
 import { writeWith } from "./data-commands.ts";
-import { addDevice, recovered, removeOf, withOffspring } from "./device-commands.ts";
+import { addDevice, afterLastWrite, recovered, removeOf, withOffspring } from "./device-commands.ts";
 import type { Person } from "./person.ts";
 import { cutBy } from "./removals.ts";
 import { about, picked, rootOf, type Step } from "./step.ts";
 import { isDone } from "./team.ts";
 import type { Loot } from "./member-change.ts";
 
-export async function steal(step: Step): Promise<void> {
+export function steal(step: Step): Promise<void> {
+  return afterLastWrite(step, () => stealNow(step));
+}
+
+async function stealNow(step: Step): Promise<void> {
   const { team, person: stolen, pick } = step;
   if (stolen.client === undefined || team.outsiders.has(stolen)) return;
   await team.pause(10);
