@@ -100,8 +100,12 @@ export class ChildCuts {
         member,
         tips: cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[],
       }));
+    // A recovery key has no node that would make up for a cut that a crash has lost. Its person's devices do that.
+    const own = [child.author, this.#options.membership.of(child).recoveryKeyOf(child.author)];
     const isInTransit =
-      !equalBytes(by, child.author) && isAdmin(by) && children.some((id) => equalBytes(id, child.id));
+      !own.some((key) => key && equalBytes(key, by)) &&
+      isAdmin(by) &&
+      children.some((id) => equalBytes(id, child.id));
     if (isInTransit || this.#lacksWrites(child, member)) return;
     await writeCut(child, {
       revocation: name,
