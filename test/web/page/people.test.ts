@@ -7,7 +7,7 @@ import { Screen } from "./screens.ts";
 
 describeInBrowser("a person with several devices on the page", () => {
   const [laptop, phone, ben, spare] = [new WebNode(), new WebNode(), new WebNode(), new WebNode()];
-  // One screen saves time, and the narrow one is the harder one for the layout.
+  // One screen saves time. The phone is harder for the layout, but the documentation needs wide pictures.
   const screen = new Screen(process.env["LATTICE_WEB_PICTURES"] === undefined);
   const dialog = () => screen.page.getByRole("dialog");
   const heading = (name: string) => screen.page.getByRole("heading", { name, exact: true });
@@ -77,7 +77,7 @@ describeInBrowser("a person with several devices on the page", () => {
     await screen.check("people");
   });
 
-  it("removes a younger device without the phrase, and an older one only with it", async () => {
+  it("asks for the phrase only to remove an older device", async () => {
     await screen.choose(actions("the device Ann (phone)"), "Remove the device");
     await expectShown(dialog().getByText("What happens to its changes"));
     await confirm("Cancel");
