@@ -29,7 +29,9 @@ export function missedTips(
 ): IntentionId[] {
   const tips = seen?.children.find(({ store }) => equalBytes(store, child.id))?.tips ?? [];
   return (tips.slice(0, CUT_TIPS_MAX) as IntentionId[]).filter((id) => {
-    const author = id.length === ID_BYTES && child.history.local.get(id)?.intention.author;
+    // The genesis stays in a pruned log, where no cut can keep it.
+    const isWrite = id.length === ID_BYTES && !equalBytes(id, child.history.genesis.intention.id);
+    const author = isWrite && child.history.local.get(id)?.intention.author;
     return author && equalBytes(author, member) && !isWithinCut(child, id, cut.tips as IntentionId[]);
   });
 }
