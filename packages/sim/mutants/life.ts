@@ -81,4 +81,11 @@ export const lifeMutants: readonly Mutant[] = [
     replace: "[true]",
     about: "a verification passes with a damaged chunk",
   },
+  {
+    name: "theft-time-ignored",
+    file: "packages/api/src/members/devices.ts",
+    find: "Number(request.sinceMs) || undefined",
+    replace: "undefined",
+    about: "the removal of a stolen device keeps what the thief has written",
+  },
 ];

@@ -34,6 +34,8 @@ const COMMANDS = [
     "erase",
     "archiveFor",
   ],
+  ...["joinAsDevice", "removeDevice", "removeStolen", "recover", "withPhrase", "setRole", "handOver"],
+  "waitForPerson",
 ];
 
 describe("the life of a team", () => {

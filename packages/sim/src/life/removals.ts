@@ -13,7 +13,7 @@ interface Removing {
   readonly what: string;
   readonly devices: readonly Person[];
   readonly sinceMs?: number | undefined;
-  call(client: LatticeClient, force: boolean): Promise<unknown>;
+  readonly call: (client: LatticeClient, force: boolean) => Promise<unknown>;
 }
 
 /** The members that stay must hold whatever the remover could see. Returns whether the removal was acknowledged. */
