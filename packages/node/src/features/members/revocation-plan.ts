@@ -13,7 +13,7 @@ import type { weaver } from "@lattice/proto";
 import { KeyKind, NONCE_BYTES, revocationName, Role, type SystemState } from "@lattice/systemstore";
 import { grantStep, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
-import { closingsOf, closingStep } from "../people/key-invites.ts";
+import { closingsOf, closingStep, needsClosing } from "../people/key-invites.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
@@ -39,12 +39,27 @@ export interface Dependent {
 export function deviceAndOffspring(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
   const found = new Set([bytesKey(device)]);
   const spared = new Set(kept.map(bytesKey));
+  const peopleOf = (key: PubKey): string[] =>
+    system.standingOf(key)?.terms.map(({ person = key }) => bytesKey(person)) ?? [];
+  const people = new Set(peopleOf(device));
+  // A thief can make a key show in another person, so this follows the first grant of each key in each person of the device.
+  const admissions = system
+    .allKeys()
+    .flatMap((key) =>
+      peopleOf(key).flatMap((person, at, all) =>
+        people.has(person) && all.indexOf(person) === at
+          ? { ...system.standingOf(key)!.terms[at]!, key }
+          : [],
+      ),
+    );
+  const added: PubKey[] = [];
   // An admission is later than that of its author.
-  for (const key of system.keysOf(device)) {
-    const by = system.standingOf(key)!.terms[0]?.by;
-    if (by !== undefined && found.has(bytesKey(by)) && !spared.has(bytesKey(key))) found.add(bytesKey(key));
+  for (const { key, by } of admissions.sort((a, b) => compareBytes(a.id, b.id))) {
+    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || spared.has(bytesKey(key))) continue;
+    found.add(bytesKey(key));
+    added.push(key);
   }
-  return lastingKeys(system, device).filter((key) => found.has(bytesKey(key)));
+  return [device, ...added.filter((key) => system.kindOf(key) !== KeyKind.INVITE)];
 }
 
 export class RevocationPlan {
@@ -77,26 +92,30 @@ export class RevocationPlan {
 
   /**
    * `names` and `revocations` follow the order of the targets. `childrenOf` returns the ids of the child stores in which the
-   * caller writes a target's cut.
+   * caller writes a target's cut, and what it has seen in the others.
    */
   steps(
     random: Random,
-    childrenOf: (target: PubKey) => Uint8Array[],
+    childrenOf: (target: PubKey) => Pick<weaver.Revoke, "children" | "seen">,
   ): { confirmations: Step[]; revocations: Step[]; closings: Step[]; names: Uint8Array[] } {
     const root = this.#root;
     const { actor, targets, role, sinceMs, isOfDevice } = this.#request;
     const nonces = targets.map(() => random.bytes(NONCE_BYTES));
     const revocations = targets.map((member, at) => {
       const tips = this.#tips.get(bytesKey(member))!;
-      const revocation = { member, role, sinceMs, nonce: nonces[at]!, children: childrenOf(member) };
+      const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childrenOf(member) };
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
     return {
       confirmations: this.#confirmations(),
       revocations,
-      closings: this.#invitesToClose().map((key) => closingStep(root, key, random)),
+      closings: this.closings(random),
       names: nonces.map((nonce) => revocationName(actor, nonce)),
     };
+  }
+
+  closings(random: Random): Step[] {
+    return this.#invitesToClose().map((key) => closingStep(this.#root, key, random));
   }
 
   /** Devices that stay in the targets' own person are always admitted again. */
@@ -118,17 +137,20 @@ export class RevocationPlan {
 
   /** The targets know the seeds of the invites that they have made or used, and their own closings may be cut. */
   #invitesToClose(): PubKey[] {
-    const { system, roster } = this.#root;
+    const { system } = this.#root;
     const { actor, targets, isOfDevice } = this.#request;
-    const own = new Set(
-      isOfDevice === true ? [] : targets.flatMap((key) => system.keysOf(key).map(bytesKey)),
-    );
+    const admittersOf = (key: PubKey): Uint8Array[] =>
+      system.standingOf(key)?.terms.map(({ by }) => by) ?? [];
+    const known = targets.flatMap((key) => [
+      ...admittersOf(key),
+      ...(isOfDevice === true ? [] : system.keysOf(key)),
+    ]);
+    const own = new Set(known.map(bytesKey));
     return system.allKeys().filter((key) => {
-      const terms = system.kindOf(key) === KeyKind.INVITE ? system.standingOf(key)!.terms : [];
-      const closings = terms.length === 0 ? undefined : closingsOf(system, key);
-      if (closings === undefined || !closings.every((each) => this.#isCut(each))) return false;
-      const isKnown = own.has(bytesKey(key)) || terms.some(({ by }) => this.#tips.has(bytesKey(by)));
-      return (isKnown || closings.length > 0) && roster.mayRevoke(actor, key);
+      if (system.kindOf(key) !== KeyKind.INVITE) return false;
+      const isKnown = own.has(bytesKey(key)) || admittersOf(key).some((by) => this.#tips.has(bytesKey(by)));
+      const isConcerned = isKnown || closingsOf(system, key).some((each) => this.#isCut(each));
+      return isConcerned && needsClosing(system, { key, closer: actor }, (each) => !this.#isCut(each));
     });
   }
 

@@ -22,6 +22,7 @@ import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
+import { seenWrites } from "./seen-writes.ts";
 
 export interface RevokerOptions extends PreviewPorts {
   readonly random: Random;
@@ -41,6 +42,8 @@ export interface Revoked {
 type Request = Omit<RevocationRequest, "actor"> & {
   readonly actor: Actor;
   readonly isDryRun?: boolean | undefined;
+  /** Finds the targets again, after the revocations are written. */
+  readonly findTargets?: () => readonly PubKey[];
 };
 
 export class Revoker {
@@ -61,11 +64,29 @@ export class Revoker {
     if (request.isDryRun === true) return outcome;
     await this.#raiseFence(root);
     await this.#write(root, new RevocationPlan(root, { ...request, actor: actor.key }), request);
+    await this.#revokeRevived(root, request);
     // If a revoked member wrote the fence, the cut may have cancelled it, so it is raised again.
     await this.#raiseFence(root);
     // A thief may have removed this node, which has just undone that.
     if (!equalBytes(actor.key, root.author)) connector.retryNow(root);
     return outcome;
+  }
+
+  /**
+   * A cut overrides a step down. So a thief could hide a key or an invite behind a back-dated step down, and its own removal would
+   * bring that back.
+   */
+  async #revokeRevived(root: Store, request: Request): Promise<void> {
+    const { actor, findTargets = () => [] } = request;
+    const planOf = (targets: readonly PubKey[]) =>
+      new RevocationPlan(root, { ...request, targets, actor: actor.key });
+    const done = [...request.targets];
+    const isDue = (key: PubKey): boolean =>
+      !done.some((each) => equalBytes(each, key)) && root.roster.mayRevoke(actor.key, key);
+    for (let targets; (targets = findTargets().filter(isDue)).length > 0; done.push(...targets))
+      await this.#write(root, planOf(targets), { ...request, targets });
+    const closings = planOf(done).closings(this.#options.random);
+    if (closings.length > 0) await actor.write(closings);
   }
 
   #preview(root: Store, request: Request): Revoked {
@@ -91,7 +112,13 @@ export class Revoker {
     // A member must not choose its own cut, and only devices write to children.
     const childrenOf = (key: PubKey): Store[] =>
       equalBytes(key, root.author) || root.system.kindOf(key) !== KeyKind.UNSPECIFIED ? [] : ready;
-    const steps = plan.steps(this.#options.random, (key) => childrenOf(key).map(({ id }) => id));
+    const others = root.system.hasPeople()
+      ? this.#options.catalog.below(root).filter((child) => !ready.includes(child))
+      : [];
+    const steps = plan.steps(this.#options.random, (member) => {
+      const seen = equalBytes(member, root.author) ? undefined : seenWrites(others, { member, sinceMs });
+      return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }) };
+    });
     const { confirmations, revocations, closings, names } = steps;
     const [ids] = await Promise.all([
       actor.write([...confirmations, ...revocations, ...closings]),

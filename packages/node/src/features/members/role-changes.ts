@@ -168,9 +168,10 @@ export class RoleChanges {
       !isOwnPerson(root, member) &&
       (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
     if (isRevocation) {
-      const targets = role === Role.UNSPECIFIED ? lastingKeys(system, member) : keys;
+      const findTargets = () => (role === Role.UNSPECIFIED ? lastingKeys : presentKeys)(system, member);
+      const revocation = { ...request, targets: findTargets(), findTargets };
       const devices = devicesAmong(root, keys);
-      return { from, to: role, devices, ...(await this.#revoker.revoke(root, { ...request, targets })) };
+      return { from, to: role, devices, ...(await this.#revoker.revoke(root, revocation)) };
     }
     if (sinceMs !== undefined)
       throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
@@ -191,7 +192,8 @@ export class RoleChanges {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
-    const targets = deviceAndOffspring(system, member, [author, ...keep]);
+    const findTargets = () => deviceAndOffspring(system, member, [author, ...keep]);
+    const targets = findTargets();
     const devices = devicesAmong(root, targets);
     const isLast =
       system.recoveryKeyOf(member) !== undefined && system.devicesOf(member).length === devices.length;
@@ -202,7 +204,12 @@ export class RoleChanges {
           ]
         : [];
     const from = roster.roleOf(member);
-    const revoked = await this.#revoker.revoke(root, { ...request, targets, isOfDevice: system.hasPeople() });
+    const revoked = await this.#revoker.revoke(root, {
+      ...request,
+      targets,
+      findTargets,
+      isOfDevice: system.hasPeople(),
+    });
     return { from, to: Role.UNSPECIFIED, devices, warnings, ...revoked };
   }
 

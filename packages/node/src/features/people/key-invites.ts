@@ -1,11 +1,15 @@
 /** Makes and closes the invites that are keys (people.md §3). */
 import { cutTips, type Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
+import { compareBytes, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
 import {
+  compareRanks,
   inviteSigner,
   KeyKind,
+  mayAdminister,
   NONCE_BYTES,
+  remainingRole,
   Role,
   type InviteState,
   type SystemState,
@@ -36,6 +40,31 @@ export function closingsOf(system: SystemState, key: PubKey): { id: IntentionId;
     .map(({ id, by }) => ({ id: id as IntentionId, by: by as PubKey }));
 }
 
+/**
+ * Whether a closing by `closer` would end a grant of the invite that is still open, if only to a back-dated use. An admin can grant
+ * a closed invite a role again. `lasts` says which of the earlier closings will stay.
+ */
+export function needsClosing(
+  system: SystemState,
+  { key, closer }: { key: PubKey; closer: PubKey },
+  lasts: (closing: weaver.Revocation) => boolean = () => true,
+): boolean {
+  const isOpen = ({ role, revocations }: weaver.Term): boolean =>
+    remainingRole({ role, revocations: revocations.filter((each) => each.cut && lasts(each)) }) !==
+    Role.UNSPECIFIED;
+  const ends = (own: weaver.Term, term: weaver.Term): boolean => {
+    const role = remainingRole(own);
+    if (mayAdminister(role)) return compareRanks({ role, id: own.id }, term) > 0;
+    return (
+      role >= term.role &&
+      compareBytes(own.id, term.id) < 0 &&
+      equalBytes(own.person ?? closer, term.person ?? key)
+    );
+  };
+  const own = system.standingOf(closer)?.terms ?? [];
+  return system.standingOf(key)!.terms.some((term) => isOpen(term) && own.some((each) => ends(each, term)));
+}
+
 /** Keeps one use. A second one would be a device of the first one's person. */
 export function closingStep(root: Store, key: PubKey, random: Random): Step {
   const tips = keptUse(root, key);
@@ -50,11 +79,11 @@ export function closingStep(root: Store, key: PubKey, random: Random): Step {
 export function dueInvites({ system, roster, author }: Store, nowMs: number): PubKey[] {
   return system.invites().flatMap(({ key: stored, inviter, usedBy, expiresMs }) => {
     const key = stored as PubKey | undefined;
-    if (key === undefined || closingsOf(system, key).length > 0) return [];
+    if (key === undefined) return [];
     const [isOwn, isUsed] = [equalBytes(inviter, author), usedBy.length > 0];
     const isLate = nowMs - Number(expiresMs) > INVITE_CLOSING_WAIT_MS;
     const isDue = isOwn ? isUsed || isLate : isLate && (isUsed || !roster.can(inviter as PubKey, "read"));
-    return isDue && roster.mayRevoke(author, key) ? key : [];
+    return isDue && needsClosing(system, { key, closer: author }) ? key : [];
   });
 }
 

@@ -23,7 +23,7 @@ import type { MadeInvite } from "../joining/invites.ts";
 import type { Upgrades } from "../upgrade/upgrade.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
-import { closingsOf, closingStep, dueInvites } from "./key-invites.ts";
+import { closingsOf, closingStep, dueInvites, needsClosing } from "./key-invites.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
 
 export interface PeopleOptions {
@@ -133,7 +133,8 @@ export class People implements NodeFeature {
 
   /** Closes an invite that is a key. */
   async withdrawInvite(root: Store, key: PubKey): Promise<void> {
-    if (closingsOf(root.system, key).length > 0) return;
+    const isDue = needsClosing(root.system, { key, closer: root.author });
+    if (!isDue && closingsOf(root.system, key).length > 0) return;
     if (!root.roster.mayRevoke(root.author, key))
       throw new LatticeError(
         "permission-denied",

@@ -1,0 +1,106 @@
+import type { Store } from "@lattice/kernel";
+import { idTimestamp, systemRandom, type Signer } from "@lattice/model";
+import { inviteSigner, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import { keyActor, ownActor } from "../../src/features/people/actor.ts";
+import { admission } from "../../src/features/people/enrolment.ts";
+import { grantStep } from "../../src/features/people/grants.ts";
+import { signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
+import { closingsOf, closingStep, needsClosing } from "../../src/features/people/key-invites.ts";
+import { createRoot, Mesh } from "../mesh.ts";
+
+const INVITE = { kind: KeyKind.INVITE };
+
+/** Ann's node, and a thief that has her phone. */
+async function theft(mesh: Mesh) {
+  const ann = await mesh.node("laptop");
+  await ann.people.create({ phrase: await ann.people.newPhrase(), name: "Ann" });
+  const root = await createRoot(ann);
+  const seat = { genesisHash: root.genesisHash, person: root.system.personOf(ann.self), role: Role.OWNER };
+  const phone = mesh.signer("phone");
+  const write = (signer: Signer, ...steps: Step[]) => keyActor(root, signer, { now: () => 0 }).write(steps);
+  const remove = () =>
+    ann.roles.change(root, { member: phone.publicKey, role: Role.UNSPECIFIED, device: { keep: [] } });
+  return { root, seat, phone, write, remove, invite: inviteSigner(new Uint8Array(32)) };
+}
+
+function stepDownAtOnce(root: Store, signer: Signer): Promise<unknown> {
+  const member = signer.publicKey;
+  const nonce = systemRandom.bytes(NONCE_BYTES);
+  const stepDown = { member, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
+  const { id: prev, seq: prevSeq } = root.history.genesis.intention;
+  const end = { prev, prevSeq, grants: [], timestamp: idTimestamp(root.system.admissionOf(member)!) };
+  return root.ingest(
+    signChain(signer, [systemStep({ oneofKind: "stepDown", stepDown })], { storeId: root.id, end }),
+  );
+}
+
+describe("the removal of a stolen device", () => {
+  it("closes the invite that it has used", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, phone, write, remove, invite } = await theft(mesh);
+    await ownActor(root).write([admission(invite, seat, INVITE)]);
+    await write(invite, admission(phone, seat, {}));
+    await remove();
+    expect(root.system.roleNow(invite.publicKey)).toBe(Role.UNSPECIFIED);
+  });
+
+  it("closes an invite that the thief has opened again", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, phone, write, remove, invite } = await theft(mesh);
+    await ownActor(root).write([admission(phone, seat, {}), admission(invite, seat, INVITE)]);
+    await ownActor(root).write([closingStep(root, invite.publicKey, systemRandom)]);
+    await write(phone, grantStep(root.system, invite.publicKey, { role: Role.OWNER }));
+    expect(root.system.roleNow(invite.publicKey)).toBe(Role.OWNER);
+    await remove();
+    expect(root.system.roleNow(invite.publicKey)).toBe(Role.UNSPECIFIED);
+  });
+
+  it("takes the keys along that hide behind a back-dated step down", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, phone, write, remove, invite } = await theft(mesh);
+    const extra = mesh.signer("extra");
+    const roles = () => [extra, invite].map(({ publicKey }) => root.system.roleNow(publicKey));
+    await ownActor(root).write([admission(phone, seat, {})]);
+    await write(phone, admission(extra, seat, {}), admission(invite, seat, INVITE));
+    await stepDownAtOnce(root, phone);
+    expect(roles()).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED]);
+    await remove();
+    expect(roles()).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED]);
+  });
+
+  it("finds what it has added with an invite that shows in another person", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, phone, write, remove, invite } = await theft(mesh);
+    const extra = mesh.signer("extra");
+    await ownActor(root).write([admission(phone, seat, {})]);
+    await write(phone, admission(invite, seat, INVITE));
+    await write(invite, admission(extra, seat, {}));
+    await write(phone, admission(invite, { ...seat, person: invite.publicKey }, INVITE));
+    await write(phone, closingStep(root, invite.publicKey, systemRandom));
+    await remove();
+    expect(root.system.roleNow(extra.publicKey)).toBe(Role.UNSPECIFIED);
+  });
+});
+
+describe("an invite", () => {
+  it("does not need a closing by a junior, which would have no effect", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, phone, invite } = await theft(mesh);
+    const key = invite.publicKey;
+    await ownActor(root).write([admission(invite, seat, INVITE), admission(phone, seat, {})]);
+    await stepDownAtOnce(root, invite);
+    expect(closingsOf(root.system, key)).toEqual([]);
+    const closers = [root.author, phone.publicKey];
+    expect(closers.map((closer) => needsClosing(root.system, { key, closer }))).toEqual([true, false]);
+  });
+
+  it("cannot hide a person that has only a recovery key", async () => {
+    await using mesh = new Mesh();
+    const { root, seat, write, invite } = await theft(mesh);
+    const [hidden, own] = [mesh.signer("hidden"), { ...seat, person: invite.publicKey }];
+    await ownActor(root).write([admission(invite, own, INVITE)]);
+    await write(invite, admission(hidden, own, { kind: KeyKind.RECOVERY }));
+    expect(root.system.isMember(hidden.publicKey)).toBe(true);
+  });
+});
