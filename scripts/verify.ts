@@ -73,7 +73,10 @@ const simulations: readonly (readonly Step[])[] = [
       run: () => verifySimulation(["life", "--rows"], searchSeconds / 3),
     },
   ],
-  [{ name: "simulation of pruning", run: () => verifySimulation(["prune"], searchSeconds / 3) }],
+  [
+    { name: "simulation of pruning", run: () => verifySimulation(["prune"], searchSeconds / 3) },
+    { name: "simulation of people", run: () => verifySimulation(["people"], searchSeconds / 3) },
+  ],
   [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },

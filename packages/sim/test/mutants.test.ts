@@ -8,6 +8,7 @@ import { churnMutants } from "../mutants/churn.ts";
 import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
+import { peopleMutants } from "../mutants/people.ts";
 import { pruneMutants } from "../mutants/prune.ts";
 import { raftMutants } from "../mutants/raft.ts";
 import { rowsMutants } from "../mutants/rows.ts";
@@ -20,6 +21,7 @@ const mutants = [
   ...lifeMutants,
   ...pruneMutants,
   ...sceneMutants,
+  ...peopleMutants,
   ...raftMutants,
   ...clusterMutants,
 ];

@@ -7,7 +7,7 @@ import { Violation } from "../violation.ts";
 import { anyOf, isDevice, namesOf, type Cast, type Key, type Turn } from "./cast.ts";
 import { isModelled } from "./checks.ts";
 import { adminsOf } from "./joining.ts";
-import type { Grant, NaiveRoles } from "./naive-roles.ts";
+import type { NaiveRoles } from "./naive-roles.ts";
 import { servicesOf, type Services } from "./services.ts";
 import type { Site } from "./site.ts";
 
@@ -87,7 +87,7 @@ export async function removePerson(turn: Turn, given?: Command): Promise<boolean
   const request = { what: "people removed", role: Role.UNSPECIFIED, keepsAdmitted: random.chance(0.3) };
   const done = command && (await change(turn, command, request));
   if (done === undefined) return false;
-  checkRemoved(cast, done, done.present);
+  checkRemoved(cast, done, [...done.present, ...presentIn(cast, cast.siteOf(command!.user), done.person)]);
   return true;
 }
 
@@ -109,25 +109,18 @@ export async function removeDevice(turn: Turn, given?: Command): Promise<boolean
   const device = { keep: kept.map(({ publicKey }) => publicKey) };
   const done = await change(turn, command, { what: "devices removed", role: Role.UNSPECIFIED, device });
   if (done === undefined) return false;
-  const { before, after, present, person, actor, promise } = done;
-  const isGone = ({ id }: Key): boolean => {
-    const grant = before.grantsOf(id).find((each) => each.person === person);
-    if (id === target.id) return true;
-    return (
-      grant !== undefined &&
-      grant.by !== id &&
-      ![user, ...kept].some((key) => key.id === id) &&
-      before.grantsOf(grant.by).some((each) => each.id < grant.id && each.person === person) &&
-      isFirst(before, grant) &&
-      isGone(cast.key(grant.by))
-    );
-  };
-  checkRemoved(cast, done, present.filter(isGone));
+  const { before, after, present, person, promise } = done;
+  const line = { target: target.id, person, spared: [user, ...kept].map(({ id }) => id) };
+  const isGone = ({ id }: Key): boolean => [before, after].some((roles) => isOffspring(roles, id, line));
+  checkRemoved(cast, done, [...present, ...presentIn(cast, cast.siteOf(user), person)].filter(isGone));
+  // A cut can let a revocation count again that its author had hidden behind a step down.
+  const hasStruck = cast.chronicle
+    .heldBy(cast.siteOf(user).root)
+    .some(({ op, author }) => op?.oneofKind === "revoke" && cast.key(author).isHostile);
   const staying = present.filter(
     (key) => !key.isHostile && !isGone(key) && before.grantsOf(key.id).length === 1,
   );
-  const isSpared = actor.person === person || before.roleOf(actor.id) >= Role.ADMIN;
-  if (isSpared)
+  if (!hasStruck)
     promise(
       "has gone too",
       staying.filter(({ id }) => after.roleOf(id) === Role.UNSPECIFIED),
@@ -171,8 +164,8 @@ export async function readmit(turn: Turn): Promise<void> {
     .heldBy(site.root)
     .flatMap(({ op }) => (op?.oneofKind === "revoke" ? op.revoke : []));
   const wentAlone = ({ id }: Key): boolean => {
-    const own = revocations.filter(({ member }) => bytesKey(member) === id);
-    return own.length > 0 && own.every(({ isOfDevice }) => isOfDevice) && before.grantsOf(id).length > 0;
+    const [first] = revocations.filter(({ member }) => bytesKey(member) === id);
+    return first?.isOfDevice === true && before.grantsOf(id).length === 1;
   };
   promise(
     "is back unasked",
@@ -229,16 +222,12 @@ function checkRemoved(
     "keeps a role",
     gone.filter(({ id }) => after.presentOf(id).some((grant) => grant.person === person)),
   );
-  const role = before.roleOf(actor.id);
-  const isJunior = (grant: Grant): boolean =>
-    before.presentOf(actor.id).some((own) => {
-      const isOlder = own.id < grant.id && before.leftOf(own) >= grant.role;
-      return role >= Role.ADMIN ? isOlder || role > grant.role : isOlder && own.person === grant.person;
-    });
   const isKnown = ({ id }: Key): boolean => {
     const grants = before.grantsOf(id);
     const isTheirs = gone.some((key) => key.by === id || grants[0]?.by === key.id);
-    return isTheirs && grants.every((grant) => grant.kind === KeyKind.INVITE && isJunior(grant));
+    return (
+      isTheirs && grants.every((grant) => grant.kind === KeyKind.INVITE && before.isSenior(actor.id, grant))
+    );
   };
   promise(
     "is not closed",
@@ -246,8 +235,20 @@ function checkRemoved(
   );
 }
 
-function isFirst(roles: NaiveRoles, grant: Grant): boolean {
-  return roles.grantsOf(grant.member)[0] === grant;
+/** Whether the key's first grant in the person goes back to the target, through keys that are not spared. */
+function isOffspring(
+  roles: NaiveRoles,
+  id: string,
+  line: { target: string; person: string; spared: readonly string[]; before?: string },
+): boolean {
+  if (id === line.target) return true;
+  const grant = roles.grantsOf(id, Role.READER, line.before).find(({ person }) => person === line.person);
+  return (
+    grant !== undefined &&
+    grant.by !== id &&
+    !line.spared.includes(id) &&
+    isOffspring(roles, grant.by, { ...line, before: grant.id })
+  );
 }
 
 function change(

@@ -23,9 +23,9 @@ const LAST_ATTACKS: readonly AttackKind[] = [
   "reuse",
   "raiseEarly",
 ];
-const LAST_ATTACK_COUNT = 3;
-const REMOVALS_MAX = 60;
-const REPLAY_CHANCE = 0.25;
+const LAST_ATTACK_COUNT = 2;
+const REMOVALS_MAX = 24;
+const REPLAY_CHANCE = 0.15;
 const REPLAY_PARTS = 4;
 const VERIFY_CHANCE = 0.05;
 
@@ -66,7 +66,8 @@ async function purge(turn: Turn, site: Site): Promise<boolean> {
   await doDuties(turn, site);
   checkMembers(cast, site);
   const isOut = left().length === 0 && isModelled(cast, site);
-  if (!isOut && cast.rolesAt(site).roleOf(first.id) === Role.OWNER)
+  const roles = cast.rolesAt(site);
+  if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER)
     throw new Violation("purge", `the first owner cannot remove ${namesOf(left())}`);
   cast.trace.count(
     isOut ? "plans that end without attackers" : "plans in which the first owner has given way",
@@ -77,7 +78,8 @@ async function purge(turn: Turn, site: Site): Promise<boolean> {
 /** Users can name only the keys that are listed. Returns false if they have run out of commands. */
 async function removeOne(turn: Turn, site: Site, left: readonly Key[]): Promise<boolean> {
   const { cast } = turn;
-  const { system, roster } = site.root;
+  const { system } = site.root;
+  const roles = cast.rolesAt(site);
   const size = cast.chronicle.size;
   const listed = new Set([...system.members(), ...system.formerMembers()].map(({ key }) => cast.key(key)));
   const lastingOf = ({ publicKey }: Key): Key[] =>
@@ -89,8 +91,9 @@ async function removeOne(turn: Turn, site: Site, left: readonly Key[]): Promise<
     const due = isWhole ? keys : [target];
     if (!due.some((key) => left.includes(key))) continue;
     for (const command of commandsOf(cast, site)) {
-      const { publicKey } = command.recovery ?? command.user;
-      if (!due.every((key) => roster.mayRevoke(publicKey, key.publicKey))) continue;
+      const { id } = command.recovery ?? command.user;
+      // A revocation by a junior succeeds against a key that has stepped down, but does not bind it.
+      if (!due.every((key) => roles.grantsOf(key.id).every((grant) => roles.isSenior(id, grant)))) continue;
       if (await (isWhole ? removePerson : removeDevice)(turn, { ...command, target })) return true;
     }
   }

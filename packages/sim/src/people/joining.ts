@@ -33,7 +33,8 @@ import {
 import { Prng } from "../prng.ts";
 import { refusal } from "../prune/crew.ts";
 import { Violation } from "../violation.ts";
-import { anyOf, type Cast, type Key, type Turn } from "./cast.ts";
+import { anyOf, namesOf, type Cast, type Key, type Turn } from "./cast.ts";
+import type { Write } from "./chronicle.ts";
 import type { Site } from "./site.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -119,7 +120,26 @@ export async function closeDue({ cast, random }: Turn, user: Key, nowMs: number)
   if (due.length === 0) return;
   cast.tell(user, `closes ${due.map((key) => cast.key(key).name).join(" ")}`);
   cast.trace.count("invites closed", due.length);
+  const newcomers = due.flatMap((key) => firstNewcomers(cast, site, cast.key(key)));
   await ownActor(root).write(due.map((key) => closingStep(root, key, random)));
+  const lost = newcomers.filter(({ publicKey }) => root.system.roleNow(publicKey) === Role.UNSPECIFIED);
+  if (lost.length > 0) throw new Violation("closing", `the first use of an invite has lost ${namesOf(lost)}`);
+}
+
+/** The honest keys of the use that has reached the site first, unless a revocation names them or the invite. */
+function firstNewcomers(cast: Cast, site: Site, invite: Key): Key[] {
+  const writes = cast.chronicle.heldBy(site.root);
+  const revoked = writes.flatMap(({ op }) => (op?.oneofKind === "revoke" ? cast.key(op.revoke.member) : []));
+  const arrival = ({ intention }: Write): number => site.root.log.wseqOf(intention.id)!;
+  const ends = writes.filter(({ author, op }) => author === invite.id && op?.oneofKind === "stepDown");
+  const keys: Key[] = [];
+  for (
+    let write = ends.sort((a, b) => arrival(a) - arrival(b)).at(0);
+    write !== undefined;
+    write = write.prev
+  )
+    if (write.op?.oneofKind === "admit") keys.push(cast.key(write.op.admit.member));
+  return keys.filter((key) => !key.isHostile && !revoked.includes(key) && !revoked.includes(invite));
 }
 
 export async function recover(turn: Turn): Promise<void> {
@@ -256,6 +276,9 @@ async function join(
     );
   if (isIn && system.roleNow(invite.publicKey) !== Role.UNSPECIFIED)
     throw new Violation("enrolment", `${invite.name} keeps its role after its use`);
+  const recovery = cast.keys.find(({ name }) => name === phraseName);
+  if (isIn && recovery !== undefined && !site.root.roster.mayRevoke(recovery.publicKey, publicKey))
+    throw new Violation("enrolment", `${recovery.name} does not outrank ${named.name}`);
   const inviter = cast.key(invite.by);
   if (isIn && cast.siteOf(inviter) === site && cast.users().includes(inviter) && random.chance(0.7))
     await closeDue(turn, inviter, 0);

@@ -125,6 +125,15 @@ export class NaiveRoles {
     return this.grantsOf(member).some((grant) => ROLES.some((role) => isOpen(grant, role)));
   }
 
+  /** Whether a revocation by the key would end all of the grant. */
+  isSenior(key: string, grant: Grant): boolean {
+    return this.grantsOf(key).some((own) => {
+      const role = this.leftOf(own);
+      const isOlder = own.id < grant.id && role >= grant.role;
+      return role >= Role.ADMIN ? isOlder || role > grant.role : isOlder && own.person === grant.person;
+    });
+  }
+
   /** Whether a write of data in the root has an effect. */
   counts(write: Write): boolean {
     return this.grantsOf(write.author, Role.WRITER).some((grant) =>

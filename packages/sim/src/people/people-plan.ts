@@ -51,6 +51,15 @@ const THEMES: readonly Partial<Record<DeedKind, number>>[] = [
   { promote: 6, lower: 5, handOver: 3, strike: 4, promoteBesideRemoval: 2 },
   { claim: 5, slip: 4, reconsent: 4, defect: 3, removePerson: 4 },
 ];
+/** Half of the plans contain one of these. */
+const SCENES: readonly (readonly DeedKind[])[] = [
+  ["invite", "invite", "defect", "sync", "removePerson", "reuse"],
+  ["invite", "sync", "removePerson", "sync", "rejoin"],
+  ["invite", "sync", "enrol", "enrol", "reuse"],
+  ["steal", "addKey", "stepDown", "removeDevice"],
+  ["steal", "strike", "sync", "removeDevice"],
+  ["addDevice", "sync", "promoteBesideRemoval"],
+];
 const OLD_STORE = { raise: 6, raiseEarly: 2, addKey: 6 };
 /** It takes as long as several plans. */
 const FLOOD_CHANCE = 0.01;
@@ -85,14 +94,16 @@ export function makePeoplePlan(seed: string): PeoplePlan {
     ...WEIGHTS,
     ...random.pick(THEMES),
     ...(isOldTeam(team) && OLD_STORE),
-    ...(random.chance(FLOOD_CHANCE) && { flood: 4 }),
+    ...(random.chance(FLOOD_CHANCE) && { flood: 8 }),
   };
   const kinds = (Object.keys(weights) as DeedKind[]).flatMap((kind) =>
     Array.from({ length: weights[kind] }, () => kind),
   );
-  const actions = Array.from({ length: random.between(5, 16) }, (_, at) => ({
+  const drawn = Array.from({ length: random.between(4, 13) }, () => random.pick(kinds));
+  if (random.chance(0.5)) drawn.splice(random.below(drawn.length), 0, ...random.pick(SCENES));
+  const actions = drawn.map((kind, at) => ({
     atMs: at * 1_000,
-    kind: random.pick(kinds),
+    kind,
     pick: random.below(1_000_000),
     pauseMs: random.chance(0.03) ? random.pick([1, 3]) * WEEK_MS : 1_000,
   }));

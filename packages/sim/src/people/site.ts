@@ -12,6 +12,7 @@ import { simPlace } from "../disk/sim-place.ts";
 import type { Prng } from "../prng.ts";
 import { signerOf } from "../prune/crew.ts";
 import type { Scheduler } from "../scheduler.ts";
+import { Violation } from "../violation.ts";
 import type { Chronicle } from "./chronicle.ts";
 
 export interface Geneses {
@@ -89,10 +90,13 @@ export class Site {
   /** The store as a device sees it. The ops of one turn arrive together, so that the members are settled only once. */
   view(store: Store, signer: Signer): Store {
     let batch: { steps: Step[]; ids: Promise<IntentionId[]> } | undefined;
-    const flush = (): Promise<IntentionId[]> => {
+    const flush = async (): Promise<IntentionId[]> => {
       const { steps } = batch!;
       batch = undefined;
-      return this.write(store, signer, steps);
+      const ids = await this.write(store, signer, steps);
+      if (!ids.every((id) => store.log.has(id)))
+        throw new Violation("sets", `${this.name} does not take the ops of a member`);
+      return ids;
     };
     const own = {
       author: signer.publicKey,

@@ -1,0 +1,20 @@
+import { describe, expect, it } from "vitest";
+import { Regressions } from "../src/cli/regressions.ts";
+import { makePeoplePlan, type PeoplePlan } from "../src/people/people-plan.ts";
+import { simulatePeople } from "../src/people/simulate-people.ts";
+import { seedOf } from "../src/seed.ts";
+
+describe("people on the kernel's stores", () => {
+  it("depend only on their plan, which can be converted to JSON and back", async () => {
+    const plan = makePeoplePlan(seedOf(4n));
+    const { traceHash, violation, counts } = await simulatePeople(plan);
+    expect(violation).toBeUndefined();
+    expect(counts.get("plans that end without attackers")).toBe(1);
+    expect((await simulatePeople(JSON.parse(JSON.stringify(plan)) as PeoplePlan)).traceHash).toBe(traceHash);
+  });
+
+  it.each(new Regressions<PeoplePlan>("people-regressions.json").all())(
+    "pass in a plan that once failed: $about",
+    async ({ plan }) => expect((await simulatePeople(plan)).violation).toBeUndefined(),
+  );
+});
