@@ -41,8 +41,16 @@ export class People {
 
   constructor(source: PeopleSource) {
     this.#source = source;
-    const all = source.keys.flatMap((known) => {
-      const places = placesOf(known);
+    const placesByKey = source.keys.map(placesOf);
+    const devices = placesByKey.flat().filter(isDevice);
+    const withDevices = new Set(devices.map(({ person }) => bytesKey(person)));
+    const all = source.keys.flatMap((known, at) => {
+      // An admin could otherwise hide a person that has only a recovery key.
+      const places = placesByKey[at]!.map((place) =>
+        isAdmittedRecoveryKey(place) && !withDevices.has(bytesKey(place.person))
+          ? { ...place, kind: KeyKind.UNSPECIFIED }
+          : place,
+      );
       const person = leadingTerm(known.standing)?.person ?? known.key;
       this.#places.set(
         bytesKey(known.key),
@@ -154,6 +162,11 @@ function placesOf(known: KnownKey): Place[] {
       isPresent: false,
     },
   ];
+}
+
+/** The key that signs a genesis is alone until it has admitted a device. */
+function isAdmittedRecoveryKey({ kind, isPresent, known, by }: Place): boolean {
+  return kind === KeyKind.RECOVERY && isPresent && !equalBytes(by, known.key);
 }
 
 function isDevice({ kind }: Place): boolean {
