@@ -1,11 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
+import { cutTips, syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
+import { revocationOp } from "@lattice/kernel/internal";
 import { adviceIn, reasonOf, say, systemClock, toHex } from "@lattice/model";
 import { DEVICES_MAX, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
-import { ownActor } from "../../src/features/people/actor.ts";
+import { actorOf, ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
+import { systemStep } from "../../src/features/people/key-chain.ts";
 import { closingsOf, dueInvites } from "../../src/features/people/key-invites.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
 import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
@@ -164,6 +166,26 @@ describe("a device", () => {
     ]);
   });
 
+  it("that a writer has removed keeps its writes in a child, although the admin cuts before it has them", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ben, "phone");
+    await syncAll(ann);
+    await ann.close();
+    await putAll(phone, "honest");
+    await syncAll(phone);
+    await removeDevice(ben, phone);
+    const records = [...ben.open("notes").log.records({ from: 2 })];
+    const root = records.map(({ intention, signature }) => ({ body: intention.body, signature }));
+    await Promise.all([phone.close(), ben.close()]);
+    const laptop = await mesh.node("laptop");
+    await laptop.open("notes").ingest(root);
+    await eventually(() => laptop.open("child").system.firstCuts().length > 0);
+    const desk = await mesh.node("desk");
+    await expectAgreement(desk, laptop);
+    expect([await has(laptop, "honest"), await has(desk, "honest")].flat()).not.toContain(false);
+  });
+
   it("stays out if its person is promoted at the same time", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
@@ -251,6 +273,25 @@ describe("a phrase", () => {
     await writeStepDown(ann.open("notes"), { role: Role.UNSPECIFIED, nonce: new Uint8Array(16) });
     await syncStores(ann.open("notes"), phone.open("notes"));
     await expect(removeDevice(phone, ann)).rejects.toThrow("give the phrase");
+  });
+
+  it("has its cuts completed by its person's device, if a crash has kept only the revocation", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ann, "phone");
+    await ann.close();
+    const [root, child] = [phone.open("notes"), phone.open("child")];
+    const revocation = {
+      member: ann.self,
+      role: Role.UNSPECIFIED,
+      nonce: new Uint8Array(16),
+      children: [child.id],
+    };
+    const tips = cutTips(root, ann.self, undefined).map(({ intention }) => intention.id);
+    const actor = await actorOf(root, ann.phrase, systemClock);
+    await actor.write([systemStep(revocationOp(root, revocation, tips), tips)]);
+    await expectAgreement(phone, ben);
+    expect(child.system.firstCuts()).toHaveLength(1);
   });
 
   it("is in no file", async () => {
