@@ -93,10 +93,7 @@ describe("node identity export", () => {
       1,
       "Passphrase: \nRepeat passphrase: \nerror: the passphrase is empty: choose one of several words\n",
     ]);
-    expect(await dialogue(argv, ["\u0003"])).toEqual([
-      130,
-      "Passphrase: \nerror: nothing was entered\n",
-    ]);
+    expect(await dialogue(argv, ["\u0003"])).toEqual([130, "Passphrase: \nerror: nothing was entered\n"]);
     expect(existsSync(file)).toBe(false);
     expect(await dialogue(argv, ["four words", "four words"])).toEqual([
       0,

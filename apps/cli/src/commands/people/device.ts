@@ -40,7 +40,8 @@ export const ownDeviceCommands: readonly Command[] = [
       };
       const { deviceLines } = await import("../../people/member-lines.ts");
       output.show("ListPeersReply", reply, () => deviceLines(reply, output));
-      if (reply.peers.some(({ person }) => person?.hasPhrase !== true))
+      if (reply.peers.length === 0) output.note("this node is not a member of the store");
+      else if (reply.peers.some(({ person }) => person?.hasPhrase !== true))
         output.note("you have no recovery phrase for this store");
     },
   },
