@@ -102,6 +102,7 @@ describe("a device", () => {
       const phone = await addDevice(mesh, ben, "phone");
       const name = Role[role].toLowerCase();
       expect(roles(phone)).toEqual({ Ann: "owner", "Ben (desk)": name, "Ben (phone)": name });
+      expect([phone.people.name, phone.people.hasPhrase]).toEqual(["Ben", false]);
       const back = await mesh.node("laptop");
       await expectAgreement(back, ben, phone);
       await removeDevice(ben, phone);

@@ -116,7 +116,7 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];
-  if (phrase !== undefined) await options.people.adopt(store, phrase);
+  await options.people.adopt(store, phrase);
   const isUncovered = options.people.hasPhrase && store.system.recoveryKeyOf(self) === undefined;
   if (isUncovered && "secret" in token)
     caveats.push(

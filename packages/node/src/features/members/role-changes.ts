@@ -147,7 +147,7 @@ export class RoleChanges {
     const revoked = await this.#revoker.revoke(root, { ...lowering, isDryRun: true });
     const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
     const warnings = [
-      "the key that has created the store can never be removed: if it or its phrase leaks, copy the store",
+      "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
     ];
     if (isDryRun !== true) {
       await this.#grant(root, promoted, granting);

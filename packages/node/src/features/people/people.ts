@@ -15,6 +15,7 @@ import {
 import type { SyncSession } from "@lattice/sync";
 import { DEVICE_INVITE_MS, DEVICES_MAX, PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
+import { NODE_NAME_CHARS_MAX } from "../../limits.ts";
 import { checkName, type NodeName } from "../../node-name.ts";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -83,10 +84,13 @@ export class People implements NodeFeature {
     if (name) await this.rename(name);
   }
 
-  /** After a recovery, takes the phrase and the name, unless this node has its own. */
-  async adopt({ system, author }: Store, phrase: string): Promise<void> {
-    const name = system.personName(author);
-    if (!this.hasPhrase) await this.create({ phrase });
+  /**
+   * After a join, takes the person's name and the phrase of a recovery, unless this node has its own. A link for a device brings
+   * no phrase, because its maker could then take over every store that this node creates.
+   */
+  async adopt({ system, author }: Store, phrase: string | undefined): Promise<void> {
+    if (phrase !== undefined && !this.hasPhrase) await this.create({ phrase });
+    const name = system.isPersonNamed(author) ? system.personName(author).slice(0, NODE_NAME_CHARS_MAX) : "";
     if (this.name === "" && name !== "") await this.#options.inventory.putSetting("person", name);
   }
 
