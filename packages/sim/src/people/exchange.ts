@@ -71,7 +71,9 @@ export async function doDuties(turn: Turn, site: Site): Promise<void> {
   );
   if (admin === undefined) return;
   const { child, childCuts } = await servicesOf(turn, admin);
+  const size = cast.chronicle.size;
   await childCuts.follow(child);
+  cast.trace.count("cuts that an admin makes up for", cast.chronicle.size - size);
 }
 
 async function send(cast: Cast, from: Store, to: Store): Promise<void> {

@@ -1,5 +1,6 @@
 /** The end of a plan: all sites sync, the honest remove every attacker that they can see, and the attackers try again. */
 import { verifyStore } from "@lattice/kernel";
+import { equalBytes } from "@lattice/model";
 import { KeyKind, Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { attack } from "./attacks.ts";
@@ -27,7 +28,7 @@ const LAST_ATTACK_COUNT = 2;
 const REMOVALS_MAX = 24;
 const REPLAY_CHANCE = 0.15;
 const REPLAY_PARTS = 4;
-const VERIFY_CHANCE = 0.05;
+const REBUILD_CHANCE = 0.05;
 
 export async function finale(turn: Turn): Promise<void> {
   const { cast, random } = turn;
@@ -45,7 +46,16 @@ export async function finale(turn: Turn): Promise<void> {
   if (cast.keys.some(({ isHostile }) => isHostile) && (await purge(turn, site)))
     await attackAgain(turn, site);
   if (random.chance(REPLAY_CHANCE)) await replay(turn, site);
-  if (!random.chance(VERIFY_CHANCE)) return;
+  if (random.chance(REBUILD_CHANCE)) await rebuild(cast, site);
+}
+
+async function rebuild({ trace }: Cast, site: Site): Promise<void> {
+  await site.settle();
+  const digest = site.root.state!.digest();
+  await site.rebuild();
+  trace.count("rebuilds");
+  if (!equalBytes(digest, site.root.state!.digest()))
+    throw new Violation("rebuild", "the root has another state");
   for (const store of [site.root, site.child]) {
     const { problems } = await verifyStore(store);
     if (problems.length > 0) throw new Violation("verify", problems.join("; "));

@@ -33,7 +33,11 @@ export async function servicesOf({ cast, random }: Turn, device: Key): Promise<S
       nameOf: () => "",
     },
     connector: { sessions: () => [{ isSame: true }], retryNow: () => undefined },
-    membership: { labelOf: (_: Store, key: Uint8Array) => cast.key(key).name, peersOf: () => [] },
+    membership: {
+      of: () => root.system,
+      labelOf: (_: Store, key: Uint8Array) => cast.key(key).name,
+      peersOf: () => [],
+    },
     receipts: { of: () => undefined },
     upgrades: { fenceOf: () => 0, plan: () => ({ members: [] }), raiseFence: ignore, raiseLevel: ignore },
   };

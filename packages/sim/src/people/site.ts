@@ -2,7 +2,7 @@
  * One copy of the root and its child. Several devices share it, as if they were always in sync, because a copy for each device
  * would make a plan many times slower.
  */
-import { openStoreAt, type Offered, type Store } from "@lattice/kernel";
+import { openStoreAt, rebuildStore, type Offered, type Store } from "@lattice/kernel";
 import { RootRoles, Roster } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256, storeIdOf, type Clock, type IntentionId, type Signer } from "@lattice/model";
@@ -56,6 +56,15 @@ export class Site {
     // The site's own key is not a member, and writes nothing.
     for (const { gate } of [this.root, this.child]) gate.set("not-writer", undefined);
     return this;
+  }
+
+  /** Copies the root's log into a new one, and computes the state again. */
+  async rebuild(): Promise<void> {
+    const { name, clock, random } = this.#options;
+    const { root: store } = this;
+    const ports = { place: store.place!, type: kvstore, clock };
+    await rebuildStore(ports.place, random, { ...ports, live: { store, close: () => store.close() } });
+    this.root = await openStoreAt({ ...ports, signer: signerOf(name), random });
   }
 
   /** Lets both states catch up with the members. */
