@@ -81,9 +81,14 @@ export async function handOver(step: Step): Promise<void> {
   team.owner = heir;
 }
 
+/** A device whose admission was cut belongs to no person, so its key does not name its user. */
 function otherThanOwner({ team, pick }: Step): Person | undefined {
+  const system = rootOn(team, team.owner)?.system;
+  const isOfUser = ({ machine, user }: Person): boolean =>
+    system === undefined ||
+    equalBytes(system.personOf(machine.key), system.personOf(user.devices[0]!.machine.key));
   return picked(
-    team.people.filter(({ user }) => user !== team.owner.user),
+    team.people.filter((each) => each.user !== team.owner.user && isOfUser(each)),
     pick,
   );
 }
