@@ -110,6 +110,15 @@ test("a phrase does not cover an older store, and the doctor names its owner", a
   await answer(node, "person create --phrase --force");
 });
 
+test("a backup and the phrase are enough to recover", async () => {
+  const tablet = await openNode("tablet");
+  expect((await lattice(tablet, "person recover")).err).toContain('run "store import BACKUP" first');
+  await answer(tablet, `store import ${join(import.meta.dirname, "../exports/people.lattice")}`);
+  await answer(tablet, "person recover");
+  await answer(tablet, "put rose red");
+  expect(await answer(tablet, "list")).toBe("KEY   VALUE\nrose  red\nvine  green");
+});
+
 test("an export of level 3 imports, and its phrase still recovers", async () => {
   const [server, tablet] = await Promise.all([openNode("server", SERVER_SEED), openNode("tablet")]);
   await answer(server, `store import ${join(import.meta.dirname, "../exports/people.lattice")}`);

@@ -10,6 +10,7 @@ import { admission } from "../../src/features/people/enrolment.ts";
 import { systemStep } from "../../src/features/people/key-chain.ts";
 import { closingsOf, dueInvites } from "../../src/features/people/key-invites.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
+import { exported, imported } from "../backups.ts";
 import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
 const STORES = ["notes", "child"];
@@ -41,7 +42,7 @@ async function addDevice(mesh: Mesh, by: Node, name: string): Promise<Node> {
 }
 
 async function recover(node: Node, via: Node, phrase: string): Promise<void> {
-  await Array.fromAsync(node.join(via.link(via.open("notes")), { phrase }));
+  for await (const _step of node.join(via.link(via.open("notes")), { phrase }));
 }
 
 async function syncAll(...nodes: Node[]) {
@@ -293,6 +294,26 @@ describe("a phrase", () => {
     await actor.write([systemStep(revocationOp(root, revocation, tips), tips)]);
     await expectAgreement(phone, ben);
     expect(child.system.firstCuts()).toHaveLength(1);
+  });
+
+  it("and a backup bring the owner back while no member is reachable", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    await putAll(ann, "old");
+    const file = await exported(ann);
+    await Promise.all([ann.close(), ben.close()]);
+    const fresh = await device(mesh, "new");
+    await imported(fresh, file);
+    await recover(fresh, fresh, ann.phrase);
+    await putAll(fresh, "new");
+    const desk = await mesh.node("desk");
+    await recover(fresh, desk, ann.phrase);
+    await expectAgreement(fresh, desk);
+    expect([roles(desk)["Ann (new)"], await has(desk, "old"), await has(desk, "new")]).toEqual([
+      "owner",
+      [true, true],
+      [true, true],
+    ]);
   });
 
   it("is in no file", async () => {

@@ -1,7 +1,9 @@
 /** Commands for the person that this node belongs to. */
 import { explainOldNode } from "../../compat/old-node.ts";
 import { UsageError } from "../../errors.ts";
+import type { Context } from "../../line/context.ts";
 import { PHRASE_FILE_FLAG, phraseFlags } from "../../people/phrase-flags.ts";
+import { storeKey } from "../../session/store-key.ts";
 import type { Command } from "../command.ts";
 import { join } from "../join.ts";
 
@@ -39,12 +41,12 @@ export const personCommands: readonly Command[] = [
     path: ["person", "recover"],
     json: "Store",
     group: "person",
-    summary: 'Return to a store with your recovery phrase and a link from "peer link"',
-    positionals: [{ name: "link" }],
+    summary: 'Return to a store with your recovery phrase, and a link from "peer link" or an imported backup',
+    positionals: [{ name: "link", optional: true }],
     flags: [PHRASE_FILE_FLAG],
     secret: true,
     async run(context, args) {
-      const token = args.text("link");
+      const token = args.maybeText("link") ?? (await linkOfCopy(context));
       if (!/latticelink1/i.test(token))
         throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
       const { readPhrase } = await import("../../people/read-phrase.ts");
@@ -53,3 +55,10 @@ export const personCommands: readonly Command[] = [
     },
   },
 ];
+
+async function linkOfCopy(context: Context): Promise<string> {
+  const [{ store }, { signal }] = [await context.client(), context];
+  if ((await store.list({}, { signal })).stores.length === 0)
+    throw new UsageError('give a LINK from "peer link" on any member, or run "store import BACKUP" first');
+  return (await store.link({ store: storeKey(await context.store()) }, { signal })).link;
+}

@@ -29,6 +29,7 @@ import {
 } from "@lattice/systemstore";
 import { askAdmins, type AskOptions, type Contacts } from "./ask-admins.ts";
 import { ofInvite, ofPhrase } from "./credentials.ts";
+import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { People } from "../people/people.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import { followLink, otherMembers } from "./follow-link.ts";
@@ -99,7 +100,10 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
       reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`,
     );
   yield { stage: "connecting", intentionCount: 0 };
-  const consent = await ("secret" in token ? byInvite(token, options) : byLink(token, options));
+  const consent = await ("secret" in token
+    ? byInvite(token, options)
+    : byLink(token, options).catch((error: unknown) => byCopy(token, error, options)));
+  if ("stage" in consent) return yield consent;
   const { contact, inviterAheadMs } = consent;
   await options.rebuilds.restore(token.genesisHash, consent.genesis, contact);
   const store = await begin(consent, options);
@@ -148,6 +152,27 @@ async function byPhrase(
     credentials,
     options,
   );
+}
+
+/** Members come first, because they would not know a node that has admitted itself. Throws `error` if a copy does not help. */
+async function byCopy(
+  { genesisHash }: { genesisHash: Hash },
+  error: unknown,
+  options: JoinOptions,
+): Promise<JoinStep> {
+  const { catalog, people, phrase, clock, nodeName: name } = options;
+  const entry = catalog.byGenesis(genesisHash);
+  const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
+  if (phrase === undefined || entry?.store === undefined || !isAlone) throw error;
+  if (!(await recoverFromCopy(entry.store, phrase, { ...people.newcomer, name, clock }))) throw error;
+  await people.adopt(entry.store, phrase);
+  const warning = reason`no member was reachable, so only this copy knows this node: if one comes back, ${advice("make-link", "make a link")} there, and recover again with it`;
+  return {
+    stage: "done",
+    entry,
+    intentionCount: entry.store.history.local.summary().count,
+    warnings: [warning],
+  };
 }
 
 async function askMembers(

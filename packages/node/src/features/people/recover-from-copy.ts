@@ -1,0 +1,25 @@
+/** Recovers without any other member, from a copy that this node has imported (people.md §4). */
+import type { Store } from "@lattice/kernel";
+import type { Clock } from "@lattice/model";
+import { keyActor } from "./actor.ts";
+import { boxOf, boxTag, recoveryKeyWith } from "./boxes.ts";
+import { admission, type Newcomer } from "./enrolment.ts";
+import { loadPhraseCode } from "./load-phrase-code.ts";
+
+/** Returns false if the copy knows this node already, or has no present member with this phrase. */
+export async function recoverFromCopy(
+  root: Store,
+  phrase: string,
+  { signer, name, clock }: Newcomer & { readonly clock: Clock },
+): Promise<boolean> {
+  const { system, genesisHash } = root;
+  const code = await loadPhraseCode();
+  const keys = code.keysOfPhrase(phrase);
+  const key = recoveryKeyWith(system, boxTag(keys.publicKey, genesisHash));
+  const recovery = key && code.openBox(keys, boxOf(system, key)!.sealed, genesisHash);
+  if (key === undefined || recovery === undefined || system.admissionOf(root.author) !== undefined)
+    return false;
+  const seat = { genesisHash, person: system.personOf(key), role: system.roleNow(key) };
+  await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
+  return system.isMember(root.author);
+}
