@@ -8,6 +8,7 @@ import {
   toHex,
   type Intention,
   type IntentionId,
+  type PubKey,
 } from "@lattice/model";
 import { decodeOps, describePoison, type Store } from "@lattice/kernel";
 import {
@@ -19,7 +20,7 @@ import {
 } from "@lattice/kernel/internal";
 import type { Entry, Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
-import { describeVoid, isLevel, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
+import { describeVoid, isLevel, KeyKind, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
 import { isCut, writeText } from "../activity/describe-write.ts";
 
@@ -100,7 +101,7 @@ function summaryOf(store: Store, ops: weaver.Ops["op"] | undefined): string {
     case "genesis":
       return ops.genesis.storeType;
     case "system":
-      return systemSummary(ops.system);
+      return systemSummary(store, ops.system);
     case "app":
       return isLevel(ops.app.schema) ? "pause nodes with older software" : payloadSummary(store, ops.app);
     default:
@@ -108,10 +109,13 @@ function summaryOf(store: Store, ops: weaver.Ops["op"] | undefined): string {
   }
 }
 
-function systemSummary(system: weaver.SystemOp): string {
+function systemSummary(store: Store, system: weaver.SystemOp): string {
   const { op } = system;
   switch (op.oneofKind) {
     case "admit":
+      if (op.admit.consent?.kind === KeyKind.INVITE) return `invite for a new ${roleName(op.admit.role)}`;
+      if (op.admit.consent?.kind === KeyKind.RECOVERY)
+        return `admit a recovery key as ${roleName(op.admit.role)}`;
       return `admit ${op.admit.name || short(op.admit.member)} as ${roleName(op.admit.role)}`;
     case "invite":
       return `invite for a new ${roleName(op.invite.role)}`;
@@ -122,12 +126,13 @@ function systemSummary(system: weaver.SystemOp): string {
     case "setName":
       return `rename the store to "${op.setName.name}"`;
     case "setMemberName":
-      return `rename itself to "${op.setMemberName.name}"`;
+      return `rename ${op.setMemberName.isOfPerson === true ? "its person" : "itself"} to "${op.setMemberName.name}"`;
     case "setSchema":
       return isLevel(op.setSchema.schema)
         ? `raise the level to ${op.setSchema.schema - LEVEL_BASE}`
         : `raise the schema to ${op.setSchema.schema}`;
     case "revoke":
+      if (store.system.kindOf(op.revoke.member as PubKey) === KeyKind.INVITE) return "close an invite";
       return op.revoke.role > 0
         ? `lower ${short(op.revoke.member)} to ${roleName(op.revoke.role)}`
         : `remove ${short(op.revoke.member)}`;
