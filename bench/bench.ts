@@ -17,6 +17,7 @@ import { benchMembers } from "./mesh/members.ts";
 import { benchMvcc } from "./consensus/mvcc.ts";
 import { benchOpen } from "./mesh/open-large.ts";
 import { benchPeers } from "./peers.ts";
+import { benchPeople } from "./mesh/people.ts";
 import { benchRaftCore } from "./consensus/raft-core.ts";
 import { benchRaftLog } from "./consensus/raft-log.ts";
 import { benchRaftNode } from "./consensus/raft-node.ts";
@@ -35,6 +36,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   history: benchHistory,
   text: benchText,
   members: benchMembers,
+  people: benchPeople,
   idle: benchIdle,
   stores: benchStores,
   open: benchOpen,

@@ -6,7 +6,7 @@ import { KvStoreClient } from "@lattice/kvstore";
 import { hlcToMs, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { authorKeyOf, writeHistory } from "./authors.ts";
-import { median, report } from "../report.ts";
+import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
 import { runLattice, WatchedDaemon } from "./watched-daemon.ts";
 
@@ -156,10 +156,4 @@ async function withStore<T>(
   });
   const { store } = await runtime.node.createStore({ name: STORE, type: "", parent: undefined });
   return await use(store!, runtime);
-}
-
-async function timed(work: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await work();
-  return performance.now() - startMs;
 }
