@@ -21,7 +21,7 @@ async function theft(mesh: Mesh) {
   const write = (signer: Signer, ...steps: Step[]) => keyActor(root, signer, { now: () => 0 }).write(steps);
   const remove = () =>
     ann.roles.change(root, { member: phone.publicKey, role: Role.UNSPECIFIED, device: { keep: [] } });
-  return { root, seat, phone, write, remove, invite: inviteSigner(new Uint8Array(32)) };
+  return { ann, root, seat, phone, write, remove, invite: inviteSigner(new Uint8Array(32)) };
 }
 
 function stepDownAtOnce(root: Store, signer: Signer): Promise<unknown> {
@@ -67,6 +67,16 @@ describe("the removal of a stolen device", () => {
     expect(roles()).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED]);
     await remove();
     expect(roles()).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED]);
+  });
+
+  it("cuts it in a child, although it has also consented as a recovery key", async () => {
+    await using mesh = new Mesh();
+    const { ann, root, seat, phone, write, remove } = await theft(mesh);
+    await ann.createStore({ name: "child", type: "", parent: root });
+    await ownActor(root).write([admission(phone, seat, {})]);
+    await write(phone, admission(phone, { ...seat, person: phone.publicKey }, { kind: KeyKind.RECOVERY }));
+    await remove();
+    expect(ann.open("child").system.firstCuts()).toHaveLength(1);
   });
 
   it("finds what it has added with an invite that shows in another person", async () => {

@@ -10,7 +10,7 @@ import {
   type Random,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, NONCE_BYTES, revocationName, Role, type SystemState } from "@lattice/systemstore";
+import { KeyKind, NONCE_BYTES, revocationName, type Role, type SystemState } from "@lattice/systemstore";
 import { grantStep, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingStep, needsClosing } from "../people/key-invites.ts";

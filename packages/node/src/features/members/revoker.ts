@@ -15,7 +15,7 @@ import {
   type Random,
   type Reason,
 } from "@lattice/model";
-import { KeyKind, Role } from "@lattice/systemstore";
+import { isOfDevice, Role } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
@@ -109,9 +109,11 @@ export class Revoker {
   /** All are written in one turn, so that no later write of a target gets into a cut. */
   async #write(root: Store, plan: RevocationPlan, { actor, targets, sinceMs }: Request): Promise<void> {
     const ready = this.#readyChildren(root);
-    // A member must not choose its own cut, and only devices write to children.
-    const childrenOf = (key: PubKey): Store[] =>
-      equalBytes(key, root.author) || root.system.kindOf(key) !== KeyKind.UNSPECIFIED ? [] : ready;
+    // A member must not choose its own cut, and only devices write to children. A thief's device can show as another kind.
+    const childrenOf = (key: PubKey): Store[] => {
+      const { terms = [] } = root.system.standingOf(key) ?? {};
+      return equalBytes(key, root.author) || (terms.length > 0 && !terms.some(isOfDevice)) ? [] : ready;
+    };
     const others = root.system.hasPeople()
       ? this.#options.catalog.below(root).filter((child) => !ready.includes(child))
       : [];
