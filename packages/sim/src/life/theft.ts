@@ -41,7 +41,7 @@ async function stealNow(step: Step): Promise<void> {
 async function plunder({ team, person, store, pick }: Step): Promise<Loot[]> {
   if (team.storeType !== "") return [];
   const old = picked(
-    team.ledger.items().filter((item) => item.store === store && person.hasWrite(item)),
+    team.ledger.items().filter((item) => item.store === store && !item.file && person.hasWrite(item)),
     pick,
   );
   const key = old?.key ?? `k${team.queue.stepCount}`;
