@@ -51,8 +51,8 @@ export interface JoinRequestOptions {
   readonly proof?: sync.InviteProof | undefined;
   /** Sent instead of an invite. */
   readonly recoveryTag?: Uint8Array | undefined;
-  /** Signs an enrolment, if the member asks for one. */
-  readonly enrol?: ((offer: sync.Enrol) => Promise<readonly Offered[]>) | undefined;
+  /** Signs an enrolment, if the member asks for one. Undefined if the offer is forged. */
+  readonly enrol?: ((offer: sync.Enrol) => Promise<readonly Offered[] | undefined>) | undefined;
   /** See `JoinRequest`. */
   readonly sparesInvite?: boolean | undefined;
   readonly nodeName: string;
@@ -90,15 +90,17 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
       ...(recoveryTag && { recoveryTag }),
     };
     const talk = { channel, frames: channel.frames[Symbol.asyncIterator]() };
-    const first = await ask(talk, request, options);
-    if (first.enrol === undefined) return first;
-    const grant = await ask(
-      talk,
-      { ...request, enrolment: await signEnrolment(first.enrol, options) },
-      options,
-    );
-    if (grant.enrol !== undefined) throw new LatticeError("unavailable", INVALID_ANSWER);
-    return grant;
+    for (let skip = 0; ; skip++) {
+      const asking = { ...request, ...(skip > 0 && { recoverySkip: skip }) };
+      const first = await ask(talk, asking, options);
+      if (first.enrol === undefined) return first;
+      const enrolment = await signEnrolment(first.enrol, options);
+      if (enrolment === undefined && recoveryTag !== undefined) continue;
+      const grant = enrolment && (await ask(talk, { ...asking, enrolment }, options));
+      if (grant === undefined || grant.enrol !== undefined)
+        throw new LatticeError("unavailable", INVALID_ANSWER);
+      return grant;
+    }
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -128,7 +130,10 @@ async function ask(
 }
 
 /** Throws `unavailable` if the offer is of no use. */
-async function signEnrolment(offer: sync.Enrol, { enrol }: JoinRequestOptions): Promise<sync.Enrolment> {
+async function signEnrolment(
+  offer: sync.Enrol,
+  { enrol }: JoinRequestOptions,
+): Promise<sync.Enrolment | undefined> {
   const { end, person } = offer;
   const isValid =
     end !== undefined &&
@@ -138,7 +143,8 @@ async function signEnrolment(offer: sync.Enrol, { enrol }: JoinRequestOptions): 
     end.timestamp < 2n ** 63n &&
     end.prevSeq < 2 ** 52;
   if (enrol === undefined || !isValid) throw new LatticeError("unavailable", INVALID_ANSWER);
-  return { intentions: (await enrol(offer)).map(({ body, signature }) => ({ body, signature: signature! })) };
+  const signed = await enrol(offer);
+  return signed && { intentions: signed.map(({ body, signature }) => ({ body, signature: signature! })) };
 }
 
 async function readReply(frames: Talk["frames"]): Promise<sync.JoinReply> {

@@ -65,8 +65,8 @@ export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidRea
   if (op.oneofKind === "admit") return applyAdmit(table, at, op.admit, author);
   const needed = NEEDED_ROLES[op.oneofKind] ?? Role.ADMIN;
   if (role < needed && granted >= needed) return VoidReason.cut;
-  if (op.oneofKind === "revoke" && author.person !== undefined && role === Role.UNSPECIFIED)
-    return VoidReason.cut;
+  const isOfPerson = op.oneofKind === "revoke" || op.oneofKind === "setMemberName";
+  if (isOfPerson && author.person !== undefined && role === Role.UNSPECIFIED) return VoidReason.cut;
   switch (op.oneofKind) {
     case "invite":
       return applyInvite(table, at, op.invite, role);

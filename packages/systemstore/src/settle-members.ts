@@ -34,6 +34,7 @@ import { faultOfAdmit, type Authority, type SystemOpAt } from "./apply-op.ts";
 import { verifyInviteProof } from "./invite-proof.ts";
 import { NONCE_BYTES } from "./limits.ts";
 import type { Affiliations } from "./people/affiliations.ts";
+import { KeyKind } from "./people/consent.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
 import { mayAdminister, mayWrite, Role } from "./roles.ts";
 import {
@@ -109,6 +110,7 @@ class Settlement implements SettledMembers {
   readonly #grants = new Map<string, Grant>();
   readonly #grantsByMember = new Map<string, Grant[]>();
   readonly #endings = new Map<string, Ending>();
+  readonly #names = new Set<string>();
   readonly #endingsByMember = new Map<string, Ending[]>();
   /** The invites that any writer can redeem, by the hash of their secret. */
   readonly #invites = new Map<string, { id: IntentionId; key: Uint8Array }>();
@@ -186,11 +188,20 @@ class Settlement implements SettledMembers {
     for (const at of ops) {
       const { op } = at.op;
       if (this.#grants.has(bytesKey(at.id)) || !holds(term, role, this.#ancestry.positionOf(at.id))) continue;
+      if (grant.kind === KeyKind.INVITE && !this.#isEnrolment(at, grant)) continue;
       if (op.oneofKind === "revoke") this.#judgeRevocation(at, op.revoke, under);
       else if (compareBytes(at.id, grant.id) < 0) continue;
       else if (op.oneofKind === "admit") this.#judgeAdmission(at, op.admit, under);
       else if (op.oneofKind === "invite" && mayAdminister(role)) this.#noteInvite(at, op.invite);
     }
+  }
+
+  /** A closing keeps a whole use, so that must not hide another invite, a stranger or a revocation. */
+  #isEnrolment({ id }: SystemOpAt, invite: Grant): boolean {
+    const consent = this.#people?.consentIn(id);
+    return (
+      consent !== undefined && consent.kind !== KeyKind.INVITE && equalBytes(consent.person, invite.person)
+    );
   }
 
   #judgeAdmission({ id, author }: SystemOpAt, admit: weaver.Admit, under: Grant): void {
@@ -228,6 +239,9 @@ class Settlement implements SettledMembers {
     if (!this.#endings.has(bytesKey(id)) && this.#isSound(at, revoke)) {
       const { member, role, nonce, tips, after } = revoke;
       const [kind, name] = [RevocationKind.UNSPECIFIED, revocationName(author, nonce)];
+      // Cuts in child stores go by the name, and no member may write one for a name that is against itself.
+      if (this.#people?.applyTo(id) === true && this.#names.has(bytesKey(name))) return undefined;
+      this.#names.add(bytesKey(name));
       this.#addEnding({
         kind,
         name,
@@ -279,6 +293,7 @@ class Settlement implements SettledMembers {
   #noteOutranked(ending: Ending): void {
     const isOutranked = (this.#grantsByMember.get(bytesKey(ending.member)) ?? []).some(
       (grant) =>
+        isAimedAt(ending, grant) &&
         !isNamedIn(grant.after, ending.name) &&
         topOf(ending, grant, this.#termOf(grant).revocations) === undefined,
     );
@@ -295,6 +310,11 @@ class Settlement implements SettledMembers {
     this.verdicts.set(bytesKey(ending.id), "");
     append(this.#endingsByMember, ending);
   }
+}
+
+/** A key that is not an admin means only the grants in its own person. */
+function isAimedAt({ rank, ownRanks }: Ending, grant: Grant): boolean {
+  return rank !== undefined || ownRanks.some(({ person }) => equalBytes(person, grant.person));
 }
 
 /** The highest role of a grant that a revocation ends; undefined if the grant outranks it. */

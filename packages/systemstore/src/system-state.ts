@@ -137,6 +137,11 @@ export class SystemState implements RoleSource {
     return this.#people?.recoveryKeyOf(key);
   }
 
+  /** The present recovery keys of all people, oldest first. */
+  recoveryKeys(): readonly PubKey[] {
+    return this.#people?.recoveryKeys() ?? [];
+  }
+
   /** Whether the key is among `members`. */
   isMember(key: PubKey): boolean {
     return this.devicesOf(key).some((each) => equalBytes(each, key));

@@ -95,7 +95,7 @@ export class Roster {
     return compareRanks(rank(member), rank(other)) > 0;
   }
 
-  /** Whether a revocation by `member` would end every grant of `other`: by rank, or as an older key of the same person. */
+  /** Whether a revocation by `member` would end the grants of `other`: all by rank, or those in its own person as an older key. */
   mayRevoke(member: PubKey, other: PubKey): boolean {
     if (equalBytes(member, other) || !this.can(member, "read")) return false;
     const table = this.#table;
@@ -118,7 +118,11 @@ export class Roster {
           compareBytes(mine.id, term.id) < 0 &&
           remainingRole(mine) >= Math.max(Role.READER, remainingRole(term)),
       );
-    return own.length > 0 && terms.every(isEnded);
+    // A thief can let a key join another person too, which must not protect it.
+    const shared = terms.filter((term) =>
+      own.some((mine) => equalBytes(mine.person ?? member, term.person ?? other)),
+    );
+    return own.length > 0 && (shared.length > 0 || terms.length === 0) && shared.every(isEnded);
   }
 
   /** Whether an op of this key can admit or revoke anybody. */

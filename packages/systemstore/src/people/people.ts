@@ -26,13 +26,15 @@ interface Place {
   readonly sinceId: Uint8Array;
   readonly by: Uint8Array;
   readonly isPresent: boolean;
+  /** No other key has removed it. A thief can step down, and go on with back-dated writes. */
+  readonly isUnbound: boolean;
 }
 
 const ROLE_WORDS = { [KeyKind.RECOVERY]: "recovery phrase", [KeyKind.INVITE]: "invite" } as const;
 
 export class People {
   readonly #source: PeopleSource;
-  /** Where each key shows. A key that has consented to several people shows in that of its best grant. */
+  /** Where each key shows. A key that has consented to several people shows in the first that has it as a device, or else in that of its best grant. */
   readonly #places = new Map<string, Place>();
   /** All keys that have a grant in a person, oldest first. */
   readonly #placesByPerson: ReadonlyMap<string, readonly Place[]>;
@@ -54,7 +56,8 @@ export class People {
       const person = leadingTerm(known.standing)?.person ?? known.key;
       this.#places.set(
         bytesKey(known.key),
-        places.find((each) => equalBytes(each.person, person))!,
+        places.find((each) => isDevice(each) && each.isPresent) ??
+          places.find((each) => equalBytes(each.person, person))!,
       );
       return places;
     });
@@ -70,10 +73,10 @@ export class People {
     return this.#places.get(bytesKey(key))?.kind ?? KeyKind.UNSPECIFIED;
   }
 
-  /** Every key that the key's person has ever had, oldest first, unless it belongs only to others now. */
+  /** Every key that the key's person has ever had, oldest first, unless it was removed and belongs to another now. */
   keysOf(key: PubKey): PubKey[] {
     return this.#group(key)
-      .filter((place) => place.isPresent || this.#places.get(bytesKey(place.known.key)) === place)
+      .filter((place) => place.isUnbound || this.#places.get(bytesKey(place.known.key)) === place)
       .map(({ known }) => known.key);
   }
 
@@ -84,7 +87,11 @@ export class People {
     if (devices === undefined) {
       const present = this.#group(key).filter((each) => isDevice(each) && each.isPresent);
       // A thief's flood must not displace a device that the recovery key has admitted.
-      const byAdmitter = present.toSorted((a, b) => compareBytes(this.#admitterId(a), this.#admitterId(b)));
+      const ids = new Map(
+        present.length > DEVICES_MAX ? present.map((each) => [each, this.#admitterId(each)]) : [],
+      );
+      const byAdmitter =
+        ids.size === 0 ? present : present.toSorted((a, b) => compareBytes(ids.get(a)!, ids.get(b)!));
       const chosen = new Set(byAdmitter.slice(0, DEVICES_MAX));
       devices = present.filter((each) => chosen.has(each)).map(({ known }) => known.key);
       this.#devices.set(person, devices);
@@ -95,6 +102,13 @@ export class People {
   /** Undefined unless the key's person has one that is present. */
   recoveryKeyOf(key: PubKey): PubKey | undefined {
     return this.#group(key).find((each) => each.kind === KeyKind.RECOVERY && each.isPresent)?.known.key;
+  }
+
+  /** Those of all people, oldest first. */
+  recoveryKeys(): PubKey[] {
+    const isRecovery = ({ kind, isPresent }: Place): boolean => kind === KeyKind.RECOVERY && isPresent;
+    const places = [...this.#placesByPerson.values()].flatMap((group) => group.find(isRecovery) ?? []);
+    return places.sort((a, b) => compareBytes(a.sinceId, b.sinceId)).map(({ known }) => known.key);
   }
 
   /** A person without a name of its own has that of its first device. */
@@ -120,10 +134,16 @@ export class People {
     return isOnly ? name : `${name} (${known.name || toHex(key).slice(0, 8)})`;
   }
 
-  /** The first grant of the key that has admitted this one, or its own if that is not of its person. */
-  #admitterId({ by, person, sinceId }: Place): Uint8Array {
-    const admitter = this.#places.get(bytesKey(by));
-    return admitter !== undefined && equalBytes(admitter.person, person) ? admitter.sinceId : sinceId;
+  /** The first grant of the oldest key of its person that has admitted it, or its own. A thief can copy a consent, and date it back. */
+  #admitterId({ known, person, sinceId }: Place): Uint8Array {
+    const firstIdOf = (key: Uint8Array): Uint8Array | undefined => {
+      const admitter = this.#places.get(bytesKey(key))?.known;
+      return admitter && termsIn(admitter, person)[0]?.id;
+    };
+    return termsIn(known, person).reduce((oldest, { by }) => {
+      const id = firstIdOf(by) ?? oldest;
+      return compareBytes(id, oldest) < 0 ? id : oldest;
+    }, sinceId);
   }
 
   #group(key: PubKey): readonly Place[] {
@@ -139,8 +159,11 @@ function placesOf(known: KnownKey): Place[] {
     // Only a person's first key admits its recovery key. Otherwise a thief could hide a key from the list of devices.
     const isHiding =
       kind === KeyKind.RECOVERY && ![by, known.grants[0]!.by].some((each) => equalBytes(each, person));
-    const isPresent = known.standing.terms.some(
-      (term) => equalBytes(term.person ?? known.key, person) && remainingRole(term) !== Role.UNSPECIFIED,
+    const terms = termsIn(known, person);
+    const isPresent = terms.some((term) => remainingRole(term) !== Role.UNSPECIFIED);
+    const isUnbound = terms.some(
+      ({ role, revocations }) =>
+        remainingRole({ role, revocations: revocations.filter(({ cut }) => cut) }) !== Role.UNSPECIFIED,
     );
     places.push({
       known,
@@ -149,8 +172,12 @@ function placesOf(known: KnownKey): Place[] {
       sinceId: id,
       by,
       isPresent,
+      isUnbound,
     });
   }
+  // Nor can a device step down, and stay as another kind of key.
+  const hasSlippedAway = places.some((each) => isDevice(each) && each.isUnbound && !each.isPresent);
+  if (hasSlippedAway) return places.map((place) => ({ ...place, kind: KeyKind.UNSPECIFIED }));
   if (places.length > 0) return places;
   return [
     {
@@ -160,8 +187,13 @@ function placesOf(known: KnownKey): Place[] {
       sinceId: known.grants[0]!.id,
       by: known.grants[0]!.by,
       isPresent: false,
+      isUnbound: false,
     },
   ];
+}
+
+function termsIn({ key, standing }: KnownKey, person: Uint8Array): weaver.Term[] {
+  return standing.terms.filter((term) => equalBytes(term.person ?? key, person));
 }
 
 /** The key that signs a genesis is alone until it has admitted a device. */

@@ -1,10 +1,18 @@
 /** What a newcomer shows to a member: an invite, or that it has a recovery phrase. */
-import { LatticeError, type Hash } from "@lattice/model";
-import { inviteId, proveInvite, type InviteToken } from "@lattice/systemstore";
+import type { Hash, PubKey } from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import {
+  inviteId,
+  inviteKey,
+  KeyKind,
+  proveInvite,
+  verifyConsent,
+  type InviteToken,
+} from "@lattice/systemstore";
 import { boxTag } from "../people/boxes.ts";
 import { enrolByInvite, enrolByRecoveryKey, type Newcomer } from "../people/enrolment.ts";
 import { loadPhraseCode } from "../people/load-phrase-code.ts";
-import type { AskOptions } from "./ask-admins.ts";
+import type { AskOptions, Credentials } from "./ask-admins.ts";
 
 const NOTHING = new Uint8Array(0);
 
@@ -15,7 +23,11 @@ export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["cr
   return ({ isAdmin }) => {
     if (isAdmin && token.isKey !== true) return { secret };
     const proof = { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) };
-    return { secret, proof, enrol: (offer) => enrolByInvite(secret, { ...offer, genesisHash }, newcomer) };
+    const enrol: Credentials["enrol"] = async (offer) =>
+      hasConsented(inviteKey(secret), { ...offer, genesisHash, kind: KeyKind.INVITE })
+        ? await enrolByInvite(secret, { ...offer, genesisHash }, newcomer)
+        : undefined;
+    return { secret, proof, enrol };
   };
 }
 
@@ -32,9 +44,17 @@ export async function ofPhrase(
     recoveryTag: boxTag(keys.publicKey, genesisHash),
     enrol: async (offer) => {
       const recovery = code.openBox(keys, offer.sealed, genesisHash);
-      if (recovery === undefined)
-        throw new LatticeError("unavailable", "it has sent a box that the phrase does not open");
-      return enrolByRecoveryKey(recovery, { ...offer, genesisHash }, newcomer);
+      const isTrue =
+        recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
+      return isTrue ? enrolByRecoveryKey(recovery, { ...offer, genesisHash }, newcomer) : undefined;
     },
   });
+}
+
+/** The newcomer is about to consent to the person of the offer, so the key that admits it must have done so too. */
+function hasConsented(
+  key: PubKey,
+  { genesisHash, person, kind, consent = NOTHING }: sync.Enrol & { genesisHash: Hash; kind: KeyKind },
+): boolean {
+  return verifyConsent(key, genesisHash, { person, kind, signature: consent });
 }

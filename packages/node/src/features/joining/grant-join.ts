@@ -13,16 +13,16 @@ import {
   type Clock,
   type PubKey,
 } from "@lattice/model";
-import type { sync } from "@lattice/proto";
+import type { sync, weaver } from "@lattice/proto";
 import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
 import { inviteId, verifyInviteProof, type InviteState, type SystemState } from "@lattice/systemstore";
 import { ENROLMENT_STEPS_MAX, NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../limits.ts";
 import { redeem } from "../members/redemptions.ts";
 import { ownActor } from "../people/actor.ts";
-import { boxOf, recoveryKeyWith } from "../people/boxes.ts";
+import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
 import { grantStep, hasGoneAlone, keysToReadmit, presentKeys } from "../people/grants.ts";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
-import { isForDevice } from "../people/key-invites.ts";
+import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { conditionOf, type InviteCondition } from "./invites.ts";
 
@@ -54,7 +54,8 @@ export async function grantJoin(
   limiter.assertAllowed(peer);
   const { recoveryTag } = request;
   const invite = store && !recoveryTag ? findInvite(store, request, peer) : undefined;
-  const recovery = store && recoveryTag && recoveryKeyWith(store.system, recoveryTag);
+  const recovery =
+    store && recoveryTag && recoveryKeysWith(store.system, recoveryTag)[request.recoverySkip ?? 0];
   if (store === undefined || (invite ?? recovery) === undefined) {
     limiter.noteWrong(peer);
     throw new LatticeError(
@@ -112,7 +113,7 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
     );
   if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
-    return await enrol(joining, invite.key as PubKey);
+    return await enrol(joining, invite.key as PubKey, consentOfInvite(system, invite.key as PubKey));
   if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
   if (store.gate.find("restored")) store.gate.assert("automatic-write");
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
@@ -124,7 +125,10 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   return undefined;
 }
 
-async function byPhrase(joining: Joining, recovery: PubKey): Promise<sync.Enrol | undefined> {
+async function byPhrase(
+  joining: Joining,
+  { key: recovery, consent, sealed }: Recovery,
+): Promise<sync.Enrol | undefined> {
   const { store, peer } = joining;
   const { system, roster } = store;
   // A thief may have archived the store or raised its level, which must not keep the owner out.
@@ -133,25 +137,29 @@ async function byPhrase(joining: Joining, recovery: PubKey): Promise<sync.Enrol 
   const isAdmittable = system.isFormerMember(peer)
     ? roster.can(recovery, "admin") || system.revocationsOf(peer) === undefined
     : system.admissionOf(peer) === undefined;
-  if (!isAdmittable) return assertSamePerson(joining, recovery);
-  const offer = await enrol(joining, recovery);
+  if (!isAdmittable) return assertSamePerson(joining, consent.person as PubKey);
+  const offer = await enrol(joining, recovery, consent);
   return (
     offer && {
       ...offer,
-      sealed: boxOf(system, recovery)!.sealed,
+      sealed,
       after: system.revocationsOf(peer) ?? NOTHING,
     }
   );
 }
 
 /** Takes the enrolment of the request. If it has none, returns what the newcomer needs to sign one with this key. */
-async function enrol({ store, request, clock }: Joining, key: PubKey): Promise<sync.Enrol | undefined> {
+async function enrol(
+  { store, request, clock }: Joining,
+  key: PubKey,
+  { person, signature: consent }: weaver.Consent,
+): Promise<sync.Enrol | undefined> {
   const { system } = store;
   assertMayDateChain(store);
   const { intentions } = request.enrolment ?? {};
   if (intentions === undefined) {
     const end = chainEndOf(store, key, clock.now());
-    return { person: system.personOf(key), role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING };
+    return { person, consent, role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING };
   }
   const isByKey = ({ body }: sync.SignedBody): boolean => {
     const intention = decodeIntention(body);

@@ -6,7 +6,7 @@ import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubK
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import { CUT_TIPS_MAX, isOfDevice, type SystemState } from "@lattice/systemstore";
+import { CUT_TIPS_MAX, isOfDevice, mayWrite, type SystemState } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
@@ -87,7 +87,9 @@ export class ChildCuts {
   async #complete(child: Store, { name, member, by, children, sinceMs, seen }: Revoked): Promise<void> {
     const isAdmin = (key: Uint8Array): boolean => child.roster.can(key as PubKey, "admin");
     const cut = child.system.cutOf(name);
-    if (equalBytes(member, child.author)) return;
+    // A hostile admin can give two revocations one name. This node's cut would have no effect, again and again.
+    const against = this.#options.membership.of(child).standingOf(child.author)?.revocations ?? [];
+    if (against.some((each) => equalBytes(each, name))) return;
     if (cut?.by.some(isAdmin) === true) {
       const tips = missedTips(child, { seen, member }, cut);
       if (tips.length > 0) await writeCut(child, { revocation: name, member, tips });
@@ -144,6 +146,8 @@ function readRevoked(members: SystemState): Revoked[] {
       const op = cut && members.op(id as IntentionId)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
       const { children, seen, isOfDevice: isDevice } = op.revoke;
+      // Otherwise a reader could make admins write to every child, as often as it likes.
+      if (isDevice && !terms.some(({ role }) => mayWrite(role))) continue;
       const writtenMs = hlcToMs(idTimestamp(id as IntentionId));
       // A person that removes a device may not be an admin, and a thief must not profit from the wait for one.
       const sinceMs =

@@ -210,6 +210,11 @@ export class RoleChanges {
       findTargets,
       isOfDevice: system.hasPeople(),
     });
+    const staying = request.isDryRun === true ? [] : targets.filter((key) => system.isMember(key));
+    for (const key of staying)
+      warnings.push(
+        `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
+      );
     return { from, to: Role.UNSPECIFIED, devices, warnings, ...revoked };
   }
 

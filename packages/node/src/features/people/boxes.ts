@@ -1,15 +1,13 @@
 /** Finds the sealed seeds of recovery keys in a root store (people.md §4). */
-import {
-  compareBytes,
-  equalBytes,
-  sha256Parts,
-  utf8,
-  type Hash,
-  type IntentionId,
-  type PubKey,
-} from "@lattice/model";
+import { equalBytes, sha256Parts, utf8, type Hash, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
+
+export interface Recovery {
+  readonly key: PubKey;
+  readonly consent: weaver.Consent;
+  readonly sealed: Uint8Array;
+}
 
 const TAG_CONTEXT = utf8("lattice/box-tag/1");
 
@@ -21,27 +19,23 @@ export function boxTag(phraseKey: Uint8Array, genesisHash: Hash): Uint8Array {
 /** The box of the key's person. Undefined unless its recovery key has a role. */
 export function boxOf(system: SystemState, key: PubKey): weaver.Box | undefined {
   const recovery = system.recoveryKeyOf(key);
-  if (recovery === undefined) return undefined;
-  // The admission with the box need not count, if an admin has admitted the key again.
-  for (const id of [
-    ...system.standingOf(recovery)!.terms.map((term) => term.id),
-    system.admissionOf(recovery),
-  ]) {
-    const op = system.op(id as IntentionId)?.op?.op;
-    if (op?.oneofKind === "admit" && op.admit.box !== undefined) return op.admit.box;
-  }
-  return undefined;
+  return recovery && admissionOf(system, recovery)?.box;
 }
 
-/** Any member can copy a tag, so the earliest key with it is the true one. */
-export function recoveryKeyWith(system: SystemState, tag: Uint8Array): PubKey | undefined {
-  const hasTag = (key: PubKey): boolean => {
-    const box = system.kindOf(key) === KeyKind.RECOVERY ? boxOf(system, key) : undefined;
-    return box !== undefined && equalBytes(box.tag, tag) && equalBytes(system.recoveryKeyOf(key)!, key);
-  };
-  const firstId = (key: PubKey): Uint8Array => system.standingOf(key)!.terms[0]!.id;
-  return system
-    .allKeys()
-    .filter(hasTag)
-    .sort((a, b) => compareBytes(firstId(a), firstId(b)))[0];
+/** Oldest first. Any member can copy a tag, so only the phrase shows which is the true one. */
+export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery[] {
+  return system.recoveryKeys().flatMap((key) => {
+    const { box, consent } = admissionOf(system, key) ?? {};
+    return box && consent && equalBytes(box.tag, tag) ? { key, consent, sealed: box.sealed } : [];
+  });
+}
+
+/** The admission with the box need not count, if an admin has admitted the key again. */
+function admissionOf(system: SystemState, recovery: PubKey): weaver.Admit | undefined {
+  const terms = system.standingOf(recovery)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
+  for (const id of [...terms.map((term) => term.id), system.admissionOf(recovery)]) {
+    const op = system.op(id as IntentionId)?.op?.op;
+    if (op?.oneofKind === "admit" && op.admit.box !== undefined) return op.admit;
+  }
+  return undefined;
 }

@@ -1,7 +1,7 @@
 /** Makes and closes the invites that are keys (people.md §3). */
 import { cutTips, type Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { compareBytes, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
+import { assert, compareBytes, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
   compareRanks,
@@ -26,6 +26,14 @@ export function inviteStep(
   const person = invite.isForDevice === true ? system.personOf(author) : signer.publicKey;
   const fields = { kind: KeyKind.INVITE, expiresMs: BigInt(invite.expiresMs) };
   return admission(signer, { genesisHash, person, role: invite.role }, fields);
+}
+
+/** The key must be that of an invite which counts. */
+export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consent {
+  const { id } = system.standingOf(key)!.terms.find(({ kind }) => kind === KeyKind.INVITE)!;
+  const { op } = system.op(id as IntentionId)!.op!;
+  assert(op.oneofKind === "admit", "an invite has no admission");
+  return op.admit.consent!;
 }
 
 export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key">): boolean {

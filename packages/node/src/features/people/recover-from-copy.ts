@@ -1,8 +1,8 @@
 /** Recovers without any other member, from a copy that this node has imported (people.md §4). */
 import type { Store } from "@lattice/kernel";
-import type { Clock } from "@lattice/model";
+import { equalBytes, type Clock } from "@lattice/model";
 import { keyActor } from "./actor.ts";
-import { boxOf, boxTag, recoveryKeyWith } from "./boxes.ts";
+import { boxTag, recoveryKeysWith } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
 
@@ -15,11 +15,13 @@ export async function recoverFromCopy(
   const { system, genesisHash } = root;
   const code = await loadPhraseCode();
   const keys = code.keysOfPhrase(phrase);
-  const key = recoveryKeyWith(system, boxTag(keys.publicKey, genesisHash));
-  const recovery = key && code.openBox(keys, boxOf(system, key)!.sealed, genesisHash);
-  if (key === undefined || recovery === undefined || system.admissionOf(root.author) !== undefined)
-    return false;
-  const seat = { genesisHash, person: system.personOf(key), role: system.roleNow(key) };
-  await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
-  return system.isMember(root.author);
+  if (system.admissionOf(root.author) !== undefined) return false;
+  for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
+    const recovery = code.openBox(keys, sealed, genesisHash);
+    if (recovery === undefined || !equalBytes(recovery.publicKey, key)) continue;
+    const seat = { genesisHash, person: consent.person, role: system.roleNow(key) };
+    await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
+    return system.isMember(root.author);
+  }
+  return false;
 }

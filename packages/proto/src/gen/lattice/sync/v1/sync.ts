@@ -855,6 +855,12 @@ export interface JoinRequest {
      * @generated from protobuf field: lattice.sync.v1.Enrolment enrolment = 12
      */
     enrolment?: Enrolment;
+    /**
+     * How many recovery keys with the tag to skip, because their boxes are forged.
+     *
+     * @generated from protobuf field: optional uint32 recovery_skip = 13
+     */
+    recoverySkip?: number;
 }
 /**
  * The intentions with which the key of an invite, or a recovery key, admits a device.
@@ -910,6 +916,12 @@ export interface Enrol {
      * @generated from protobuf field: bytes after = 5
      */
     after: Uint8Array;
+    /**
+     * The signature of the key's consent to this person. Otherwise the member could claim the newcomer as its own device.
+     *
+     * @generated from protobuf field: optional bytes consent = 6
+     */
+    consent?: Uint8Array;
 }
 /**
  * Where the next intention of a key goes.
@@ -3309,7 +3321,8 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 9, name: "proof", kind: "message", T: () => InviteProof },
             { no: 10, name: "spares_invite", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "recovery_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 12, name: "enrolment", kind: "message", T: () => Enrolment }
+            { no: 12, name: "enrolment", kind: "message", T: () => Enrolment },
+            { no: 13, name: "recovery_skip", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3362,6 +3375,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* lattice.sync.v1.Enrolment enrolment */ 12:
                     message.enrolment = Enrolment.internalBinaryRead(reader, reader.uint32(), options, message.enrolment);
                     break;
+                case /* optional uint32 recovery_skip */ 13:
+                    message.recoverySkip = reader.uint32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3407,6 +3423,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* lattice.sync.v1.Enrolment enrolment = 12; */
         if (message.enrolment)
             Enrolment.internalBinaryWrite(message.enrolment, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
+        /* optional uint32 recovery_skip = 13; */
+        if (message.recoverySkip !== undefined)
+            writer.tag(13, WireType.Varint).uint32(message.recoverySkip);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3527,7 +3546,8 @@ class Enrol$Type extends MessageType<Enrol> {
             { no: 2, name: "role", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 3, name: "end", kind: "message", T: () => ChainEnd },
             { no: 4, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "consent", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Enrol>): Enrol {
@@ -3560,6 +3580,9 @@ class Enrol$Type extends MessageType<Enrol> {
                 case /* bytes after */ 5:
                     message.after = reader.bytes();
                     break;
+                case /* optional bytes consent */ 6:
+                    message.consent = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3587,6 +3610,9 @@ class Enrol$Type extends MessageType<Enrol> {
         /* bytes after = 5; */
         if (message.after.length)
             writer.tag(5, WireType.LengthDelimited).bytes(message.after);
+        /* optional bytes consent = 6; */
+        if (message.consent !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.consent);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -1,0 +1,203 @@
+import { revocationOp } from "@lattice/kernel/internal";
+import { systemClock, systemRandom, type PubKey, type Signer } from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import {
+  decodeInviteToken,
+  DEVICES_MAX,
+  inviteSigner,
+  KeyKind,
+  revocationName,
+  Role,
+  signConsent,
+} from "@lattice/systemstore";
+import { expect, it } from "vitest";
+import { ofInvite } from "../../src/features/joining/credentials.ts";
+import { ownActor } from "../../src/features/people/actor.ts";
+import { boxOf } from "../../src/features/people/boxes.ts";
+import { admission } from "../../src/features/people/enrolment.ts";
+import {
+  chainEndOf,
+  ingestChain,
+  signChain,
+  systemStep,
+  type Step,
+} from "../../src/features/people/key-chain.ts";
+import { createRoot, join2, Mesh } from "../mesh.ts";
+
+const INVITE = { kind: KeyKind.INVITE };
+const NONE = Role.UNSPECIFIED;
+
+/** Ann owns the store. Ben and Mal have no nodes, and Ben's phone is stolen. */
+async function team(mesh: Mesh, role = Role.WRITER) {
+  const ann = await mesh.node("ann");
+  const root = await createRoot(ann);
+  await root.raise({ level: 3 });
+  const [ben, phone, mal] = ["ben", "phone", "mal"].map((name) => mesh.signer(name)) as [
+    Signer,
+    Signer,
+    Signer,
+  ];
+  const seatOf = ({ publicKey }: Signer, seated = role) => ({
+    genesisHash: root.genesisHash,
+    person: publicKey,
+    role: seated,
+  });
+  const endOf = ({ publicKey }: Signer) => chainEndOf(root, publicKey, 0);
+  const writeAt = (end: sync.ChainEnd, signer: Signer, ...steps: Step[]) =>
+    ingestChain(root, signChain(signer, steps, { storeId: root.id, end }));
+  const write = (signer: Signer, ...steps: Step[]) => writeAt(endOf(signer), signer, ...steps);
+  const revocation = (member: PubKey, nonce = systemRandom.bytes(16)) =>
+    systemStep(revocationOp(root, { member, role: NONE, nonce, children: [] }, []));
+  await ownActor(root).write([admission(mal, seatOf(mal, Role.READER), {}), admission(ben, seatOf(ben), {})]);
+  const beforePhone = endOf(phone);
+  await write(
+    ben,
+    systemStep({ oneofKind: "setMemberName", setMemberName: { name: "ben" } }),
+    admission(phone, seatOf(ben), {}),
+  );
+  return {
+    ann,
+    root,
+    system: root.system,
+    ben,
+    phone,
+    mal,
+    seatOf,
+    endOf,
+    beforePhone,
+    writeAt,
+    write,
+    revocation,
+  };
+}
+
+it("an invite admits no further invite and no stranger, and revokes nobody", async () => {
+  await using mesh = new Mesh();
+  const { system, ben, phone, mal, seatOf, write, revocation } = await team(mesh, Role.ADMIN);
+  const [first, second, stranger] = [1, 2, 3].map((byte) => inviteSigner(new Uint8Array(32).fill(byte))) as [
+    Signer,
+    Signer,
+    Signer,
+  ];
+  await write(phone, admission(first, seatOf(ben), INVITE));
+  await write(
+    first,
+    admission(second, seatOf(ben), INVITE),
+    admission(stranger, seatOf(stranger), {}),
+    revocation(mal.publicKey),
+  );
+  expect([second, stranger, mal].map(({ publicKey }) => system.roleNow(publicKey))).toEqual([
+    NONE,
+    NONE,
+    Role.READER,
+  ]);
+});
+
+it("a key cannot give two revocations one name", async () => {
+  await using mesh = new Mesh();
+  const { root, system, ben, phone, seatOf, write, revocation } = await team(mesh, Role.ADMIN);
+  const [extra, nonce] = [mesh.signer("extra"), new Uint8Array(16)];
+  await write(
+    phone,
+    admission(extra, seatOf(ben), {}),
+    revocation(extra.publicKey, nonce),
+    revocation(root.author, nonce),
+  );
+  expect([system.roleNow(extra.publicKey), system.revocationsOf(root.author)]).toEqual([NONE, undefined]);
+});
+
+it("a device cannot hide as an invite, nor outlive its person", async () => {
+  await using mesh = new Mesh();
+  const { ann, root, system, ben, phone, seatOf, write } = await team(mesh, Role.ADMIN);
+  const stepDown = {
+    member: phone.publicKey,
+    role: NONE,
+    nonce: new Uint8Array(16),
+    signature: new Uint8Array(0),
+  };
+  const after = revocationName(phone.publicKey, stepDown.nonce);
+  await write(
+    phone,
+    admission(phone, seatOf(phone), { ...INVITE, after }),
+    systemStep({ oneofKind: "stepDown", stepDown }),
+  );
+  expect(system.isMember(phone.publicKey)).toBe(true);
+  await ann.roles.change(root, { member: ben.publicKey, role: NONE });
+  expect(system.roleNow(phone.publicKey)).toBe(NONE);
+});
+
+it("a grant in another person does not keep a device in its own", async () => {
+  await using mesh = new Mesh();
+  const { root, system, ben, phone, mal, seatOf, write, revocation } = await team(mesh);
+  await write(mal, admission(phone, seatOf(mal, Role.READER), {}));
+  expect(root.roster.mayRevoke(ben.publicKey, phone.publicKey)).toBe(true);
+  const [id] = await write(ben, revocation(phone.publicKey));
+  expect([system.voidReason(id!), system.roleNow(phone.publicKey)]).toEqual(["", Role.READER]);
+  expect(system.devicesOf(ben.publicKey)).toEqual([ben.publicKey]);
+});
+
+it("a device cannot rename its person from before its admission", async () => {
+  await using mesh = new Mesh();
+  const { system, ben, phone, beforePhone, writeAt } = await team(mesh);
+  await writeAt(
+    beforePhone,
+    phone,
+    systemStep({ oneofKind: "setMemberName", setMemberName: { name: "Ann", isOfPerson: true } }),
+  );
+  expect(system.personName(ben.publicKey)).toBe("ben");
+});
+
+it("a copied consent does not put a device behind a flood", async () => {
+  await using mesh = new Mesh();
+  const { root, system, ben, phone, seatOf, endOf, writeAt } = await team(mesh);
+  const [tablet, early] = [mesh.signer("tablet"), endOf(phone)];
+  const admit = admission(tablet, seatOf(ben), {});
+  await writeAt(chainEndOf(root, ben.publicKey, systemClock.now() + 1_000), ben, admit);
+  const flood = Array.from({ length: DEVICES_MAX }, (_, at) =>
+    admission(mesh.signer(`flood ${at}`), seatOf(ben), {}),
+  );
+  await writeAt(early, phone, ...flood, admit);
+  expect(system.isMember(tablet.publicKey)).toBe(true);
+});
+
+it("a copied tag or box does not block a recovery", async () => {
+  await using mesh = new Mesh();
+  const { ann, root, system, ben, mal, seatOf, endOf, writeAt } = await team(mesh);
+  const [cara, fresh] = [await mesh.node("cara"), await mesh.node("fresh")];
+  const phrase = await cara.people.newPhrase();
+  await cara.people.create({ phrase });
+  const early = endOf(mal);
+  await join2(ann, root, cara);
+  const box = boxOf(system, cara.self)!;
+  const forgery = (name: string, by: Signer, sealed: Uint8Array) =>
+    admission(mesh.signer(name), seatOf(by, Role.READER), {
+      kind: KeyKind.RECOVERY,
+      box: { ...box, sealed },
+    });
+  await writeAt(early, mal, forgery("junk", mal, new Uint8Array(80)));
+  await writeAt({ ...endOf(ben), timestamp: early.timestamp }, ben, forgery("copy", ben, box.sealed));
+  expect(system.recoveryKeys()).toHaveLength(3);
+  for await (const _step of fresh.join(ann.link(root), { phrase }));
+  expect(system.devicesOf(cara.self)).toEqual([cara.self, fresh.self]);
+});
+
+it("a newcomer consents only to the person of its invite", async () => {
+  await using mesh = new Mesh();
+  const { ann, root, mal, endOf } = await team(mesh);
+  const token = decodeInviteToken((await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 })).token);
+  const { enrol } = ofInvite(token, (await mesh.node("cara")).people.newcomer)({ isAdmin: false });
+  const invite = inviteSigner(token.secret);
+  const { signature: consent } = signConsent(invite, root.genesisHash, {
+    person: invite.publicKey,
+    ...INVITE,
+  });
+  const offer = {
+    role: Role.WRITER,
+    end: endOf(invite),
+    sealed: new Uint8Array(0),
+    after: new Uint8Array(0),
+    consent,
+  };
+  expect(await enrol!({ ...offer, person: mal.publicKey })).toBeUndefined();
+  expect(await enrol!({ ...offer, person: invite.publicKey })).toHaveLength(2);
+});
