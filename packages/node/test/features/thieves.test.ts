@@ -93,6 +93,23 @@ describe("the removal of a stolen device", () => {
   });
 });
 
+describe("the removal of a person", () => {
+  it("spares another person, in which its key shows afterwards", async () => {
+    await using mesh = new Mesh();
+    const { ann, root, seat, phone, write } = await theft(mesh);
+    const [cara, tablet] = [mesh.signer("cara"), mesh.signer("tablet")];
+    await ownActor(root).write([
+      grantStep(root.system, cara.publicKey, { role: Role.OWNER }),
+      admission(phone, seat, {}),
+      admission(tablet, seat, {}),
+    ]);
+    await write(phone, admission(cara, seat, {}));
+    await ann.roles.change(root, { member: cara.publicKey, role: Role.UNSPECIFIED });
+    const roles = [cara, tablet].map(({ publicKey }) => root.system.roleNow(publicKey));
+    expect(roles).toEqual([Role.UNSPECIFIED, Role.OWNER]);
+  });
+});
+
 describe("an invite", () => {
   it("does not need a closing by a junior, which would have no effect", async () => {
     await using mesh = new Mesh();

@@ -83,10 +83,14 @@ export class Revoker {
     const done = [...request.targets];
     const isDue = (key: PubKey): boolean =>
       !done.some((each) => equalBytes(each, key)) && root.roster.mayRevoke(actor.key, key);
-    for (let targets; (targets = findTargets().filter(isDue)).length > 0; done.push(...targets))
+    for (;;) {
+      const closings = planOf(done).closings(this.#options.random);
+      if (closings.length > 0) await actor.write(closings);
+      const targets = findTargets().filter(isDue);
+      if (targets.length === 0) return;
       await this.#write(root, planOf(targets), { ...request, targets });
-    const closings = planOf(done).closings(this.#options.random);
-    if (closings.length > 0) await actor.write(closings);
+      done.push(...targets);
+    }
   }
 
   #preview(root: Store, request: Request): Revoked {

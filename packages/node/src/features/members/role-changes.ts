@@ -10,7 +10,7 @@ import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
 import { oneOf } from "../joining/invites.ts";
 import { actorOf, type Actor } from "../people/actor.ts";
-import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
+import { grantStep, keysAbove, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import type { CutPreview } from "./preview-cut.ts";
@@ -168,8 +168,11 @@ export class RoleChanges {
       !isOwnPerson(root, member) &&
       (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
     if (isRevocation) {
-      const findTargets = () => (role === Role.UNSPECIFIED ? lastingKeys : presentKeys)(system, member);
-      const revocation = { ...request, targets: findTargets(), findTargets };
+      const targets = role === Role.UNSPECIFIED ? lastingKeys(system, member) : keys;
+      // After its revocation, the member may show in another person.
+      const person = system.personOf(member);
+      const findTargets = () => keysAbove(system, person, role);
+      const revocation = { ...request, targets, findTargets };
       const devices = devicesAmong(root, keys);
       return { from, to: role, devices, ...(await this.#revoker.revoke(root, revocation)) };
     }

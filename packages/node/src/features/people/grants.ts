@@ -1,7 +1,7 @@
 /** Gives a role to all keys of a person (people.md §5). */
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
+import { KeyKind, leadingTerm, remainingRole, Role, type SystemState } from "@lattice/systemstore";
 import { systemStep, type Step } from "./key-chain.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -14,6 +14,15 @@ export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
 /** The present and former keys of a person, without invites. */
 export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
+}
+
+/** The keys that have a higher role in the person with this first key, wherever they show. Without invites. */
+export function keysAbove(system: SystemState, person: PubKey, role: Role): PubKey[] {
+  const isAbove = (key: PubKey): boolean =>
+    system
+      .standingOf(key)!
+      .terms.some((term) => equalBytes(term.person ?? key, person) && remainingRole(term) > role);
+  return system.allKeys().filter((key) => isAbove(key) && system.kindOf(key) !== KeyKind.INVITE);
 }
 
 /** A device that has gone alone, and may be stolen or sold, returns only if it is named. */
