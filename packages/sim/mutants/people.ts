@@ -125,6 +125,13 @@ export const peopleMutants: readonly Mutant[] = [
     about: "only admins remove devices",
   },
   {
+    name: "invite-does-anything",
+    file: SETTLE,
+    find: "grant.kind === KeyKind.INVITE && !this.#isEnrolment(at, grant)",
+    replace: "false",
+    about: "an invite makes invites, admits strangers and revokes",
+  },
+  {
     name: "expired-invite",
     file: JOIN,
     find: 'condition === "expired"',
@@ -197,8 +204,8 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "removal-spares-former",
     file: CHANGES,
-    find: "role === Role.UNSPECIFIED ? lastingKeys : presentKeys",
-    replace: "presentKeys",
+    find: "role === Role.UNSPECIFIED ? lastingKeys(system, member) : keys",
+    replace: "keys",
     about: "the removal of a person leaves out keys that have stepped down",
   },
   {

@@ -322,7 +322,8 @@ async function flood(attack: Attack): Promise<void> {
   const { cast, key, site } = attack;
   const { system } = site.root;
   if (cast.keys.length > DEVICES_MAX) return;
-  const before = system.memberKeys();
+  const ageOf = ({ id }: Key): string => cast.rolesAt(site).grantsOf(id)[0]?.id ?? "";
+  const before = system.memberKeys().filter((member) => ageOf(cast.key(member)) < ageOf(key));
   const steps = Array.from({ length: DEVICES_MAX + 2 }, () =>
     admit(attack, newKey(attack, key.person), { person: key.person, kind: KeyKind.UNSPECIFIED }),
   );
@@ -330,7 +331,7 @@ async function flood(attack: Attack): Promise<void> {
   await site.write(site.root, key.signer(), steps);
   if (system.devicesOf(key.publicKey).length === DEVICES_MAX) cast.trace.count("attack: floods a person");
   if (!before.every((member) => system.isMember(member)))
-    throw new Violation("devices", "a flood has pushed out an older device");
+    throw new Violation("devices", "a flood has pushed out a device that is older than the thief");
 }
 
 function newKey({ cast, key }: Attack, person: string | undefined): Key {

@@ -25,7 +25,7 @@ const LAST_ATTACKS: readonly AttackKind[] = [
   "raiseEarly",
 ];
 const LAST_ATTACK_COUNT = 2;
-const REMOVALS_MAX = 24;
+const REMOVALS_MAX = 60;
 const REPLAY_CHANCE = 0.15;
 const REPLAY_PARTS = 4;
 const REBUILD_CHANCE = 0.05;
@@ -97,7 +97,8 @@ async function removeOne(turn: Turn, site: Site, left: readonly Key[]): Promise<
   for (const target of cast.keys.filter((key) => listed.has(key))) {
     const keys = lastingOf(target);
     const isWhole =
-      keys.some((key) => left.includes(key) && !listed.has(key)) || keys.every(({ isHostile }) => isHostile);
+      keys.some((key) => left.includes(key) && system.kindOf(key.publicKey) === KeyKind.RECOVERY) ||
+      keys.every(({ isHostile }) => isHostile);
     const due = isWhole ? keys : [target];
     if (!due.some((key) => left.includes(key))) continue;
     for (const command of commandsOf(cast, site)) {

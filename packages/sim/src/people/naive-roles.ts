@@ -178,8 +178,12 @@ export class NaiveRoles {
     if (known[role] !== undefined) return known[role];
     const { write, admit, member, person } = admission;
     const isAdmin = role >= Role.ADMIN;
+    const fits = (own: Grant): boolean =>
+      own.kind === KeyKind.INVITE
+        ? own.person === person && admit.consent?.kind !== KeyKind.INVITE
+        : own.person === person || (isAdmin && admit.role <= role);
     const isAllowed = this.grantsOf(write.author, role, write.id).some(
-      (own) => (own.person === person || (isAdmin && admit.role <= role)) && this.#holds(own, role, write),
+      (own) => fits(own) && this.#holds(own, role, write),
     );
     return (known[role] = isAllowed && {
       id: write.id,
@@ -227,6 +231,7 @@ export class NaiveRoles {
       (level) =>
         level >= role &&
         this.grantsOf(write.author, level, level === role ? grant.id : undefined).some((own) => {
+          if (own.kind === KeyKind.INVITE) return false;
           const isOlder = hasPeople && own.person === grant.person && own.id < grant.id;
           const isAdmin = level >= Role.ADMIN && own.id < write.id;
           return (isOlder || (isAdmin && outranks(level, own))) && this.#holds(own, level, write);
