@@ -139,8 +139,12 @@ export class RevocationPlan {
   #invitesToClose(): PubKey[] {
     const { system } = this.#root;
     const { actor, targets, isOfDevice } = this.#request;
-    const admittersOf = (key: PubKey): Uint8Array[] =>
-      system.standingOf(key)?.terms.map(({ by }) => by) ?? [];
+    // The first admission need not count: a second use of an invite may have been readmitted.
+    const admittersOf = (key: PubKey): Uint8Array[] => {
+      const first = system.admissionOf(key);
+      const author = first && system.op(first)?.author;
+      return [...(system.standingOf(key)?.terms.map(({ by }) => by) ?? []), ...(author ? [author] : [])];
+    };
     const known = targets.flatMap((key) => [
       ...admittersOf(key),
       ...(isOfDevice === true ? [] : system.keysOf(key)),
