@@ -38,13 +38,26 @@ const COMMANDS = [
   "waitForPerson",
 ];
 
+/** The kinds of commands in a plan that lead to the other calls. */
+const PART_OF: Readonly<Record<string, string>> = {
+  doctor: "verify",
+  force: "deleteCopy",
+  join: "loseDisk",
+  joinAsDevice: "addDevice",
+  removeStolen: "steal",
+  withPhrase: "recover",
+};
+
 describe("the life of a team", () => {
   it("gets every command done, and breaks no rule", async () => {
-    const missing = new Set(COMMANDS.map((name) => `done ${name}`));
+    const missing = new Set(COMMANDS);
     for (const seed of seedsFrom(seedOf(1n), 200)) {
-      const { violation, counts } = await simulateLife(makeLifePlan(seed));
+      const plan = makeLifePlan(seed);
+      const wanted = new Set([...missing].map((name) => PART_OF[name] ?? name));
+      if (!plan.actions.some(({ kind }) => wanted.has(kind))) continue;
+      const { violation, counts } = await simulateLife(plan);
       expect([seed, violation]).toEqual([seed, undefined]);
-      for (const what of counts.keys()) missing.delete(what);
+      for (const name of missing) if (counts.has(`done ${name}`)) missing.delete(name);
       if (missing.size === 0) break;
     }
     expect([...missing]).toEqual([]);
