@@ -276,7 +276,12 @@ async function run(
   const services = await servicesOf(turn, user);
   const before = cast.rolesAt(site);
   const wasModelled = isModelled(cast, site);
-  const person = bytesKey(site.root.system.personOf(target.publicKey));
+  const personOf = ({ publicKey }: Key): string => bytesKey(site.root.system.personOf(publicKey));
+  // A person takes a device only out of itself. A role that an attacker has given the device elsewhere stays, and is listed.
+  const isOwn =
+    what === "devices removed" &&
+    before.presentOf(target.id).some((grant) => grant.person === personOf(user));
+  const person = personOf(isOwn ? user : target);
   const present = presentIn(cast, site, person);
   const refused = await refusal(call(services), REFUSALS);
   const since = sinceMs === undefined ? "" : `, since ${cast.clock.now() - sinceMs} ms ago`;
