@@ -55,6 +55,7 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
     "verify|whenIdle|switchTo|checkpoint|hasCheckpoint|isWanted",
   "packages/node/src/features/custody/custody.ts": "refresh|reportPart",
   "packages/node/src/features/lifecycle/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
+  "packages/node/src/features/people/people.ts": "findings",
   "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",
   "packages/node/src/features/diagnosis/peer-states.ts": "findings|check",
   "packages/node/src/node.ts":

@@ -99,7 +99,7 @@ test("a dry run names the writes that this node lacks, and members of unknown ve
     '          team: 2 cut that only other members hold; run "store sync" on that store first to keep them',
     "          team: 1 cut that only ben holds",
     "          any others are cut",
-    "software  eve has an unknown version; Lattice 0.1 shows old values until it is updated",
+    "software  eve has an unknown version; older software shows old values until it is updated",
   ]);
 });
 

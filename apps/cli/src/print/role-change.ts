@@ -89,7 +89,7 @@ function softwareTexts(reply: daemon.RoleReply): string[] {
     ...reply.outdated.map((member) =>
       member.readiness === daemon.MemberReadiness_Readiness.WAITING
         ? `${labelOf(member)} shows old values${serves} until it is updated`
-        : `${labelOf(member)} has an unknown version; Lattice 0.1 shows old values until it is updated`,
+        : `${labelOf(member)} has an unknown version; older software shows old values until it is updated`,
     ),
   ];
 }

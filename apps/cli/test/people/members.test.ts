@@ -24,7 +24,7 @@ async function openNode(name: string, seed?: Uint8Array): Promise<Runtime> {
 
 function lattice({ dataDirectory }: Runtime, line: string, phrase = PHRASE): Promise<Result> {
   const env = { LATTICE_DATA: dataDirectory, LATTICE_PHRASE: phrase };
-  return run(line.split(" "), { access: systemNodeAccess, env });
+  return run(line.split(/ (?!\()/), { access: systemNodeAccess, env });
 }
 
 async function answer(node: Runtime, line: string): Promise<string> {
@@ -80,6 +80,14 @@ test("an older device needs the phrase to be removed, and --keep spares one that
   expect(await answer(phone, "device list")).toMatch(
     /phone .*\n.* tablet +owner .*\n.* laptop .*\(removed\)$/,
   );
+});
+
+test("a name means a person or a device, and never the other by accident", async () => {
+  const { laptop } = await openTeam();
+  expect(await refusal(laptop, "device remove ben --yes")).toContain("no such device");
+  expect(await refusal(laptop, "peer revoke ben (ben) --yes")).toContain('is one device: name "ben"');
+  await answer(laptop, "device remove ben (ben) --yes");
+  expect(await answer(laptop, "peer readmit ben (ben)")).toContain("-> writer");
 });
 
 test("a hand-over needs --yes and the phrase, and lets the new owner remove the old one", async () => {

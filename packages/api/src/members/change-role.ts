@@ -4,7 +4,7 @@ import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
 import { hasGoneAlone, type Node, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
-import { findDevices, memberLabel, namedIn, type Named } from "./find-member.ts";
+import { findDevices, namedIn, type Named } from "./find-member.ts";
 
 export interface RoleChange {
   readonly store: Store;
@@ -59,20 +59,27 @@ export function keyOf(
   const system = node.membersOf(store);
   const [present, former] = [namedIn(system, system.members()), namedIn(system, system.formerMembers())];
   const [first, second] = purpose === "readmit" ? [former, present] : [present, former];
-  const hasName = ({ name, personName }: Named): boolean => name === member || personName === member;
+  const hasName = ({ name, personName, fullName }: Named): boolean =>
+    [name, personName, fullName].includes(member);
   const isTaken = first.some(hasName);
   const found = findDevices(
     member,
     [...first, ...second.filter((each) => !isTaken || !hasName(each))],
     purpose,
   );
+  const { fullName, personName } = found[0];
+  if (fullName === member && personName !== member && purpose !== "readmit")
+    throw new LatticeError(
+      "invalid-argument",
+      reason`"${member}" is one device: name "${personName}" to ${purpose} the whole person, or ${advice("remove-device", "remove the device", member)}`,
+    );
   // The name of a person must not bring back a device that was removed alone.
   const whole = found.find(({ key }) => !hasGoneAlone(system, key));
   const isOfPerson = found.length > 1 || (found[0].name !== member && found[0].personName === member);
   if (whole !== undefined || !isOfPerson) return (whole ?? found[0]).key;
   const [device] = system.devicesOf(found[0].key);
   if (device !== undefined || purpose !== "readmit") return device ?? found[0].key;
-  const names = found.map(memberLabel).join(", ");
+  const names = found.map((each) => `"${each.fullName}"`).join(", ");
   throw new LatticeError(
     "ambiguous",
     `the devices of ${member} have gone one by one; name one of them: ${names}`,

@@ -17,6 +17,8 @@ const KEY_DIGITS_MIN = 4;
 export interface Named extends Pick<Member, "key" | "name"> {
   readonly person: PubKey;
   readonly personName: string;
+  /** Such as "Ben (laptop)", also if `name` is only "Ben". */
+  readonly fullName: string;
 }
 
 export function namedIn(system: SystemState, members: readonly Member[]): Named[] {
@@ -25,6 +27,7 @@ export function namedIn(system: SystemState, members: readonly Member[]): Named[
     name,
     person: system.personOf(key),
     personName: system.personName(key),
+    fullName: fullNameOf(system, key),
   }));
 }
 
@@ -34,7 +37,8 @@ export function namedIn(system: SystemState, members: readonly Member[]): Named[
  */
 export function findDevices(word: string, members: readonly Named[], purpose: string): [Named, ...Named[]] {
   const found = members.filter(
-    ({ name, personName, key }) => (word !== "" && [name, personName].includes(word)) || isKeyOf(word, key),
+    ({ name, personName, fullName, key }) =>
+      (word !== "" && [name, personName, fullName].includes(word)) || isKeyOf(word, key),
   );
   const [first, ...others] = found;
   if (first === undefined) {
@@ -48,7 +52,7 @@ export function findDevices(word: string, members: readonly Named[], purpose: st
   return [first, ...others];
 }
 
-/** The bare name of a device means one of this node's own person. Present devices come before former ones. */
+/** Only a device of this node's own person can go by its bare name. Present devices come before former ones. */
 export function findDevice(
   word: string,
   system: SystemState,
@@ -58,13 +62,16 @@ export function findDevice(
   const isOwn = ({ key }: Member): boolean => own.has(bytesKey(key)) && system.deviceName(key) === word;
   const groups = [system.members(), system.formerMembers()];
   const byKey = groups.flat().filter(({ key }) => isKeyOf(word, key));
-  const byName = groups.flatMap((group) => [group.filter(isOwn), group.filter(({ name }) => name === word)]);
+  const byName = groups.flatMap((group) => [
+    group.filter(isOwn),
+    group.filter(({ key }) => fullNameOf(system, key) === word),
+  ]);
   const found = [...new Set([...byKey, ...((word !== "" && byName.find(({ length }) => length > 0)) || [])])];
   if (found.length > 1) throw ambiguous(word, found);
   if (found[0] !== undefined) return found[0].key;
   const labels = [
     ...system.devicesOf(self).map((key) => system.deviceName(key)),
-    ...groups[0]!.map(memberLabel),
+    ...groups[0]!.map(({ key }) => fullNameOf(system, key)),
   ];
   const hint = didYouMean(word, labels) || reason`; ${advice("list-devices", "see the list of devices")}`;
   throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such device${hint}`);
@@ -72,6 +79,10 @@ export function findDevice(
 
 export function memberLabel({ name, key }: Pick<Member, "name" | "key">): string {
   return name || toHex(key).slice(0, 8);
+}
+
+function fullNameOf(system: SystemState, key: PubKey): string {
+  return `${system.personName(key)} (${memberLabel({ key, name: system.deviceName(key) })})`;
 }
 
 function isKeyOf(word: string, key: PubKey): boolean {

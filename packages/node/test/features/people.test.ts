@@ -66,11 +66,11 @@ function roles(at: Node): Record<string, string> {
   return Object.fromEntries(members.map(({ name, role }) => [name, Role[role].toLowerCase()]));
 }
 
-function remove(by: Node, member: Node, more: Partial<RoleRequest> = {}) {
+function remove(by: Node, member: Node, more: Partial<RoleRequest> & { force?: boolean } = {}) {
   return by.roles.remove(by.open("notes"), { member: member.self, force: true, signal, ...more });
 }
 
-function removeDevice(by: Node, member: Node, more: Partial<RoleRequest> = {}) {
+function removeDevice(by: Node, member: Node, more: Parameters<typeof remove>[2] = {}) {
   return remove(by, member, { device: { keep: [] }, ...more });
 }
 
@@ -186,6 +186,23 @@ describe("a device", () => {
     const desk = await mesh.node("desk");
     await expectAgreement(desk, laptop);
     expect([await has(laptop, "honest"), await has(desk, "honest")].flat()).not.toContain(false);
+  });
+
+  it("that a promotion has missed is shown to admins", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    await ben.close();
+    await change(ann, ben, Role.ADMIN);
+    await ann.close();
+    const desk = await mesh.node("desk");
+    await addDevice(mesh, desk, "phone");
+    const laptop = await mesh.node("laptop");
+    await syncAll(laptop);
+    expect(laptop.warnings().map((each) => say(each))).toEqual([
+      expect.stringContaining("Ben (phone) has a lower role"),
+    ]);
+    await change(laptop, ben, Role.ADMIN);
+    expect(laptop.warnings()).toEqual([]);
   });
 
   it("stays out if its person is promoted at the same time", async () => {
@@ -305,6 +322,9 @@ describe("a phrase", () => {
     const fresh = await device(mesh, "new");
     await imported(fresh, file);
     await recover(fresh, fresh, ann.phrase);
+    await expect(removeDevice(fresh, ann, { phrase: ann.phrase, force: false })).rejects.toThrow(
+      "comes from a backup",
+    );
     await putAll(fresh, "new");
     const desk = await mesh.node("desk");
     await recover(fresh, desk, ann.phrase);
@@ -332,7 +352,7 @@ describe("a phrase", () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
     await expect(ann.roles.handOver(ann.open("notes"), { member: ben.self })).rejects.toThrow(
-      "its recovery phrase does",
+      "give the phrase",
     );
     expect(roles(ann)).toEqual({ Ann: "owner", Ben: "writer" });
     await putAll(ann, "before");

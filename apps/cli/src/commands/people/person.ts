@@ -51,7 +51,9 @@ export const personCommands: readonly Command[] = [
         throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
       const { readPhrase } = await import("../../people/read-phrase.ts");
       await join(context, { token, phrase: await readPhrase(context, args) });
-      context.output.note('your other devices are still members: see "device list", and remove lost ones');
+      context.output.note(
+        'your other devices are still members: see "device list", and remove lost ones after a sync',
+      );
     },
   },
 ];

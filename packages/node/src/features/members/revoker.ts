@@ -159,12 +159,19 @@ export class Revoker {
     const refuse = (why: Reason): LatticeError => new LatticeError("permission-denied", why);
     if (!equalBytes(actor.key, author))
       throw refuse(`the recovery phrase does not outrank ${name}: ask an owner that does`);
-    if (recovery !== undefined && (equalBytes(recovery, target) || roster.mayRevoke(recovery, target)))
+    if (recovery !== undefined && equalBytes(recovery, target))
+      throw refuse(
+        reason`this also changes the role of your recovery key: ${advice("give-phrase", "give the phrase")}`,
+      );
+    if (recovery !== undefined && roster.mayRevoke(recovery, target))
       throw refuse(
         reason`this node does not outrank ${name}, but its recovery phrase does: ${advice("give-phrase", "give the phrase")}`,
       );
+    const remedy = equalBytes(target, root.history.genesis.intention.author)
+      ? reason`it has created the store, so nobody outranks it; use that device, or ${advice("copy-store", "copy the store")} if it is stolen`
+      : "use an older device, or ask an admin that outranks it";
     if (!equalBytes(target, author) && equalBytes(system.personOf(target), system.personOf(author)))
-      throw refuse(`${name} is older than this node: use an older device, or ask an admin that outranks it`);
+      throw refuse(reason`${name} is older than this node: ${remedy}`);
     assertOutranks(root, target);
   }
 }

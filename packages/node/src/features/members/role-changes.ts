@@ -91,6 +91,15 @@ export class RoleChanges {
         atRisk: members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [],
       };
     if (force || members.length === 0) return await this.#change(root, request);
+    if (
+      root.system.hasPeople() &&
+      root.gate.find("restored") &&
+      membership.peersOf(root).length > members.length
+    )
+      throw new LatticeError(
+        "failed-precondition",
+        reason`this copy comes from a backup, so the removal would cut all writes since then: sync with another member first, or ${advice("force", "force it")}`,
+      );
     const { fetched, risks } = await this.#rescue.run(root, { members, signal }, async () => {
       outcome = await this.#change(root, request);
     });

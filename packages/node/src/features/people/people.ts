@@ -14,7 +14,7 @@ import {
 } from "@lattice/model";
 import type { SyncSession } from "@lattice/sync";
 import { DEVICE_INVITE_MS, DEVICES_MAX, PEOPLE_LEVEL } from "@lattice/systemstore";
-import type { NodeFeature } from "../../feature.ts";
+import type { Finding, NodeFeature } from "../../feature.ts";
 import { NODE_NAME_CHARS_MAX } from "../../limits.ts";
 import { checkName, type NodeName } from "../../node-name.ts";
 import type { Inventory } from "../../stores/inventory.ts";
@@ -145,6 +145,18 @@ export class People implements NodeFeature {
         "this node does not outrank the invite: ask its inviter or an owner",
       );
     await ownActor(root).write([closingStep(root, key, this.#options.random)]);
+  }
+
+  /** A promotion misses a device that is added at the same time. That may be a thief's, so an admin decides. */
+  findings({ system, roster, author }: Store): Finding[] {
+    if (!system.hasPeople() || !roster.can(author, "admin")) return [];
+    return system.members().flatMap(({ key, name, role }) => {
+      if (roster.changeTo(system.devicesOf(key)[0]!, role) !== "lower") return [];
+      const person = system.personName(key);
+      return {
+        reason: reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`,
+      };
+    });
   }
 
   onAdmitted(root: Store): Promise<unknown> {
